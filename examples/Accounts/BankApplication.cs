@@ -32,8 +32,10 @@ public static class BankApplication
 
         app.MapPost("/accounts/{name}", (string name, Counter counter, HttpRequest request) => counter.Send(new Open(name), request));
         app.MapGet("/accounts/{name}", (string name, Counter counter, HttpRequest request) => counter.Send(new GetBalance(name), request));
-        app.MapPost("/accounts/{name}/deposits", (string name, Sum sum, Counter counter, HttpRequest request) => counter.Send(new Deposit(name, sum.Amount), request));
-        app.MapPost("/accounts/{name}/withdrawals", (string name, Sum sum, Counter counter, HttpRequest request) => counter.Send(new Withdraw(name, sum.Amount), request));
+        app.MapPost("/accounts/{name}/deposits", (string name, Sum sum, Counter counter, HttpRequest request) =>
+            counter.Send(new Deposit(name, sum.Amount), request));
+        app.MapPost("/accounts/{name}/withdrawals", (string name, Sum sum, Counter counter, HttpRequest request) =>
+            counter.Send(new Withdraw(name, sum.Amount), request));
         app.MapPost("/transfers", (Transfer transfer, Counter counter, HttpRequest request) => counter.Send(transfer, request));
         return app;
     }

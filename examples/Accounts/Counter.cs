@@ -29,12 +29,15 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
         }
         catch (SmrRejectedException rejected)
         {
-            return Results.Problem($"The request was not applied, and can be retried. {rejected.Message}", statusCode: StatusCodes.Status503ServiceUnavailable);
+            return Results.Problem(
+                $"The request was not applied, and can be retried. {rejected.Message}",
+                statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         catch (Exception unknown) when (unknown is SmrUnknownOutcomeException or AskTimeoutException)
         {
             return Results.Problem(
-                $"The outcome of the request is unknown. Retry it with the same Idempotency-Key. {unknown.Message}", statusCode: StatusCodes.Status504GatewayTimeout);
+                $"The outcome of the request is unknown. Retry it with the same Idempotency-Key. {unknown.Message}",
+                statusCode: StatusCodes.Status504GatewayTimeout);
         }
     }
 }

@@ -9,7 +9,8 @@ namespace Accounts;
 /// </summary>
 public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string, decimal>>
 {
-    private static readonly ImmutableSortedDictionary<string, decimal> NoAccounts = ImmutableSortedDictionary.Create<string, decimal>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, decimal> NoAccounts =
+        ImmutableSortedDictionary.Create<string, decimal>(StringComparer.Ordinal);
 
     private readonly Terms _terms;
 
@@ -29,7 +30,8 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
         Query<GetBalance>((accounts, get) => accounts.TryGetValue(get.Account, out var amount)
             ? new Balance(get.Account, amount)
             : Fail(Missing(get.Account)));
-        Snapshot(accounts => accounts.Select(account => new Balance(account.Key, account.Value)), NoAccounts, (accounts, saved) => accounts.Add(saved.Account, saved.Amount));
+        Snapshot(accounts => accounts.Select(account => new Balance(account.Key, account.Value)), NoAccounts, (accounts, saved) =>
+            accounts.Add(saved.Account, saved.Amount));
     }
 
     private (ImmutableSortedDictionary<string, decimal> Next, object? Reply) Move(

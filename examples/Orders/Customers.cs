@@ -58,7 +58,8 @@ internal sealed class Customers(IActorRef orders)
             {
                 return await orders.Ask<long>(new ShardingEnvelope(id, message), Timeout.InfiniteTimeSpan);
             }
-            catch (Exception failure) when (failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: not SmrRejection.NotHandled })
+            catch (Exception failure)
+                when (failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: not SmrRejection.NotHandled })
             {
                 await Task.Delay(100);
             }

@@ -43,7 +43,8 @@ internal static class Node
         return (system, Smr.Get(system).StartAggregatesProxy(Region));
     }
 
-    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) => ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) =>
+        ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = ERROR
           actor.provider = remote

@@ -15,7 +15,13 @@ internal sealed class NodeProcess : IDisposable
         // With "dotnet Orders.dll" the process is the dotnet host. With "dotnet run" it is the program's own executable.
         var program = Environment.ProcessPath ?? "dotnet";
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
-        var process = new Process { StartInfo = new ProcessStartInfo(program, [.. dll, "node", name]) { RedirectStandardInput = true, RedirectStandardOutput = true } };
+        var process =
+            new Process
+            {
+                StartInfo = new ProcessStartInfo(
+                    program, [.. dll, "node", name])
+                { RedirectStandardInput = true, RedirectStandardOutput = true }
+            };
         process.OutputDataReceived += (_, line) =>
         {
             if (line.Data is { Length: > 0 } text)

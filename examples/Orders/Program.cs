@@ -1,7 +1,8 @@
 using System.Globalization;
 using Orders;
 
-int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4071 4072 4073 4074").Split(' ').Select(port => int.Parse(port, CultureInfo.InvariantCulture))];
+int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4071 4072 4073 4074").Split(' ').Select(
+    port => int.Parse(port, CultureInfo.InvariantCulture))];
 var folder = Path.GetFullPath(Environment.GetEnvironmentVariable("DATA") ?? Path.Combine("artifacts", "orders"));
 
 switch (args)

@@ -64,7 +64,8 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         // Moves a node's replicas to other nodes before the node leaves.
         static async Task Drain(string node, RegionClient region)
         {
-            while (await region.Drain(node) is not { IsDone: true, Value: { } plan } || plan.Groups.Any(group => group.Members.Contains(node)))
+            while (await region.Drain(node) is not { IsDone: true, Value: { } plan }
+                || plan.Groups.Any(group => group.Members.Contains(node)))
                 await Task.Delay(100);
         }
 
@@ -105,7 +106,9 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
             var isRight = await BooksMatch((customers.Count, customers.Cents));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in total; the books {(isRight ? "match" : $"differ: {books.Totals}")}. Longest time without a reply: {customers.MaxReplyGap.TotalSeconds:0.0} s"));
+                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in total; the books "
+                + $"{(isRight ? "match" : $"differ: {books.Totals}")}. Longest time without a reply: "
+                + $"{customers.MaxReplyGap.TotalSeconds:0.0} s"));
             return isRight;
         }
     }

@@ -35,7 +35,8 @@ public static class Node
         return system;
     }
 
-    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) => ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
+    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) =>
+        ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = WARNING
           actor.provider = remote

@@ -5,7 +5,8 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Statements;
 
-int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4061 4062 4063").Split(' ').Select(port => int.Parse(port, CultureInfo.InvariantCulture))];
+int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4061 4062 4063").Split(' ').Select(
+    port => int.Parse(port, CultureInfo.InvariantCulture))];
 var folder = Environment.GetEnvironmentVariable("DATA") ?? "artifacts";
 var file = Path.Combine(Directory.CreateDirectory(folder).FullName, "statements.db");
 
@@ -25,7 +26,8 @@ switch (args)
         break;
 
     case ["pay", var from, var to, var cents]:
-        var paid = await Smr.Get(Node.StartOutside(ports)).Client(Node.Group).Execute<long>(new Pay(from, to, long.Parse(cents, CultureInfo.InvariantCulture)));
+        var paid = await Smr.Get(Node.StartOutside(ports)).Client(Node.Group).Execute<long>(
+            new Pay(from, to, long.Parse(cents, CultureInfo.InvariantCulture)));
         Console.WriteLine(paid.IsDone ? $"{from} has {paid.Value} cents." : paid.Detail);
         break;
 

@@ -52,17 +52,24 @@ internal sealed class FileSnapshotStore : SnapshotStore
         return true;
     }
 
-    protected override async Task<SelectedSnapshot> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    protected override async Task<SelectedSnapshot> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         // Serializers are application code, and must not run on the thread that serves all snapshots.
         var found = await _readers.ContinueOn(Snapshots.Load(persistenceId, criteria)).ConfigureAwait(false);
         return found is null
             ? null!
-            : new SelectedSnapshot(new SnapshotMetadata(persistenceId, found.SequenceNr, new DateTime(found.Time, DateTimeKind.Utc)), found.Payload.Read(_system));
+            : new SelectedSnapshot(
+                new SnapshotMetadata(persistenceId, found.SequenceNr, new DateTime(found.Time, DateTimeKind.Utc)),
+                found.Payload.Read(_system));
     }
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) => Snapshots.Save(
-        new StoredSnapshot(StoredPayload.Storable(metadata.PersistenceId), metadata.SequenceNr, metadata.Timestamp.Ticks, StoredPayload.Of(_system, snapshot)));
+        new StoredSnapshot(
+            StoredPayload.Storable(metadata.PersistenceId),
+            metadata.SequenceNr,
+            metadata.Timestamp.Ticks,
+            StoredPayload.Of(_system, snapshot)));
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
         Snapshots.Delete(metadata.PersistenceId, metadata.SequenceNr, metadata.Timestamp);

@@ -39,7 +39,9 @@ internal sealed class LogJournal : AsyncWriteJournal
     /// <inheritdoc />
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) => _breaker.IsClosed
         ? base.CheckHealthAsync(cancellationToken)
-        : Task.FromResult(new PersistenceHealthCheckResult(PersistenceHealthStatus.Degraded, "Writes have failed and are being retried one at a time.", _breaker.LastCaughtException));
+        : Task.FromResult(
+            new PersistenceHealthCheckResult(
+                PersistenceHealthStatus.Degraded, "Writes have failed and are being retried one at a time.", _breaker.LastCaughtException));
 
     /// <inheritdoc />
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
@@ -47,7 +49,8 @@ internal sealed class LogJournal : AsyncWriteJournal
 
     /// <inheritdoc />
     public override async Task ReplayMessagesAsync(
-        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback)
     {
         for (var (from, left) = (fromSequenceNr, max); left > 0 && from <= toSequenceNr;)
         {
@@ -56,7 +59,16 @@ internal sealed class LogJournal : AsyncWriteJournal
             if (events.Count == 0)
                 return;
             foreach (var read in events)
-                recoveryCallback(new Persistent(read.Payload.Read(_system), read.SequenceNr, persistenceId, read.Adapter, false, ActorRefs.NoSender, read.Writer, read.Time));
+                recoveryCallback(
+                    new Persistent(
+                        read.Payload.Read(_system),
+                        read.SequenceNr,
+                        persistenceId,
+                        read.Adapter,
+                        false,
+                        ActorRefs.NoSender,
+                        read.Writer,
+                        read.Time));
             from = events[^1].SequenceNr + 1;
             left -= events.Count;
         }
@@ -93,7 +105,8 @@ internal sealed class LogJournal : AsyncWriteJournal
         return true;
     }
 
-    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var events = new List<(string Id, StoredEvent Event)>();
         var rejections = new List<Exception?>();
@@ -116,14 +129,17 @@ internal sealed class LogJournal : AsyncWriteJournal
 
         // Null means that nothing was rejected.
         var answer = rejections.Exists(static rejection => rejection is not null) ? ImmutableList.CreateRange(rejections) : null;
-        return events.Count == 0 ? Task.FromResult<IImmutableList<Exception>>(answer!) : Log.Write<IImmutableList<Exception>>(events, answer!);
+        return events.Count == 0
+            ? Task.FromResult<IImmutableList<Exception>>(answer!)
+            : Log.Write<IImmutableList<Exception>>(events, answer!);
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         Log.Delete(persistenceId, toSequenceNr);
 
     private StoredEvent Store(IPersistentRepresentation message, long now) => new(
-        message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest), StoredPayload.Of(_system, message.Payload));
+        message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest),
+        StoredPayload.Of(_system, message.Payload));
 
     private async Task WriteAndReply(WriteMessages write, IActorRef self, Task start)
     {

@@ -10,5 +10,6 @@ public static class LogPersistence
     /// mine.WithFallback(LogPersistence.DefaultConfig))</c>. Your configuration must select the plugins
     /// (<c>akka.persistence.journal.log</c> and <c>akka.persistence.snapshot-store.files</c>) and set <c>akka.persistence.log.folder</c>.
     /// </summary>
-    public static Config DefaultConfig { get; } = ConfigurationFactory.FromResource("Akka.Persistence.Log.reference.conf", typeof(LogPersistence).Assembly);
+    public static Config DefaultConfig { get; } = ConfigurationFactory.FromResource(
+        "Akka.Persistence.Log.reference.conf", typeof(LogPersistence).Assembly);
 }

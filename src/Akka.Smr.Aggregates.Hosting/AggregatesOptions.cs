@@ -77,7 +77,8 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
         if (InMemory || DataFolder is not null)
         {
             section.Add("group.journal-plugin-id", InMemory ? "akka.persistence.journal.inmem" : "akka.persistence.journal.log");
-            section.Add("group.snapshot-plugin-id", InMemory ? "akka.persistence.snapshot-store.inmem" : "akka.persistence.snapshot-store.files");
+            section.Add(
+                "group.snapshot-plugin-id", InMemory ? "akka.persistence.snapshot-store.inmem" : "akka.persistence.snapshot-store.files");
         }
 
         section.Add("group.allow-volatile-journal", InMemory ? true : null);

@@ -30,7 +30,8 @@ public static class AkkaSmrAggregatesHostingExtensions
     /// <param name="configure">Sets the options. Values in HOCON under <c>akka.smr.regions.NAME</c> need not be repeated.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithAggregates<TAggregate>(
-        this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null, Action<AggregatesOptions>? configure = null)
+        this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null,
+        Action<AggregatesOptions>? configure = null)
         where TAggregate : AggregateBase
     {
         var options = new AggregatesOptions();
@@ -45,7 +46,8 @@ public static class AkkaSmrAggregatesHostingExtensions
             if (hasRole && !options.InMemory)
                 StorageCheck.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
             SharedStorage.ApplyDataFolder((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
-            registry.Register<TAggregate>(smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
+            registry.Register<TAggregate>(
+                smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
         });
     }
 
@@ -62,7 +64,8 @@ public static class AkkaSmrAggregatesHostingExtensions
     /// <param name="configure">Sets the options, in particular the nodes to contact: <see cref="AggregatesProxyOptions.Members"/>.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithAggregatesProxy<TKey>(
-        this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null, Action<AggregatesProxyOptions>? configure = null)
+        this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null,
+        Action<AggregatesProxyOptions>? configure = null)
     {
         var options = new AggregatesProxyOptions();
         configure?.Invoke(options);

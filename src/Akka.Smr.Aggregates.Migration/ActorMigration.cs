@@ -38,7 +38,8 @@ public sealed class ActorMigration
     /// The read journal of the old journal, for example <c>PersistenceQuery.Get(system).ReadJournalFor&lt;SqlReadJournal&gt;(...)</c>.
     /// </param>
     /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's default.</param>
-    public ActorMigration(ActorSystem system, IActorRef region, IPastAdapter adapter, ICurrentEventsByPersistenceIdQuery journal, string snapshotPlugin = "")
+    public ActorMigration(
+        ActorSystem system, IActorRef region, IPastAdapter adapter, ICurrentEventsByPersistenceIdQuery journal, string snapshotPlugin = "")
         : this(system, region, adapter, journal, snapshotPlugin, journalPlugin: null)
     {
     }
@@ -80,22 +81,26 @@ public sealed class ActorMigration
     /// <exception cref="SmrCommandFailedException">
     /// The aggregate refused the import, because it was created by a command or an event handler threw. The message gives the reason.
     /// </exception>
-    public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) => Migrate(persistenceId, isLast: false, cancellationToken);
+    public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) =>
+        Migrate(persistenceId, isLast: false, cancellationToken);
 
     /// <summary>
     /// Copies the remaining events and lets the aggregate accept commands. The actor must have stopped on all nodes. Events that it
     /// persists later are not imported, and make the next call of this method fail.
     /// </summary>
     /// <inheritdoc cref="Copy(string, CancellationToken)" />
-    public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) => Migrate(persistenceId, isLast: true, cancellationToken);
+    public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) =>
+        Migrate(persistenceId, isLast: true, cancellationToken);
 
     /// <summary>As <see cref="Copy(string, CancellationToken)"/>, for many actors.</summary>
     /// <returns>The number of newly copied events. A small number means that it is time to switch over.</returns>
-    public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MigrateAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
+    public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) =>
+        await MigrateAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
 
     /// <summary>As <see cref="Finish(string, CancellationToken)"/>, for many actors.</summary>
     /// <returns>The number of newly copied events.</returns>
-    public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MigrateAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
+    public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) =>
+        await MigrateAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
 
     private async Task<long> MigrateAll(IEnumerable<string> persistenceIds, bool isLast, CancellationToken cancellationToken)
     {
@@ -123,7 +128,8 @@ public sealed class ActorMigration
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
         if (lastImported == 0)
-            lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, 0, cancellationToken).ConfigureAwait(false), id, 0, cancellationToken).ConfigureAwait(false);
+            lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, 0, cancellationToken).ConfigureAwait(false), id,
+                0, cancellationToken).ConfigureAwait(false);
         lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
         while (await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false) is { } found)
         {
@@ -140,7 +146,8 @@ public sealed class ActorMigration
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
             return endedMeanwhile;
-        lastImported = await SendImport(id, new ImportEvents(lastImported, []) { IsComplete = true }, cancellationToken).ConfigureAwait(false);
+        lastImported = await SendImport(id, new ImportEvents(lastImported, []) { IsComplete = true }, cancellationToken)
+            .ConfigureAwait(false);
         return _lastImported[persistenceId] = lastImported;
     }
 
@@ -163,9 +170,11 @@ public sealed class ActorMigration
         return _lastImported[persistenceId] = imported;
     }
 
-    private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken) => found is null
+    private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken) =>
+        found is null
         ? lastImported
-        : await SendImport(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) }, cancellationToken).ConfigureAwait(false);
+        : await SendImport(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) },
+            cancellationToken).ConfigureAwait(false);
 
     private async Task<long> ImportJournalEvents(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)
     {
@@ -181,9 +190,15 @@ public sealed class ActorMigration
             if (envelope.SequenceNr > expected)
             {
                 lastImported = await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
-                lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false), id, lastImported, cancellationToken).ConfigureAwait(false);
+                lastImported = await ImportSnapshot(
+                    await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false),
+                    id,
+                    lastImported,
+                    cancellationToken).ConfigureAwait(false);
                 if (lastImported < envelope.SequenceNr - 1)
-                    throw new MissingPastException($"Events {lastImported + 1} to {envelope.SequenceNr - 1} of {persistenceId} are neither in the journal nor in a snapshot.");
+                    throw new MissingPastException(
+                        $"Events {lastImported + 1} to {envelope.SequenceNr - 1} of {persistenceId} are neither in the journal nor in "
+                        + $"a snapshot.");
                 if (lastImported >= envelope.SequenceNr)
                     continue;
             }
@@ -197,7 +212,8 @@ public sealed class ActorMigration
         return await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<long> ImportJournalEvents(string id, long lastImported, List<ImportedEvent> events, CancellationToken cancellationToken)
+    private async Task<long> ImportJournalEvents(
+        string id, long lastImported, List<ImportedEvent> events, CancellationToken cancellationToken)
     {
         if (events.Count == 0)
             return lastImported;
@@ -218,12 +234,14 @@ public sealed class ActorMigration
         {
             var half = import.Events.Count / 2;
             await SendImport(id, new ImportEvents(import.After, [.. import.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
-            return await SendImport(id, new ImportEvents(import.After + half, [.. import.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
+            return await SendImport(id, new ImportEvents(import.After + half, [.. import.Events.Skip(half)]), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge)
         {
             var what = import.Snapshot is null ? $"Event {import.After + 1}" : "The snapshot";
-            throw new SmrRejectedException(rejected.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
+            throw new SmrRejectedException(
+                rejected.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
         }
     }
 
@@ -236,7 +254,9 @@ public sealed class ActorMigration
             {
                 return await _region.Ask<long>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception transient) when (transient is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
+            catch (Exception transient)
+                when (transient is SmrUnknownOutcomeException
+                    or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
             {
                 await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
             }
@@ -245,5 +265,7 @@ public sealed class ActorMigration
 
     // Journals store either ticks or milliseconds since 1970.
     private static long UtcTicksOf(long timestamp) =>
-        timestamp >= DateTime.UnixEpoch.Ticks ? timestamp : DateTime.UnixEpoch.Ticks + (Math.Max(0, timestamp) * TimeSpan.TicksPerMillisecond);
+        timestamp >= DateTime.UnixEpoch.Ticks
+            ? timestamp
+            : DateTime.UnixEpoch.Ticks + (Math.Max(0, timestamp) * TimeSpan.TicksPerMillisecond);
 }

@@ -14,11 +14,13 @@ internal sealed class SnapshotReader(ActorSystem system, string plugin)
     public async Task<SelectedSnapshot?> FindAfter(string persistenceId, long sequence, CancellationToken cancellationToken)
     {
         var wanted = new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, sequence + 1);
-        var answer = await _store.Ask<object>(new LoadSnapshot(persistenceId, wanted, long.MaxValue), AskTimeout, cancellationToken).ConfigureAwait(false);
+        var answer = await _store.Ask<object>(new LoadSnapshot(persistenceId, wanted, long.MaxValue), AskTimeout, cancellationToken)
+            .ConfigureAwait(false);
         return answer switch
         {
             LoadSnapshotResult { Snapshot: { } found } when found.Metadata.SequenceNr > sequence => found,
-            LoadSnapshotFailed failed => throw new InvalidOperationException($"The snapshot of {persistenceId} can't be read: {failed.Cause.Message}", failed.Cause),
+            LoadSnapshotFailed failed =>
+                throw new InvalidOperationException($"The snapshot of {persistenceId} can't be read: {failed.Cause.Message}", failed.Cause),
             _ => null,
         };
     }

@@ -101,11 +101,13 @@ public sealed class RegionClient
 
     /// <summary>The former name of <see cref="Drain"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Dismiss(string node, CancellationToken cancellationToken = default) => Drain(node, cancellationToken);
+    public Task<SmrResult<RegionPlan>> Dismiss(string node, CancellationToken cancellationToken = default) =>
+        Drain(node, cancellationToken);
 
     /// <summary>The former name of <see cref="Undrain"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Recall(string node, CancellationToken cancellationToken = default) => Undrain(node, cancellationToken);
+    public Task<SmrResult<RegionPlan>> Recall(string node, CancellationToken cancellationToken = default) =>
+        Undrain(node, cancellationToken);
 
     /// <summary>The former name of <see cref="GetLoad"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -34,7 +34,8 @@ public static class SmrAggregatesExtensions
     /// <returns>The region's actor reference on this node.</returns>
     /// <exception cref="ConfigurationException">The settings are invalid. The message names the key and the valid values.</exception>
     /// <exception cref="InvalidOperationException">The region already runs on this node with different settings, or as a proxy.</exception>
-    public static IActorRef StartAggregates(this Smr smr, string region, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
+    public static IActorRef StartAggregates(
+        this Smr smr, string region, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
     {
         ArgumentNullException.ThrowIfNull(smr);
         return smr.StartAggregates(RegionSettings.Create(region, smr.System.Settings.Config), aggregate, extractor, effects);
@@ -42,7 +43,8 @@ public static class SmrAggregatesExtensions
 
     /// <summary>Starts a region on this node with settings created in code, and returns its actor reference.</summary>
     /// <inheritdoc cref="StartAggregates(Smr, string, Props, IMessageExtractor, Props)" />
-    public static IActorRef StartAggregates(this Smr smr, RegionSettings settings, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
+    public static IActorRef StartAggregates(
+        this Smr smr, RegionSettings settings, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
     {
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentNullException.ThrowIfNull(settings);

@@ -45,7 +45,8 @@ internal static class FixRewriter
     private static ExpressionSyntax Parse(string code)
     {
         var parsed = SyntaxFactory.ParseExpression(code);
-        var full = parsed.DescendantNodesAndSelf().OfType<MemberAccessExpressionSyntax>().Where(name => name.ToString().StartsWith("System.", StringComparison.Ordinal));
+        var full = parsed.DescendantNodesAndSelf().OfType<MemberAccessExpressionSyntax>().Where(
+            name => name.ToString().StartsWith("System.", StringComparison.Ordinal));
         return parsed.ReplaceNodes(full, (_, name) => name.WithAdditionalAnnotations(Simplifier.Annotation));
     }
 
@@ -61,7 +62,8 @@ internal static class FixRewriter
         list ??= SyntaxFactory.ArgumentList();
         var arguments = list.Arguments.ToList();
         arguments.Insert(fix.At < 0 || fix.At > arguments.Count ? arguments.Count : fix.At, SyntaxFactory.Argument(Parse(fix.Text)));
-        var commas = Enumerable.Repeat(SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), arguments.Count - 1);
+        var commas = Enumerable.Repeat(
+            SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), arguments.Count - 1);
         return list.WithArguments(SyntaxFactory.SeparatedList(arguments, commas));
     }
 

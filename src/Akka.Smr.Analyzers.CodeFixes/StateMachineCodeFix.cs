@@ -14,7 +14,8 @@ namespace Akka.Smr.Analyzers.CodeFixes;
 public sealed class StateMachineCodeFix : CodeFixProvider
 {
     /// <inheritdoc />
-    public override ImmutableArray<string> FixableDiagnosticIds { get; } = [.. new StateMachineAnalyzer().SupportedDiagnostics.Select(descriptor => descriptor.Id)];
+    public override ImmutableArray<string> FixableDiagnosticIds { get; } =
+        [.. new StateMachineAnalyzer().SupportedDiagnostics.Select(descriptor => descriptor.Id)];
 
     /// <inheritdoc />
     public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
@@ -26,22 +27,26 @@ public sealed class StateMachineCodeFix : CodeFixProvider
             return;
         foreach (var diagnostic in context.Diagnostics)
         {
-            if (Fix.From(diagnostic.Properties) is not { } fix || root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true) is not ExpressionSyntax reported)
+            if (Fix.From(diagnostic.Properties) is not { } fix
+                || root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true) is not ExpressionSyntax reported)
                 continue;
             var old = FixRewriter.WholeOf(reported, fix);
             if (FixRewriter.Of(old, fix) is not { } replacement)
                 continue;
             var title = TitleOf(fix);
-            context.RegisterCodeFix(CodeAction.Create(title, cancellation => Apply(context.Document, root, old, replacement, cancellation), title), diagnostic);
+            context.RegisterCodeFix(
+                CodeAction.Create(title, cancellation => Apply(context.Document, root, old, replacement, cancellation), title), diagnostic);
         }
     }
 
-    private static async Task<Document> Apply(Document document, SyntaxNode root, ExpressionSyntax old, ExpressionSyntax replacement, CancellationToken cancellation)
+    private static async Task<Document> Apply(
+        Document document, SyntaxNode root, ExpressionSyntax old, ExpressionSyntax replacement, CancellationToken cancellation)
     {
         var model = await document.GetSemanticModelAsync(cancellation).ConfigureAwait(false);
         var isCultureInfoInScope = model?.LookupNamespacesAndTypes(old.SpanStart, name: "CultureInfo").IsEmpty == false;
         var changed = root.ReplaceNode(old, replacement);
-        return document.WithSyntaxRoot(isCultureInfoInScope || !replacement.ToString().Contains(Usings.Globalization) ? changed : Usings.Add(changed));
+        return document.WithSyntaxRoot(
+            isCultureInfoInScope || !replacement.ToString().Contains(Usings.Globalization) ? changed : Usings.Add(changed));
     }
 
     private static string TitleOf(Fix fix)

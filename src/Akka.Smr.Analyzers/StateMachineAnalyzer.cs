@@ -26,7 +26,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(Report.Machine) is null)
                 return;
-            var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, start.Options.AnalyzerConfigOptionsProvider.GlobalOptions));
+            var findings = new ProjectDiagnostics(
+                start.Compilation, HasCultures(start.Compilation, start.Options.AnalyzerConfigOptionsProvider.GlobalOptions));
             start.RegisterSemanticModelAction(file =>
             {
                 foreach (var diagnostic in findings.In(file.SemanticModel.SyntaxTree, file.CancellationToken))
@@ -40,5 +41,6 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
     /// </summary>
     private static bool HasCultures(Compilation compilation, AnalyzerConfigOptions options) =>
         compilation.Options.OutputKind is OutputKind.DynamicallyLinkedLibrary or OutputKind.NetModule
-        || !options.TryGetValue(InvariantGlobalization, out var isInvariant) || !string.Equals(isInvariant, "true", StringComparison.OrdinalIgnoreCase);
+        || !options.TryGetValue(InvariantGlobalization, out var isInvariant)
+        || !string.Equals(isInvariant, "true", StringComparison.OrdinalIgnoreCase);
 }

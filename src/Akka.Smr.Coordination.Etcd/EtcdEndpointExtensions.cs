@@ -25,7 +25,8 @@ public static class EtcdEndpointExtensions
         services.AddGrpc();
         services.TryAddSingleton<AuthInterceptor>();
         services.TryAddSingleton(static provider =>
-            EtcdServiceContextFactory.Create(provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+            EtcdServiceContextFactory.Create(
+                provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         return services
             .AddService<KvService>().AddService<WatchService>().AddService<LeaseService>().AddService<ClusterService>()
             .AddService<MaintenanceService>().AddService<AuthService>().AddService<LockService>().AddService<ElectionService>();

@@ -19,7 +19,8 @@ public sealed class EtcdServer : IExtension
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-etcd-stop", listener.Stop);
 
         // An actor system may terminate without a coordinated shutdown.
-        _ = system.WhenTerminated.ContinueWith(_ => listener.Stop(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        _ = system.WhenTerminated.ContinueWith(
+            _ => listener.Stop(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
     /// <summary>The address that the server listens on, in the format of <c>etcdctl --endpoints</c>.</summary>

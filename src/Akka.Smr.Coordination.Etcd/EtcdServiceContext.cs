@@ -14,11 +14,13 @@ namespace Akka.Smr.Coordination.Etcd;
 /// <param name="Users">The configured users; null if authentication is disabled.</param>
 /// <param name="Log">The logger for unexpected failures.</param>
 /// <param name="Stopping">Cancelled when this node stops serving, which ends all streams.</param>
-internal sealed record EtcdServiceContext(EtcdSettings Settings, GroupStore Store, GroupMembers Members, Users? Users, ILoggingAdapter Log, CancellationToken Stopping) : IDisposable
+internal sealed record EtcdServiceContext(EtcdSettings Settings, GroupStore Store, GroupMembers Members, Users? Users, ILoggingAdapter Log,
+    CancellationToken Stopping) : IDisposable
 {
     /// <summary>Creates a header with the current revision, for a response that took several steps.</summary>
     public async Task<ResponseHeader> HeaderNow(CancellationToken cancellationToken) =>
-        await Members.CompleteHeader(new ResponseHeader { Revision = await Store.Revision(cancellationToken).ConfigureAwait(false) }).ConfigureAwait(false);
+        await Members.CompleteHeader(new ResponseHeader { Revision = await Store.Revision(cancellationToken).ConfigureAwait(false) })
+            .ConfigureAwait(false);
 
     public void Dispose() => Users?.Dispose();
 }

@@ -20,7 +20,8 @@ public sealed partial class Coordination
     /// <param name="options">
     /// Session options that determine how soon an unresponsive holder loses the lock; null for the configured defaults.
     /// </param>
-    public ClusterReadWriteLock ReadWriteLock(string name, SessionOptions? options = null) => new(name, CreateSessionQueue(name, ".rw/", options));
+    public ClusterReadWriteLock ReadWriteLock(string name, SessionOptions? options = null) =>
+        new(name, CreateSessionQueue(name, ".rw/", options));
 
     /// <summary>Returns a semaphore with a fixed number of permits, each of which has at most one holder at a time.</summary>
     /// <param name="name">The name of the semaphore, shared by all of its users.</param>

@@ -10,5 +10,6 @@ public sealed partial class Coordination
     /// <param name="options">
     /// Session options that determine how soon the item of an unresponsive consumer is redelivered; null for the configured defaults.
     /// </param>
-    public ClusterQueue Queue(string name, SessionOptions? options = null) => new(this, name, CreateSessionQueue(name, ".takers/", options));
+    public ClusterQueue Queue(string name, SessionOptions? options = null) =>
+        new(this, name, CreateSessionQueue(name, ".takers/", options));
 }

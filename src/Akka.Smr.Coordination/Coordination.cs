@@ -35,15 +35,19 @@ public sealed partial class Coordination : IExtension
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);
-        var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-watches");
+        var hub = system.SystemActorOf(
+            WatchHub.Props(Store, Settings.WatchBufferBytes).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-watches");
         Changes = new ChangeReader(Store, Time, hub);
         var caches = system.SystemActorOf(
-            CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-caches");
+            CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnDispatcher(SmrDispatchers.Replicas),
+            "smr-coordination-caches");
         Keys = new KeyStore(Store, Changes, (store, keys) => new KeyCache(keys, store, Time, caches));
-        _sessionManager = system.SystemActorOf(SessionManager.Props(Store, Time, Settings.Session).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-sessions");
+        _sessionManager = system.SystemActorOf(
+            SessionManager.Props(Store, Time, Settings.Session).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-sessions");
 
         // By this phase, the users of sessions have stopped: singletons, shards and the node's cluster membership.
-        ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _sessionManager, CloseAllSessions.Instance);
+        ShutdownTasks.AskIn(
+            CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _sessionManager, CloseAllSessions.Instance);
         if (isMember)
             _ = HistoryLimitsPublisher.Publish(this);
     }

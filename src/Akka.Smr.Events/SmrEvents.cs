@@ -80,7 +80,8 @@ public static class SmrEvents
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="SmrCommandFailedException">There is no such event, or the subscription name is invalid.</exception>
     /// <exception cref="SmrRejectedException">The node is leaving, or a member runs a version that does not support events.</exception>
-    public static async Task CommitEvents(this Smr smr, string group, string subscription, Offset offset, CancellationToken cancellationToken = default)
+    public static async Task CommitEvents(
+        this Smr smr, string group, string subscription, Offset offset, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(smr);
         var (client, sequence) = (smr.Client(group), SequenceOf(offset));
@@ -99,7 +100,8 @@ public static class SmrEvents
 
     private static long SequenceOf(Offset offset) => offset is Sequence { Value: >= 0 } sequence
         ? sequence.Value
-        : throw new ArgumentException($"The offset of a group's event must be a non-negative {nameof(Sequence)}, but was {offset}.", nameof(offset));
+        : throw new ArgumentException(
+            $"The offset of a group's event must be a non-negative {nameof(Sequence)}, but was {offset}.", nameof(offset));
 
     /// <summary>Returns true on success and false for a retryable result. Throws for a permanent failure.</summary>
     internal static bool IsDone(in SmrResult<long> result) => result.Outcome switch

@@ -68,7 +68,9 @@ public static class AkkaSmrHostingExtensions
         Prepare(builder, groupName, options);
         var starter = new GroupStarter(groupName, options);
         return builder.StartActors(async (system, registry, resolver) =>
-            registry.Register<TKey>(await starter.Start(system, propsFactory(system, registry, resolver), options.Effects?.Invoke(resolver)).ConfigureAwait(false)));
+            registry.Register<TKey>(
+                await starter.Start(system, propsFactory(system, registry, resolver), options.Effects?.Invoke(resolver))
+                    .ConfigureAwait(false)));
     }
 
     /// <summary>Runs a replicated actor on this node, from the given Props.</summary>

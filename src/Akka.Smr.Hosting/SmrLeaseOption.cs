@@ -55,7 +55,12 @@ public sealed class SmrLeaseOption : LeaseOptionBase
         lease.Add("lease-operation-timeout", LeaseOperationTimeout);
         builder.AddHocon(lease.ToConfig(), HoconAddMode.Prepend);
         builder.AddHocon(
-            new ReplicatedActorOptions { Members = Members, DataFolder = DataFolder, InMemory = InMemory }.ToConfig(SmrLeaseExtensions.Group), HoconAddMode.Prepend);
+            new ReplicatedActorOptions
+            {
+                Members = Members,
+                DataFolder = DataFolder,
+                InMemory = InMemory
+            }.ToConfig(SmrLeaseExtensions.Group), HoconAddMode.Prepend);
         builder.AddHocon(SmrLease.DefaultConfiguration, HoconAddMode.Append);
 
         if (DataFolder is not null)

@@ -28,7 +28,10 @@ public readonly struct Effect
     /// <summary>The message of <see cref="EffectKind.Send"/>.</summary>
     public Envelope Envelope => (Envelope)_body!;
 
-    /// <summary>The snapshot of <see cref="EffectKind.TakeSnapshot"/>, <see cref="EffectKind.SendSnapshot"/>, <see cref="EffectKind.StageSnapshot"/> and <see cref="EffectKind.InstallSnapshot"/>.</summary>
+    /// <summary>
+    /// The snapshot of <see cref="EffectKind.TakeSnapshot"/>, <see cref="EffectKind.SendSnapshot"/>, <see cref="EffectKind.StageSnapshot"/>
+    /// and <see cref="EffectKind.InstallSnapshot"/>.
+    /// </summary>
     public SnapshotMeta Snapshot => (SnapshotMeta)_body!;
 
     /// <summary>The transfer of <see cref="EffectKind.CancelSnapshot"/>.</summary>
@@ -52,19 +55,30 @@ public readonly struct Effect
     /// </summary>
     public ReadOnlyMemory<long> Waiters { get; private init; }
 
-    /// <summary>The waiter of <see cref="EffectKind.Lost"/>, <see cref="EffectKind.ChangeDone"/> and <see cref="EffectKind.TransferDone"/>.</summary>
+    /// <summary>
+    /// The waiter of <see cref="EffectKind.Lost"/>, <see cref="EffectKind.ChangeDone"/> and <see cref="EffectKind.TransferDone"/>.
+    /// </summary>
     public long Waiter { get; private init; }
 
     /// <summary>Index and term together.</summary>
     public EntryId At { get; private init; }
 
-    /// <summary>The index of <see cref="EffectKind.ReadReady"/>, <see cref="EffectKind.Admitted"/>, <see cref="EffectKind.Lost"/>, <see cref="EffectKind.Compact"/>, <see cref="EffectKind.LeaderReady"/> and <see cref="EffectKind.ConfigurationInForce"/>.</summary>
+    /// <summary>
+    /// The index of <see cref="EffectKind.ReadReady"/>, <see cref="EffectKind.Admitted"/>, <see cref="EffectKind.Lost"/>,
+    /// <see cref="EffectKind.Compact"/>, <see cref="EffectKind.LeaderReady"/> and <see cref="EffectKind.ConfigurationInForce"/>.
+    /// </summary>
     public LogIndex Index => At.Index;
 
-    /// <summary>The term of <see cref="EffectKind.Admitted"/>, <see cref="EffectKind.Lost"/>, <see cref="EffectKind.RoleChanged"/>, <see cref="EffectKind.LeaderReady"/> and <see cref="EffectKind.LeadershipLost"/>.</summary>
+    /// <summary>
+    /// The term of <see cref="EffectKind.Admitted"/>, <see cref="EffectKind.Lost"/>, <see cref="EffectKind.RoleChanged"/>,
+    /// <see cref="EffectKind.LeaderReady"/> and <see cref="EffectKind.LeadershipLost"/>.
+    /// </summary>
     public Term Term => At.Term;
 
-    /// <summary>The peer of <see cref="EffectKind.SendSnapshot"/>, <see cref="EffectKind.CancelSnapshot"/> and <see cref="EffectKind.StageSnapshot"/>.</summary>
+    /// <summary>
+    /// The peer of <see cref="EffectKind.SendSnapshot"/>, <see cref="EffectKind.CancelSnapshot"/> and
+    /// <see cref="EffectKind.StageSnapshot"/>.
+    /// </summary>
     public Identity To { get; private init; }
 
     /// <summary>The leader as far as the replica knows, for <see cref="EffectKind.RoleChanged"/> and for refusals.</summary>
@@ -92,7 +106,8 @@ public readonly struct Effect
 
     internal static Effect Send(Envelope envelope) => new(EffectKind.Send, envelope);
 
-    internal static Effect Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters) => new(EffectKind.Apply) { Entries = entries, Waiters = waiters };
+    internal static Effect Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters) =>
+        new(EffectKind.Apply) { Entries = entries, Waiters = waiters };
 
     internal static Effect ReadReady(ReadOnlyMemory<long> waiters, LogIndex index) =>
         new(EffectKind.ReadReady) { Waiters = waiters, At = new EntryId(index, default) };
@@ -100,7 +115,8 @@ public readonly struct Effect
     internal static Effect ReadFailed(ReadOnlyMemory<long> waiters, RefusalReason reason, Identity leader) =>
         new(EffectKind.ReadFailed) { Waiters = waiters, Reason = reason, To = leader };
 
-    internal static Effect Admitted(ReadOnlyMemory<Proposal> proposals, EntryId first) => new(EffectKind.Admitted) { Proposals = proposals, At = first };
+    internal static Effect Admitted(ReadOnlyMemory<Proposal> proposals, EntryId first) =>
+        new(EffectKind.Admitted) { Proposals = proposals, At = first };
 
     internal static Effect Refused(ReadOnlyMemory<Proposal> proposals, RefusalReason reason, Identity leader) =>
         new(EffectKind.Refused) { Proposals = proposals, Reason = reason, To = leader };

@@ -26,7 +26,8 @@ internal sealed class EffectBuffer
             var effect = _effects[i];
             if (effect.Kind == EffectKind.ReadReady)
                 effect = Effect.ReadFailed(effect.Waiters, RefusalReason.Halted, default);
-            if (effect.Kind is EffectKind.Admitted or EffectKind.Refused or EffectKind.ReadFailed or EffectKind.Lost or EffectKind.ChangeDone or EffectKind.TransferDone)
+            if (effect.Kind is EffectKind.Admitted or EffectKind.Refused or EffectKind.ReadFailed or EffectKind.Lost
+                or EffectKind.ChangeDone or EffectKind.TransferDone)
                 _effects[kept++] = effect;
         }
 

@@ -9,7 +9,8 @@ namespace Akka.Smr.Raft;
 public readonly struct Input
 {
     private Input(
-        InputKind kind, long number = 0, object? body = null, ReadOnlyMemory<Proposal> proposals = default, ReadOnlyMemory<long> waiters = default, byte flag = 0)
+        InputKind kind, long number = 0, object? body = null, ReadOnlyMemory<Proposal> proposals = default,
+        ReadOnlyMemory<long> waiters = default, byte flag = 0)
     {
         Kind = kind;
         Number = number;
@@ -58,7 +59,8 @@ public readonly struct Input
     public static Input Proposed(ReadOnlyMemory<Proposal> proposals) => new(InputKind.Proposed, proposals: proposals);
 
     /// <summary>Reads have arrived. The replica owns the memory until they are answered.</summary>
-    public static Input ReadRequested(ReadOnlyMemory<long> waiters, ReadMode mode) => new(InputKind.ReadRequested, waiters: waiters, flag: (byte)mode);
+    public static Input ReadRequested(ReadOnlyMemory<long> waiters, ReadMode mode) =>
+        new(InputKind.ReadRequested, waiters: waiters, flag: (byte)mode);
 
     /// <summary>Requests a membership change. The intent describes the complete target membership.</summary>
     public static Input ChangeRequested(long waiter, MembershipIntent intent) => new(InputKind.ChangeRequested, waiter, intent);

@@ -25,7 +25,8 @@ internal sealed class Invariants
         Require(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never withdrawn");
         Require(state.Commit >= _commit, "the commit index never decreases");
         Require(state.ApplyIssued >= _issued, "no entry is applied twice");
-        Require(role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
+        Require(
+            role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
 
         // Invariants of every state.
         Require(state.Log.Base.Index <= state.Commit, "only committed entries are compacted");
@@ -82,5 +83,6 @@ internal sealed class Invariants
             throw new InvariantException($"Invariant violated: {invariant}.");
     }
 
-    public Invariants Clone(Role role) => new() { _term = _term, _vote = _vote, _commit = _commit, _issued = _issued, _last = _last, _role = _role is null ? null : role };
+    public Invariants Clone(Role role) =>
+        new() { _term = _term, _vote = _vote, _commit = _commit, _issued = _issued, _last = _last, _role = _role is null ? null : role };
 }

@@ -79,7 +79,8 @@ public sealed partial class RaftReplica
     /// or not within an election timeout.
     /// </summary>
     public int VersionReadBy(Identity member) =>
-        (_role as Leader)?.Followers.Find(member) is { } follower && follower.ContactAt + _state.Options.ElectionTimeoutMin > _state.Now.Monotonic
+        (_role as Leader)?.Followers.Find(member) is { } follower
+            && follower.ContactAt + _state.Options.ElectionTimeoutMin > _state.Now.Monotonic
             ? follower.SupportedVersion
             : 0;
 

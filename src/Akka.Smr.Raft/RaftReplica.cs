@@ -238,7 +238,8 @@ public sealed partial class RaftReplica
     /// </summary>
     private void Receive(Envelope envelope)
     {
-        if (envelope.Group != Group || envelope.To != Self || envelope.From == Self || envelope.Term < Term.Zero || envelope.Term > Term.Latest)
+        if (envelope.Group != Group || envelope.To != Self || envelope.From == Self || envelope.Term < Term.Zero
+            || envelope.Term > Term.Latest)
         {
             _state.Dropped++;
             return;

@@ -24,7 +24,9 @@ internal sealed partial class RaftState
         writer.Write(Hard.Term.Value);
         writer.WriteMember(Hard.Vote);
         writer.WriteMember(Leader);
-        writer.Write((isSticky ? 1 : 0) + (IsStalled ? 2 : 0) + (Now.Monotonic < WithholdVotesUntil ? 4 : 0) + (VoteRule.HasJustVoted(this) ? 8 : 0));
+        writer.Write(
+            (isSticky ? 1 : 0) + (IsStalled ? 2 : 0) + (Now.Monotonic < WithholdVotesUntil ? 4 : 0)
+                + (VoteRule.HasJustVoted(this) ? 8 : 0));
         writer.Write(Commit.Value);
         writer.Write(ApplyIssued.Value);
         writer.Write(Applied.Value);
@@ -35,7 +37,9 @@ internal sealed partial class RaftState
         writer.Write(Staging?.Id.Term.Value ?? -1);
         writer.WriteMember(Staging is null ? default : StagingFrom);
         writer.Write(TakingSnapshot?.Value ?? -1);
-        writer.Write((IsSnapshotRequested ? 1 : 0) + (NeedsLogSpace ? 2 : 0) + (IsSnapshotBackingOff ? 4 : 0) + (SnapshotFailures > 0 ? 8 : 0) + (IsSnapshotCorrupt ? 16 : 0));
+        writer.Write(
+            (IsSnapshotRequested ? 1 : 0) + (NeedsLogSpace ? 2 : 0) + (IsSnapshotBackingOff ? 4 : 0) + (SnapshotFailures > 0 ? 8 : 0)
+                + (IsSnapshotCorrupt ? 16 : 0));
         writer.Write(PinnedAt?.Value ?? -1);
         writer.Write(Installing?.Value ?? -1);
         writer.Write(IsCompactionDeferred ? 1 : 0);

@@ -96,7 +96,8 @@ internal sealed partial class RaftState
     /// can take one once it has applied a configuration, because no entry contains the configuration before that.
     /// </summary>
     public bool HasUnsavedEntries =>
-        ApplyIssued > SavedUpTo && ApplyIssued >= Log.Base.Index && (Snapshot is not null || Configurations.AsOf(ApplyIssued).Configuration is not null);
+        ApplyIssued > SavedUpTo && ApplyIssued >= Log.Base.Index
+            && (Snapshot is not null || Configurations.AsOf(ApplyIssued).Configuration is not null);
 
     private LogIndex SavedUpTo => Snapshot?.Id.Index ?? LogIndex.Zero;
 
@@ -105,7 +106,8 @@ internal sealed partial class RaftState
     {
         if (TakingSnapshot is not null || !(HasUnsavedEntries || IsSnapshotCorrupt) || IsSnapshotBackingOff)
             return;
-        if (!IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
+        if (!IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries
+            && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
             return;
 
         IsSnapshotRequested = false;
@@ -290,6 +292,7 @@ internal sealed partial class RaftState
         var (configurationIndex, configuration) = Configurations.AsOf(index);
         var entry = Log[index];
         return new SnapshotMeta(
-            Group, entry.Id, configuration ?? throw new InvariantException($"No configuration is known as of {index}."), configurationIndex, entry.ClusterTimeTicks, Self.Storage, 0, 0);
+            Group, entry.Id, configuration ?? throw new InvariantException($"No configuration is known as of {index}."), configurationIndex,
+            entry.ClusterTimeTicks, Self.Storage, 0, 0);
     }
 }

@@ -34,7 +34,8 @@ internal sealed partial class RaftState
 
         var start = recovered.Snapshot?.Id ?? EntryId.Zero;
         Log = new RaftLog(start);
-        Configurations = new ConfigurationHistory(recovered.Snapshot?.Configuration, recovered.Snapshot?.ConfigurationIndex ?? LogIndex.Zero);
+        Configurations = new ConfigurationHistory(
+            recovered.Snapshot?.Configuration, recovered.Snapshot?.ConfigurationIndex ?? LogIndex.Zero);
         foreach (var entry in recovered.Entries)
             Append(entry);
         Storage = new RecordWriter(recovered.LastRecord, Log.Last.Index, options.MaxRecordEntries, options.MaxRecordBytes);
@@ -150,7 +151,10 @@ internal sealed partial class RaftState
     /// The latest replicated time that this replica knows (§6.3): that of the last log entry, or a later one reported by the last leader. A
     /// new leader continues from this value, so that time passes for an idle group across leader changes (hazard 70).
     /// </summary>
-    public long ClusterTime => Math.Max(_reportedInTerm < Log.Last.Term ? 0 : _reportedClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
+    public long ClusterTime =>
+        Math.Max(
+            _reportedInTerm < Log.Last.Term ? 0 : _reportedClusterTime,
+            Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
 
     /// <summary>Sends a message in the current term.</summary>
     public void Send(Identity to, Message body) => Outbox.Send(to, Term, body, Hard, Storage);
@@ -205,7 +209,8 @@ internal sealed partial class RaftState
     }
 
     /// <summary>Advances cluster time by a period during which the group was quiesced under the last known leader.</summary>
-    public void AdvanceClusterTime(TimeSpan time) => ObserveClusterTime(ClusterTime + time.Ticks, _reportedInTerm < Log.Last.Term ? Log.Last.Term : _reportedInTerm);
+    public void AdvanceClusterTime(TimeSpan time) =>
+        ObserveClusterTime(ClusterTime + time.Ticks, _reportedInTerm < Log.Last.Term ? Log.Last.Term : _reportedInTerm);
 
     /// <summary>Records that this member is the leader of the current term.</summary>
     public void BecomeLeader()

@@ -90,7 +90,8 @@ public sealed class ReplicatedSystems : IAsyncDisposable
             if (Stopwatch.GetElapsedTime(started) > _settings.Timeout)
             {
                 throw new TimeoutException(
-                    $"No leader was elected within {_settings.Timeout}: {running.Length} of {_nodes.Length} nodes are running, and {(_nodes.Length / 2) + 1} are needed. "
+                    $"No leader was elected within {_settings.Timeout}: {running.Length} of {_nodes.Length} nodes are running, and "
+                    + $"{(_nodes.Length / 2) + 1} are needed. "
                     + $"Node status: {string.Join("; ", seen.Select(static status => status is null ? "unavailable" : $"{status.Node} is {status.Role}, leader {status.Leader ?? "unknown"}. {status.Fault}"))}");
             }
 
@@ -105,7 +106,8 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the message was executed.</exception>
     public Task<T> Ask<T>(object message)
     {
-        var node = Array.Find(_nodes, static node => node.IsRunning) ?? throw new InvalidOperationException("No node is running: call Restart first.");
+        var node = Array.Find(_nodes, static node => node.IsRunning)
+            ?? throw new InvalidOperationException("No node is running: call Restart first.");
         return node.Group.Ask<T>(message, _settings.Timeout);
     }
 
@@ -133,5 +135,6 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     }
 
     private LocalNode Find(string name) =>
-        Array.Find(_nodes, node => node.Name == name) ?? throw new ArgumentException($"There is no node '{name}', only {string.Join(", ", Nodes)}.");
+        Array.Find(_nodes, node => node.Name == name)
+            ?? throw new ArgumentException($"There is no node '{name}', only {string.Join(", ", Nodes)}.");
 }

@@ -76,5 +76,9 @@ public sealed class SimulatedClock
     }
 
     private void Record(string what, long amount) =>
-        _loop.Record(TraceKind.Node, _node, StableHash.Of(what) ^ (ulong)amount, string.Create(CultureInfo.InvariantCulture, $"clock {what} {amount}"));
+        _loop.Record(
+            TraceKind.Node,
+            _node,
+            StableHash.Of(what) ^ (ulong)amount,
+            string.Create(CultureInfo.InvariantCulture, $"clock {what} {amount}"));
 }

@@ -90,7 +90,8 @@ public sealed class SimulatedCluster
         {
             T reply => reply,
             null when default(T) is null => default!,
-            var other => throw new InvalidCastException($"{message} was answered with {other?.GetType().ToString() ?? "null"}, but {typeof(T)} was expected."),
+            var other => throw new InvalidCastException(
+                $"{message} was answered with {other?.GetType().ToString() ?? "null"}, but {typeof(T)} was expected."),
         };
     }
 
@@ -177,7 +178,8 @@ public sealed class SimulatedCluster
     public void LoseDisk(string node)
     {
         if (Nodes.Count < 3)
-            throw new InvalidOperationException($"A cluster of {Nodes.Count} nodes cannot lose a disk without losing acknowledged data. Use at least three nodes.");
+            throw new InvalidOperationException(
+                $"A cluster of {Nodes.Count} nodes cannot lose a disk without losing acknowledged data. Use at least three nodes.");
         RunUntil(() => _parts.Operator.MayLoseDisk);
         _parts.Operator.LoseDisk(World[node]);
     }

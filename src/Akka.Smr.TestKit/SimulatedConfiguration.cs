@@ -78,7 +78,8 @@ internal static class SimulatedConfiguration
             {{Plugins<SimulatedSnapshotStore>(given, "snapshot-store", TimeSpan.FromSeconds(20))}}
             """);
         var endpoint = ConfigurationFactory.ParseString($$"""akka.remote.dot-netty.tcp { hostname = "{{node}}", port = 2552 }""");
-        return own.WithFallback(ConfigurationFactory.ParseString(Overrides)).WithFallback(given).WithFallback(endpoint).WithFallback(Defaults);
+        return own.WithFallback(ConfigurationFactory.ParseString(Overrides)).WithFallback(given).WithFallback(endpoint)
+            .WithFallback(Defaults);
     }
 
     /// <summary>

@@ -91,7 +91,8 @@ public sealed class SimulatedGroup
         {
             T answer => answer,
             Status.Failure failure => throw failure.Cause,
-            var other => throw new InvalidCastException($"{message} was answered with a {other.GetType()}, but a {typeof(T)} was expected."),
+            var other =>
+                throw new InvalidCastException($"{message} was answered with a {other.GetType()}, but a {typeof(T)} was expected."),
         };
     }
 

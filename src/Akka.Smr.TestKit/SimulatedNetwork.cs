@@ -84,7 +84,8 @@ public sealed class SimulatedNetwork
 
     /// <summary>The ends of connections that <paramref name="process"/> holds.</summary>
     internal List<ConnectionEnd> EndsOf(Incarnation process) =>
-        [.. _connections.SelectMany(IEnumerable<ConnectionEnd> (connection) => [connection.Client, connection.Server]).Where(end => end.Process == process)];
+        [.. _connections.SelectMany(IEnumerable<ConnectionEnd> (connection) => [connection.Client, connection.Server]).Where(
+            end => end.Process == process)];
 
     /// <summary>Releases the segments that were held on these links.</summary>
     internal void Resume(IReadOnlyList<Link> links)

@@ -192,7 +192,8 @@ public sealed class SimulatedNode
     {
         var process = _process is { State: not NodeState.Down } ? $", started {_starts}x, {_process.Parked.Count} parked" : "";
         var disk = $"disk{(Disk.IsStalled ? " stalled" : "")}{(Disk.IsFull ? " full" : "")}";
-        return $"{Name}: {State}{process}; {disk}, {Disk.Journal.Pending} journal writes and {Disk.Snapshots.Pending} snapshot writes pending";
+        return $"{Name}: {State}{process}; {disk}, {Disk.Journal.Pending} journal writes and {Disk.Snapshots.Pending} snapshot "
+            + $"writes pending";
     }
 
     /// <summary>Returns the delay of the thread that runs the turn with this priority; usually zero.</summary>

@@ -105,10 +105,20 @@ public sealed class AccountTests
     [Fact]
     public void Invalid_declaration_is_reported_at_construction()
     {
-        Assert.Contains("no default value", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<WithoutState>()).Message, StringComparison.Ordinal);
-        Assert.Contains("declared twice", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Doubled>()).Message, StringComparison.Ordinal);
-        Assert.Contains("can't be used", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Unreadable>()).Message, StringComparison.Ordinal);
-        Assert.Contains("Timers", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Timed>()).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "no default value",
+            Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<WithoutState>()).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "declared twice",
+            Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Doubled>()).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "can't be used",
+            Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Unreadable>()).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "Timers", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Timed>()).Message, StringComparison.Ordinal);
     }
 
     private sealed class Misused : Aggregate<int>

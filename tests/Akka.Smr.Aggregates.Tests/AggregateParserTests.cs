@@ -29,7 +29,8 @@ public sealed class AggregateParserTests
     private static readonly Gen<long> Ticks = Gen.Long[0, DateTime.MaxValue.Ticks];
 
     private static readonly Gen<ShardPart> Parts =
-        Gen.Select(Ids, Bytes, static (id, stored) => (id, (ReadOnlyMemory<byte>)stored)).Array[0, 3].Select(static all => new ShardPart(all));
+        Gen.Select(Ids, Bytes, static (id, stored) => (id, (ReadOnlyMemory<byte>)stored)).Array[0, 3].Select(
+            static all => new ShardPart(all));
 
     private static readonly Gen<AggregateEnvelope> Envelopes = Gen.Select(
         Ids, Bytes, Text, Natural, Gen.Int[0, 5], static AggregateEnvelope (id, message, key, born, kind) => kind switch
@@ -63,12 +64,15 @@ public sealed class AggregateParserTests
         Natural.Array[3], Gen.Int, Ids.Array[0, 2], Gen.Bool, Bytes,
         static (numbers, calls, timers, isArriving, state) => new AggregateRecord(
             numbers[0],
-            new AggregateMetadata(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { LastImported = numbers[2], IsImporting = isArriving },
+            new AggregateMetadata(
+                numbers[1], calls, timers.Length == 0 ? null : [.. timers])
+            { LastImported = numbers[2], IsImporting = isArriving },
             state));
 
     private static readonly Gen<TransferPayload> Payloads = Gen.Select(
         Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new TransferPayload(
-            version, new TransferBatch(new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", index, 0, sessions)], calls),
+            version, new TransferBatch(
+                new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", index, 0, sessions)], calls),
                 part, sessions));
 
     private static readonly Gen<RegionNode> Nodes =
@@ -111,7 +115,8 @@ public sealed class AggregateParserTests
 
     [Fact]
     public void Reading_the_slice_of_a_damaged_envelope_never_throws() => NeverThrows(
-        Envelopes.Select(envelope => UserPayload.Encode(_system.Serialization, envelope)), static bytes => AggregateEnvelopeCodec.SliceOf(bytes));
+        Envelopes.Select(envelope => UserPayload.Encode(_system.Serialization, envelope)), static bytes =>
+            AggregateEnvelopeCodec.SliceOf(bytes));
 
     [Fact]
     public void Aggregate_round_trips() =>
@@ -131,11 +136,13 @@ public sealed class AggregateParserTests
         () => _records.Read(AggregateRecordCodec.MarkAsPreviousVersion(_records.Write(new AggregateRecord(1, default, new byte[1])))));
 
     [Fact]
-    public void Transfer_payload_round_trips() => ForAll(Payloads, static payload => Assert.Equal(Describe(payload), Describe(TransferPayload.Read(payload.Write()))));
+    public void Transfer_payload_round_trips() =>
+        ForAll(Payloads, static payload => Assert.Equal(Describe(payload), Describe(TransferPayload.Read(payload.Write()))));
 
     [Fact]
     public void Damaged_transfer_payload_is_read_or_refused() =>
-        ToleratesDamage<SerializationException>(Payloads.Select(static payload => payload.Write()), static bytes => TransferPayload.Read(bytes));
+        ToleratesDamage<SerializationException>(
+            Payloads.Select(static payload => payload.Write()), static bytes => TransferPayload.Read(bytes));
 
     [Fact]
     public void Packed_plan_round_trips() =>
@@ -166,7 +173,11 @@ public sealed class AggregateParserTests
         ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Record }).ToList()),
         TransferPayload payload => Json(payload) + Describe(payload.Aggregates),
         AggregateRecord stored =>
-            Json(stored with { Bytes = null, Metadata = stored.Metadata with { Timers = stored.Metadata.Timers?.WithComparer(StringComparer.Ordinal) } }),
+            Json(stored with
+            {
+                Bytes = null,
+                Metadata = stored.Metadata with { Timers = stored.Metadata.Timers?.WithComparer(StringComparer.Ordinal) }
+            }),
         _ => Json(value),
     };
 

@@ -30,7 +30,10 @@ public sealed class GroupTests : IAsyncLifetime
         // The plugin may have been initialized before the aggregate serializer is bound.
         Smr.Get(_system);
         AggregateSerializer.Bind(_system);
-        _shard = Smr.Get(_system).Start("shard", ShardMachine.Props(Props.Create<Account>(), new ShardOptions()), ShardMachine.Effects(Props.Create(() => new Postman())));
+        _shard = Smr.Get(_system).Start(
+            "shard",
+            ShardMachine.Props(Props.Create<Account>(), new ShardOptions()),
+            ShardMachine.Effects(Props.Create(() => new Postman())));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -77,7 +80,9 @@ public sealed class GroupTests : IAsyncLifetime
             var text = ((Remind)call.Message).Text;
             if (text == "fail" && call.Attempt == 1)
                 throw new InvalidOperationException("It rains.");
-            Sender.Tell(text == "fail" && call.Attempt == 2 ? new Status.Failure(new InvalidOperationException("It still rains.")) : new Reminded($"{text} by {GetType().Name}"));
+            Sender.Tell(text == "fail" && call.Attempt == 2
+                ? new Status.Failure(new InvalidOperationException("It still rains."))
+                : new Reminded($"{text} by {GetType().Name}"));
         });
     }
 }

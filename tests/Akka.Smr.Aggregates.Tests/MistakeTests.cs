@@ -21,7 +21,8 @@ public sealed class MistakeTests(OneSystem one)
     [Fact]
     public void Comparer_lost_in_serialization_is_reported()
     {
-        var lost = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(Props.Create(() => new Party(true)), system: one.System));
+        var lost = Assert.Throws<InvalidOperationException>(
+            () => AggregateTest.Of(Props.Create(() => new Party(true)), system: one.System));
 
         Assert.StartsWith("Room.Guests.Names loses its comparer", lost.Message, StringComparison.Ordinal);
         Assert.Empty(new InMemoryShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.DefinitionWarnings);
@@ -32,7 +33,8 @@ public sealed class MistakeTests(OneSystem one)
         1,
         world =>
         {
-            var config = ConfigurationFactory.ParseString("""akka.smr { node-name = n1, regions.rooms { members = ["n1=akka.tcp://sim@n1:2552"], shards = 4 } }""");
+            var config = ConfigurationFactory.ParseString(
+                """akka.smr { node-name = n1, regions.rooms { members = ["n1=akka.tcp://sim@n1:2552"], shards = 4 } }""");
             var smr = Smr.Get(world.AddNode("n1", config.WithFallback(SimulatedGroup.NodeSettings)).Start());
             var rooms = smr.StartAggregates("rooms", Props.Create(() => new Party(true)));
 
@@ -45,7 +47,10 @@ public sealed class MistakeTests(OneSystem one)
 
     [Fact]
     public void Upgrade_from_a_type_other_than_the_old_state_is_reported() =>
-        Assert.EndsWith("Write Upgrade<CountV2>.", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Mistaken>(system: one.System)).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Write Upgrade<CountV2>.",
+            Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Mistaken>(system: one.System)).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void Failed_upgrade_reports_the_aggregate_id()
@@ -55,7 +60,10 @@ public sealed class MistakeTests(OneSystem one)
         shard.Run(new AggregateCommand("odd", new Count(-1)));
         shard.SwitchTo(3);
 
-        Assert.StartsWith("The aggregate odd can't be upgraded: It never was negative.", Assert.Throws<InvalidOperationException>(() => shard.Save()).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The aggregate odd can't be upgraded: It never was negative.",
+            Assert.Throws<InvalidOperationException>(() => shard.Save()).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,7 +94,10 @@ public sealed class MistakeTests(OneSystem one)
         var shard = new LoggedShard(one.System, Props.Create<Retrier>(), 1);
         shard.Run("a", new Count(1));
 
-        Assert.Contains("the timer \"1:aretry\"", Assert.Throws<UnknownCommandException>(() => shard.AdvanceTime(seconds: 6)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the timer \"1:aretry\"",
+            Assert.Throws<UnknownCommandException>(() => shard.AdvanceTime(seconds: 6)).Message,
+            StringComparison.Ordinal);
     }
 
     internal sealed record Guests(ImmutableSortedSet<string> Names, ImmutableDictionary<string, int> Seats);
@@ -105,7 +116,9 @@ public sealed class MistakeTests(OneSystem one)
     {
         public Party(bool ignoresCase)
             : base(new Room(
-                new Guests(ImmutableSortedSet.Create<string>(ignoresCase ? StringComparer.OrdinalIgnoreCase : null), ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1)) =>
+                new Guests(
+                    ImmutableSortedSet.Create<string>(ignoresCase ? StringComparer.OrdinalIgnoreCase : null),
+                    ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1)) =>
             Query<Count>((state, _) => state.Size);
     }
 

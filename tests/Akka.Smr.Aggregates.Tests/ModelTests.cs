@@ -16,7 +16,10 @@ public sealed class ModelTests(OneSystem one)
 {
     private const int Steps = 600;
 
-    public static TheoryData<int> Seeds => Environment.GetEnvironmentVariable("SMR_SEED") is { } seed ? [int.Parse(seed, CultureInfo.InvariantCulture)] : [.. Enumerable.Range(1, 8)];
+    public static TheoryData<int> Seeds =>
+        Environment.GetEnvironmentVariable("SMR_SEED") is { } seed
+            ? [int.Parse(seed, CultureInfo.InvariantCulture)]
+            : [.. Enumerable.Range(1, 8)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

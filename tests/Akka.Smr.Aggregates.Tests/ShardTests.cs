@@ -68,7 +68,9 @@ public sealed class ShardTests(OneSystem one)
 
         var events = shard.TakeEvents();
         Assert.Equal(["a1", "b1", "a2", "a3", "a4", "a1"], events.Select(happened => $"{happened.AggregateId}{happened.Sequence}"));
-        Assert.Equal([new Deposited(5000), new Deposited(1), new Withdrawn(7), new Held("x", 7), events[4].Event, new Deposited(2)], events.Select(happened => happened.Event));
+        Assert.Equal(
+            [new Deposited(5000), new Deposited(1), new Withdrawn(7), new Held("x", 7), events[4].Event, new Deposited(2)],
+            events.Select(happened => happened.Event));
         Assert.Equal(["money", "large"], events[0].Tags);
         Assert.Equal(["money"], events[2].Tags);
         Assert.Empty(events[3].Tags);
@@ -84,7 +86,8 @@ public sealed class ShardTests(OneSystem one)
             shard.Run(new AggregateCommand($"{i}", new Deposit(i)));
         var digest = shard.Digest();
         var parts = new List<byte[]>();
-        foreach (var part in shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second)))
+        foreach (var part in shard.Copy.Declared.Take(
+            part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second)))
         {
             parts.Add(part);
             shard.Run(new AggregateCommand($"{parts.Count}", new Close()));
@@ -103,16 +106,26 @@ public sealed class ShardTests(OneSystem one)
     public void Envelope_with_an_unhandled_message_is_rejected()
     {
         var handlers = one.Shard<Account>().Copy.Definition.Handlers;
-        Assert.Equal("System.String is not handled here.", handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", "b")));
-        Assert.EndsWith("GetBalance is a query here.", handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", new GetBalance())), StringComparison.Ordinal);
-        Assert.EndsWith("Deposit is a command here.", handlers.Find(typeof(AggregateQuery))!.ValidationError(new AggregateQuery("a", new Deposit(1))), StringComparison.Ordinal);
+        Assert.Equal(
+            "System.String is not handled here.", handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", "b")));
+        Assert.EndsWith(
+            "GetBalance is a query here.",
+            handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", new GetBalance())),
+            StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Deposit is a command here.",
+            handlers.Find(typeof(AggregateQuery))!.ValidationError(new AggregateQuery("a", new Deposit(1))),
+            StringComparison.Ordinal);
         Assert.Null(handlers.Find(typeof(AggregateQuery))!.ValidationError(new AggregateQuery("a", new GetBalance())));
-        Assert.Contains(handlers.Describe(), handled => handled.TypeName.StartsWith(typeof(GetBalance).FullName!, StringComparison.Ordinal) && handled.IsQuery);
+        Assert.Contains(handlers.Describe(), handled =>
+            handled.TypeName.StartsWith(typeof(GetBalance).FullName!, StringComparison.Ordinal) && handled.IsQuery);
     }
 
     [Fact]
     public void Actor_that_is_not_an_aggregate_is_refused() =>
-        Assert.Contains("derive it from Aggregate<TState>", Assert.Throws<InvalidOperationException>(() => new InMemoryShard(one.System, Props.Create<Nothing>(), new ShardOptions())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "derive it from Aggregate<TState>", Assert.Throws<InvalidOperationException>(() =>
+                new InMemoryShard(one.System, Props.Create<Nothing>(), new ShardOptions())).Message, StringComparison.Ordinal);
 
     private sealed class Alarm : Aggregate<int>
     {

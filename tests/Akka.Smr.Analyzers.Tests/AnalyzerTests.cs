@@ -40,8 +40,10 @@ public sealed class AnalyzerTests
         var diagnostics = await new UserProject(("Machine.cs", Machine), ("Till.cs", Till)).Compiles().Diagnostics();
         Assert.Equal(
             [
-                "'Decimal.ToString()' depends on the culture of the node: pass CultureInfo.InvariantCulture (call path: Command<Buy> -> Till.Take() -> Receipt.For())",
-                "'DateTime.UtcNow' returns a different time on each replica: use Apply.UtcNow, or Apply.ClusterTime for durations (call path: Command<Buy> -> Till.Take() -> Receipt.For())",
+                "'Decimal.ToString()' depends on the culture of the node: pass CultureInfo.InvariantCulture (call path: Command<Buy> -> "
+                + "Till.Take() -> Receipt.For())",
+                "'DateTime.UtcNow' returns a different time on each replica: use Apply.UtcNow, or Apply.ClusterTime for durations (call "
+                + "path: Command<Buy> -> Till.Take() -> Receipt.For())",
             ],
             diagnostics.Select(diagnostic => diagnostic.GetMessage(null)));
     }
@@ -49,8 +51,14 @@ public sealed class AnalyzerTests
     [Fact]
     public async Task Diagnostic_in_an_initializer_advises_a_fixed_initial_value()
     {
-        var diagnostic = Assert.Single(await new UserProject(("Machine.cs", Machine.Replace("public Shop", "private readonly Guid _id = Guid.NewGuid();\npublic Shop", StringComparison.Ordinal)), ("Till.cs", "public static class Till { public static object? Take(Buy buy) => null; }")).Compiles().Diagnostics());
-        Assert.Equal("'Guid.NewGuid()' returns a different GUID on each replica: start with a fixed value, and set it in a command", diagnostic.GetMessage(null));
+        var diagnostic = Assert.Single(
+            await new UserProject(
+                ("Machine.cs", Machine.Replace(
+                    "public Shop", "private readonly Guid _id = Guid.NewGuid();\npublic Shop", StringComparison.Ordinal)),
+                ("Till.cs", "public static class Till { public static object? Take(Buy buy) => null; }")).Compiles().Diagnostics());
+        Assert.Equal(
+            "'Guid.NewGuid()' returns a different GUID on each replica: start with a fixed value, and set it in a command",
+            diagnostic.GetMessage(null));
     }
 
     [Fact]
@@ -63,7 +71,9 @@ public sealed class AnalyzerTests
             }
             """;
         var diagnostic = Assert.Single(await new UserProject(("Till.cs", code)).Compiles().Diagnostics());
-        Assert.Equal("'DateTime.UtcNow' returns a different time on each replica: compute the new state from the old state only, and do the rest in a command", diagnostic.GetMessage(null));
+        Assert.Equal(
+            "'DateTime.UtcNow' returns a different time on each replica: compute the new state from the old state only, and do the rest "
+            + "in a command", diagnostic.GetMessage(null));
         Assert.Empty(diagnostic.Properties);
     }
 
@@ -79,11 +89,16 @@ public sealed class AnalyzerTests
     [InlineData(OutputKind.DynamicallyLinkedLibrary, "true", 2)]
     public async Task Culture_rules_apply_unless_an_executable_uses_invariant_globalization(OutputKind kind, string isInvariant, int count)
     {
-        var project = new UserProject(kind, ("Machine.cs", Machine), ("Till.cs", Till), ("Program.cs", "public static class Program { public static void Main() { } }")).Compiles();
+        var project = new UserProject(
+            kind,
+            ("Machine.cs", Machine),
+            ("Till.cs", Till),
+            ("Program.cs", "public static class Program { public static void Main() { } }")).Compiles();
         Assert.Equal(count, (await project.With("InvariantGlobalization", isInvariant).Diagnostics()).Length);
     }
 
     [Fact]
     public async Task Pragma_suppresses_a_diagnostic_in_code_called_from_another_file() => Assert.Single(
-        await new UserProject(("Machine.cs", Machine), ("Till.cs", "#pragma warning disable SMR0001\n" + Till)).Compiles().Diagnostics(), diagnostic => !diagnostic.IsSuppressed);
+        await new UserProject(("Machine.cs", Machine), ("Till.cs", "#pragma warning disable SMR0001\n" + Till)).Compiles().Diagnostics(),
+        diagnostic => !diagnostic.IsSuppressed);
 }

@@ -21,30 +21,47 @@ public sealed class CodeFixTests
     [InlineData("return _random.Next();", "return _random.Next();")]
     [InlineData("return command.Amount.ToString();", "return command.Amount.ToString(CultureInfo.InvariantCulture);")]
     [InlineData("return command.Amount.ToString(\"N2\");", "return command.Amount.ToString(\"N2\", CultureInfo.InvariantCulture);")]
-    [InlineData("return $\"{command.Text}: {command.Amount:N2}\";", "return string.Create(CultureInfo.InvariantCulture, $\"{command.Text}: {command.Amount:N2}\");")]
+    [InlineData(
+        "return $\"{command.Text}: {command.Amount:N2}\";",
+        "return string.Create(CultureInfo.InvariantCulture, $\"{command.Text}: {command.Amount:N2}\");")]
     [InlineData("return \"costs \" + command.Amount;", "return \"costs \" + command.Amount.ToString(CultureInfo.InvariantCulture);")]
-    [InlineData("return \"costs \" + (command.Amount + 1);", "return \"costs \" + (command.Amount + 1).ToString(CultureInfo.InvariantCulture);")]
-    [InlineData("return string.Format(\"{0}\", command.Amount);", "return string.Format(CultureInfo.InvariantCulture, \"{0}\", command.Amount);")]
-    [InlineData("return new StringBuilder().Append($\"{command.Amount}\").ToString();", "return new StringBuilder().Append(CultureInfo.InvariantCulture, $\"{command.Amount}\").ToString();")]
+    [InlineData(
+        "return \"costs \" + (command.Amount + 1);", "return \"costs \" + (command.Amount + 1).ToString(CultureInfo.InvariantCulture);")]
+    [InlineData(
+        "return string.Format(\"{0}\", command.Amount);", "return string.Format(CultureInfo.InvariantCulture, \"{0}\", command.Amount);")]
+    [InlineData(
+        "return new StringBuilder().Append($\"{command.Amount}\").ToString();",
+        "return new StringBuilder().Append(CultureInfo.InvariantCulture, $\"{command.Amount}\").ToString();")]
     [InlineData("return decimal.Parse(command.Text);", "return decimal.Parse(command.Text, CultureInfo.InvariantCulture);")]
-    [InlineData("return double.TryParse(command.Text, out var value) ? value : 0;", "return double.TryParse(command.Text, CultureInfo.InvariantCulture, out var value) ? value : 0;")]
+    [InlineData(
+        "return double.TryParse(command.Text, out var value) ? value : 0;",
+        "return double.TryParse(command.Text, CultureInfo.InvariantCulture, out var value) ? value : 0;")]
     [InlineData("return Convert.ToDecimal(command.Text);", "return Convert.ToDecimal(command.Text, CultureInfo.InvariantCulture);")]
     [InlineData("return command.Text?.ToUpper();", "return command.Text?.ToUpperInvariant();")]
     [InlineData("return char.ToLower(command.Text[0]);", "return char.ToLowerInvariant(command.Text[0]);")]
     [InlineData("return command.Text.StartsWith(\"a\");", "return command.Text.StartsWith(\"a\", StringComparison.Ordinal);")]
     [InlineData("return string.Compare(command.Text, \"a\");", "return string.Compare(command.Text, \"a\", StringComparison.Ordinal);")]
     [InlineData("return command.Text.CompareTo(\"a\");", "return string.CompareOrdinal(command.Text, \"a\");")]
-    [InlineData("return command.Text.Equals(\"a\", StringComparison.CurrentCulture);", "return command.Text.Equals(\"a\", StringComparison.Ordinal);")]
+    [InlineData(
+        "return command.Text.Equals(\"a\", StringComparison.CurrentCulture);",
+        "return command.Text.Equals(\"a\", StringComparison.Ordinal);")]
     [InlineData("return _map.Keys.OrderBy(key => key).ToList();", "return _map.Keys.OrderBy(key => key, StringComparer.Ordinal).ToList();")]
     [InlineData("_list.Sort();", "_list.Sort(StringComparer.Ordinal);")]
     [InlineData("return new SortedSet<string>();", "return new SortedSet<string>(StringComparer.Ordinal);")]
-    [InlineData("SortedDictionary<string, int> all = []; return all;", "SortedDictionary<string, int> all = new(StringComparer.Ordinal); return all;")]
-    [InlineData("return ImmutableSortedSet<string>.Empty.Add(\"a\");", "return ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).Add(\"a\");")]
-    [InlineData("return ImmutableSortedDictionary<string, int>.Empty;", "return ImmutableSortedDictionary<string, int>.Empty.WithComparers(StringComparer.Ordinal);")]
+    [InlineData(
+        "SortedDictionary<string, int> all = []; return all;",
+        "SortedDictionary<string, int> all = new(StringComparer.Ordinal); return all;")]
+    [InlineData(
+        "return ImmutableSortedSet<string>.Empty.Add(\"a\");",
+        "return ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).Add(\"a\");")]
+    [InlineData(
+        "return ImmutableSortedDictionary<string, int>.Empty;",
+        "return ImmutableSortedDictionary<string, int>.Empty.WithComparers(StringComparer.Ordinal);")]
     public async Task Code_fix_rewrites_the_handler(string before, string after)
     {
         var project = Handler.Of(before).Compiles();
-        Assert.Equal(project.Files[0].Text.Replace(before, after, StringComparison.Ordinal), await CodeFixRunner.ApplyAll(project, "Machine.cs"));
+        Assert.Equal(
+            project.Files[0].Text.Replace(before, after, StringComparison.Ordinal), await CodeFixRunner.ApplyAll(project, "Machine.cs"));
     }
 
     [Fact]
@@ -61,7 +78,8 @@ public sealed class CodeFixTests
                 public Machine() => Command<string>(text => double.Parse(text));
             }
             """;
-        var after = before.Replace("using System.Text", "using System.Globalization;\nusing System.Text", StringComparison.Ordinal).Replace("(text))", "(text, CultureInfo.InvariantCulture))", StringComparison.Ordinal);
+        var after = before.Replace("using System.Text", "using System.Globalization;\nusing System.Text", StringComparison.Ordinal).Replace(
+            "(text))", "(text, CultureInfo.InvariantCulture))", StringComparison.Ordinal);
         Assert.Equal(after.ReplaceLineEndings("\n"), await CodeFixRunner.ApplyAll(new UserProject(("Machine.cs", before)), "Machine.cs"));
     }
 
@@ -79,21 +97,27 @@ public sealed class CodeFixTests
         var project = Club(type, value);
         var diagnostics = await project.Diagnostics();
         Assert.Equal(["SMR0012", "SMR0012"], diagnostics.Select(diagnostic => diagnostic.Id));
-        Assert.All(diagnostics, diagnostic => Assert.Contains("keep a list that the handler sorts", diagnostic.GetMessage(null), StringComparison.Ordinal));
+        Assert.All(diagnostics, diagnostic =>
+            Assert.Contains("keep a list that the handler sorts", diagnostic.GetMessage(null), StringComparison.Ordinal));
         Assert.Equal(project.Files[0].Text, await CodeFixRunner.ApplyAll(project, "Club.cs"));
     }
 
     [Theory]
     [InlineData("ImmutableList<string>", "[.. \"a b\".Split(' ').Order()]", "[.. \"a b\".Split(' ').Order(StringComparer.Ordinal)]")]
-    [InlineData("IReadOnlyList<string>", "ImmutableSortedSet<string>.Empty.ToList()", "ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).ToList()")]
+    [InlineData(
+        "IReadOnlyList<string>",
+        "ImmutableSortedSet<string>.Empty.ToList()",
+        "ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).ToList()")]
     public async Task Comparer_fix_is_offered_for_a_sort_that_the_aggregate_does_not_store(string type, string before, string after) =>
         Assert.Equal(Club(type, after).Files[0].Text, await CodeFixRunner.ApplyAll(Club(type, before), "Club.cs"));
 
     [Fact]
     public async Task Comparer_fix_is_offered_for_a_state_machine_in_a_project_with_an_aggregate()
     {
-        var project = new UserProject(Club("SortedSet<string>", "null!").Files[0], Handler.Of("return new SortedSet<string>();").Files[0]).Compiles();
-        Assert.Contains("new SortedSet<string>(StringComparer.Ordinal)", await CodeFixRunner.ApplyAll(project, "Machine.cs"), StringComparison.Ordinal);
+        var project = new UserProject(Club("SortedSet<string>", "null!").Files[0], Handler.Of("return new SortedSet<string>();").Files[0])
+            .Compiles();
+        Assert.Contains(
+            "new SortedSet<string>(StringComparer.Ordinal)", await CodeFixRunner.ApplyAll(project, "Machine.cs"), StringComparison.Ordinal);
     }
 
     /// <summary>Replicated random numbers exist only in command handlers, and <c>Apply</c> exists only in the state machine.</summary>

@@ -122,14 +122,16 @@ public sealed class RuleTests
     [InlineData("foreach (var pair in _map) { if (pair.Value == command.Count) return pair.Key; } return null;")]
     [InlineData("foreach (var pair in _map) { var own = new List<int>(); own.Add(pair.Value); _map[pair.Key] = own.Count; }")]
     [InlineData("return new Reply(command.Map.Select(pair => pair.Key).ToList());")]
-    [InlineData("var sums = new Dictionary<string, int>(); foreach (var text in _list) sums[text] = 1; return new Reply(sums.Keys.ToList());")]
+    [InlineData(
+        "var sums = new Dictionary<string, int>(); foreach (var text in _list) sums[text] = 1; return new Reply(sums.Keys.ToList());")]
     [InlineData("_set.UnionWith(_map.Keys); _set.ExceptWith(command.Map.Keys);")]
     [InlineData("return $\"job-{command.Count} {command.Text} {Color.Red} {Guid.Empty}\" + command.Count;")]
     [InlineData("return command.Amount.ToString(CultureInfo.InvariantCulture) + command.Time.ToString(\"O\");")]
     [InlineData("return string.Create(CultureInfo.InvariantCulture, $\"{command.Amount}\");")]
     [InlineData("return FormattableString.Invariant($\"{command.Amount}\");")]
     [InlineData("return decimal.Parse(command.Text, CultureInfo.InvariantCulture) + int.Parse(command.Text);")]
-    [InlineData("return command.Text.Contains(\"a\") && command.Text.StartsWith('a') && command.Text.EndsWith(\"a\", StringComparison.Ordinal);")]
+    [InlineData(
+        "return command.Text.Contains(\"a\") && command.Text.StartsWith('a') && command.Text.EndsWith(\"a\", StringComparison.Ordinal);")]
     [InlineData("return new SortedSet<string>(_set, StringComparer.Ordinal);")]
     [InlineData("return command.Time.Kind == DateTimeKind.Local ? null : command.Time;")]
     [InlineData("lock (_map) { return _map.Count; }")]

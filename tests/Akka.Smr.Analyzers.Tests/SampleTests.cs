@@ -7,7 +7,8 @@ namespace Akka.Smr.Analyzers.Tests;
 /// <summary>Tests realistic state machines. The analyzer must report exactly the diagnostics that their comments list.</summary>
 public sealed class SampleTests
 {
-    public static TheoryData<string> Samples => [.. Directory.GetFileSystemEntries(Folder()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Samples =>
+        [.. Directory.GetFileSystemEntries(Folder()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
     [Theory]
     [MemberData(nameof(Samples))]

@@ -19,7 +19,8 @@ internal static class AggregatesBenchmark
     public static async Task Run(string[] words)
     {
         var options = new Options(words, "ids", "shards", "clients", "compile", "seconds", "runs", "kills", "rows", "folder", "postgres");
-        var loads = options.Numbers("clients", 64, 1024).Select(clients => new Workload(Target.Group, clients, Slots: Math.Max(1, options.Number("ids", 10_000) / clients))).ToList();
+        var loads = options.Numbers("clients", 64, 1024)
+            .Select(clients => new Workload(Target.Group, clients, Slots: Math.Max(1, options.Number("ids", 10_000) / clients))).ToList();
         using var shared = new Processes(options.Folder);
         var systems = new List<SystemUnderTest>();
         try
@@ -34,7 +35,8 @@ internal static class AggregatesBenchmark
 
             Console.WriteLine(Report.Head);
             foreach (var load in loads)
-                await Write(systems, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
+                await Write(
+                    systems, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
             foreach (var system in systems)
                 await Kill(system, options.Number("kills", 3));
         }
@@ -47,7 +49,8 @@ internal static class AggregatesBenchmark
         // The warm-up activates every aggregate and lets JIT compilation finish.
         async Task Start(string name, NodeKind kind, string[] settings)
         {
-            var nodes = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
+            var nodes = await Deployment.Start(
+                kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
             systems.Add(new SystemUnderTest(name, nodes));
             await nodes.Reach(Probed);
             await WarmUp.Of(nodes.Nodes, loads[0], options.Seconds("compile", 90));
@@ -70,7 +73,10 @@ internal static class AggregatesBenchmark
         foreach (var row in medians)
             Console.WriteLine(Report.LineOf(row));
         foreach (var rival in medians.Skip(1).Where(static row => row.What != LedHere))
-            Findings.AtLeast(string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"), medians[0].PerSecond / rival.PerSecond, 1);
+            Findings.AtLeast(
+                string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"),
+                medians[0].PerSecond / rival.PerSecond,
+                1);
     }
 
     /// <summary>
@@ -86,7 +92,9 @@ internal static class AggregatesBenchmark
             await killed.Kill();
             await system.Nodes.Reach(Probed, killed);
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{system.Name}: {Probed} aggregates have all answered {Stopwatch.GetElapsedTime(at).TotalSeconds:0.00} s after {killed.Options.Name} was killed"));
+                CultureInfo.InvariantCulture,
+                $"{system.Name}: {Probed} aggregates have all answered {Stopwatch.GetElapsedTime(at).TotalSeconds:0.00} s after "
+                + $"{killed.Options.Name} was killed"));
             system.Nodes.Restart(killed);
         }
 

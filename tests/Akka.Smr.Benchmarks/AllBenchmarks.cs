@@ -17,7 +17,8 @@ internal static class AllBenchmarks
         string[] folder = ["--folder", options.Folder];
         (string Verb, Func<string[], Task> Run, string[] Words)[] all =
         [
-            ("load", LoadBenchmark.Run, [.. folder, "--rows", "disk,alone,writes,reads,sizes,variants,growth,rivals,rest,restart", "--json", options.Text("json") ?? "load.json", "--html", options.Text("html") ?? "load.html"]),
+            ("load", LoadBenchmark.Run, [.. folder, "--rows", "disk,alone,writes,reads,sizes,variants,growth,rivals,rest,restart", "--json",
+                options.Text("json") ?? "load.json", "--html", options.Text("html") ?? "load.html"]),
             ("failover", FailoverBenchmark.Run, [.. folder, "--seconds", "3"]),
             ("idle", IdleBenchmark.Run, folder),
             ("recover", RecoveryBenchmark.Run, folder),
@@ -38,7 +39,8 @@ internal static class AllBenchmarks
             }
 
             await Findings.Save(file);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"---- {verb} took {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s"));
+            Console.WriteLine(
+                string.Create(CultureInfo.InvariantCulture, $"---- {verb} took {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s"));
         }
 
         await Findings.PrintTable(file);

@@ -30,13 +30,16 @@ internal static class FailoverBenchmark
         return gaps;
     }
 
-    private static async Task<List<double>> Repeat(Deployment deployment, string what, int times, int clients, TimeSpan watched, Func<NodeProcess, Task> end)
+    private static async Task<List<double>> Repeat(
+        Deployment deployment, string what, int times, int clients, TimeSpan watched, Func<NodeProcess, Task> end)
     {
         var gaps = new List<double>();
         for (var time = 0; time < times; time++)
             gaps.Add(await Once(deployment, clients, watched, end));
         gaps.Sort();
-        Console.WriteLine($"the leader {what} {times} times; nobody wrote for {gaps[0]:N0} ms at best, {gaps[gaps.Count / 2]:N0} ms in the median, {gaps[^1]:N0} ms at worst");
+        Console.WriteLine(
+            $"the leader {what} {times} times; nobody wrote for {gaps[0]:N0} ms at best, {gaps[gaps.Count / 2]:N0} ms in the median, "
+            + $"{gaps[^1]:N0} ms at worst");
         Console.WriteLine($"  all, in ms: {string.Join(' ', gaps.Select(gap => $"{gap:0}"))}");
         return gaps;
     }

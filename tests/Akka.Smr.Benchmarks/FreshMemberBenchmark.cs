@@ -41,7 +41,8 @@ internal static class FreshMemberBenchmark
         var term = (await leader.Status()).Term;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{initialMembers.Count} members, a state of {grown.State / 1e6:N0} MB, {WritingClients} clients: {before.PerSecond:N0} writes a second, p99 {before.Latencies.Quantile(0.99):N0} us; an entry of the log takes {perEntry:N0} bytes of heap"));
+            $"{initialMembers.Count} members, a state of {grown.State / 1e6:N0} MB, {WritingClients} clients: {before.PerSecond:N0} writes "
+            + $"a second, p99 {before.Latencies.Quantile(0.99):N0} us; an entry of the log takes {perEntry:N0} bytes of heap"));
 
         var watch = MemoryWatch.Start(leader);
         var start = Stopwatch.GetTimestamp();
@@ -52,17 +53,26 @@ internal static class FreshMemberBenchmark
         var fresh = deployment.StartJoining("n4");
         var watches = (Leader: MemoryWatch.Start(leader), Fresh: MemoryWatch.Start(fresh));
         start = Stopwatch.GetTimestamp();
-        var isAdded = await initialMembers.First(node => node != leader).Ask<bool>(new NodeRequest(Verb.AddMember, Member: "n4", Address: fresh.Options.Address));
+        var isAdded = await initialMembers.First(node => node != leader).Ask<bool>(
+            new NodeRequest(Verb.AddMember, Member: "n4", Address: fresh.Options.Address));
         var end = (await leader.Status()).Commit;
         var has = await Deployment.WaitFor(fresh, status => status.Applied >= end);
-        PrintResult($"a fresh member has it, {(has.Snapshot > 0 ? "by snapshot" : "BY LOG")}, and {(isAdded ? "counts," : "DOES NOT COUNT,")}", start, initialMembers, await Deployment.Samples(initialMembers), before);
+        PrintResult(
+            $"a fresh member has it, {(has.Snapshot > 0 ? "by snapshot" : "BY LOG")}, and {(isAdded ? "counts," : "DOES NOT COUNT,")}",
+            start,
+            initialMembers,
+            await Deployment.Samples(initialMembers),
+            before);
         PrintResult("the leader, sending it", await watches.Leader.Stop(), perEntry);
         PrintResult("the fresh member", await watches.Fresh.Stop(), perEntry);
         await Deployment.StopLoad(initialMembers);
         var now = await leader.Status();
         var elections = now.Term - term;
         Findings.AtMost("a fresh member: elections", elections, 0);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {elections} elections meanwhile{(now.Role == "Leader" ? "" : ", SO THAT THESE ARE NOT THE FIGURES OF A LEADER")}"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"  {elections} elections meanwhile{(now.Role == "Leader" ? "" : ", SO THAT THESE ARE NOT THE FIGURES OF A LEADER")}"));
     }
 
     private static async Task Fill(NodeProcess node, int megabytes)
@@ -95,7 +105,9 @@ internal static class FreshMemberBenchmark
         var meanwhile = LoadSample.Sum(samples);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{what} after {Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s; {meanwhile.PerSecond:N0} writes a second meanwhile ({meanwhile.PerSecond / before.PerSecond:P0}), p99 {meanwhile.Latencies.Quantile(0.99):N0} us, {meanwhile.Failures} failed; largest of {nodes.Count} processes {meanwhile.WorkingSet / 1e6:N0} MB"));
+            $"{what} after {Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s; {meanwhile.PerSecond:N0} writes a second meanwhile "
+            + $"({meanwhile.PerSecond / before.PerSecond:P0}), p99 {meanwhile.Latencies.Quantile(0.99):N0} us, {meanwhile.Failures} "
+            + $"failed; largest of {nodes.Count} processes {meanwhile.WorkingSet / 1e6:N0} MB"));
         Findings.AtLeast($"writes to those before, until {what.Split(',')[0]}", meanwhile.PerSecond / before.PerSecond, MinWriteRatio);
     }
 
@@ -105,7 +117,9 @@ internal static class FreshMemberBenchmark
         var log = perEntry * worst.LogEntries;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"  {who}: at most {(worst.Beside - log) / 1e6:N1} MB of heap beside a state of {worst.State / 1e6:N0} MB and a log of {log / 1e6:N0} MB ({worst.LogEntries:N0} entries), of {samples.Count} full collections; the process has had {samples.Max(sample => sample.WorkingSet) / 1e6:N0} MB"));
+            $"  {who}: at most {(worst.Beside - log) / 1e6:N1} MB of heap beside a state of {worst.State / 1e6:N0} MB and a log of "
+            + $"{log / 1e6:N0} MB ({worst.LogEntries:N0} entries), of {samples.Count} full collections; the process has had "
+            + $"{samples.Max(sample => sample.WorkingSet) / 1e6:N0} MB"));
         Findings.AtMost($"heap beside state and log, {who}", (worst.Beside - log) / 1e6, MaxMegabytes, "MB");
     }
 }

@@ -41,8 +41,13 @@ internal static class GroupsBenchmark
         await one.Reach(slots: 1);
         var started = Stopwatch.GetTimestamp();
         using var many = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(groups), .. settings]);
-        await (kind == NodeKind.Group ? Task.WhenAll(many.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups)))) : many.Reach(groups));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name}: {groups} have started and done a command after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
+        await (kind == NodeKind.Group
+            ? Task.WhenAll(many.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups))))
+            : many.Reach(groups));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{name}: {groups} have started and done a command after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
 
         await Task.Delay(options.Seconds("settle", 60));
         var before = (One: CpuOf(one), Many: CpuOf(many));
@@ -51,11 +56,13 @@ internal static class GroupsBenchmark
         var (memory, withOne) = (await MegabytesOf(many), await MegabytesOf(one));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{name} at rest, a node with {groups}: {cpu:0.00} % of a core, {memory.All:0} MB, {memory.Live:0} of them live objects; with one: {ofOne:0.00} %, {withOne.All:0} MB, {withOne.Live:0}"));
+            $"{name} at rest, a node with {groups}: {cpu:0.00} % of a core, {memory.All:0} MB, {memory.Live:0} of them live objects; with "
+            + $"one: {ofOne:0.00} %, {withOne.All:0} MB, {withOne.Live:0}"));
         return (cpu - ofOne, memory.All - withOne.All);
     }
 
-    private static TimeSpan CpuOf(Deployment nodes) => nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;
+    private static TimeSpan CpuOf(Deployment nodes) =>
+        nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;
 
     private static async Task<(double All, double Live)> MegabytesOf(Deployment nodes)
     {

@@ -14,10 +14,15 @@ internal static class GrowthBenchmark
     public static async Task Run(string[] words)
     {
         var options = new Options(words, "ids", "bytes", "clients", "compile", "runs", "folder");
-        Console.WriteLine($"{"",-8}{"bytes",8}{"seconds",9}{"per second",12}{"p50 ms",9}{"p99 ms",9}{"p99.9 ms",10}{"max ms",9}{"failed",8}");
+        Console.WriteLine(
+            $"{"",-8}{"bytes",8}{"seconds",9}{"per second",12}{"p50 ms",9}{"p99 ms",9}{"p99.9 ms",10}{"max ms",9}{"failed",8}");
         foreach (var bytes in options.Numbers("bytes", 128, 2048))
         {
-            using var region = await Deployment.Start(NodeKind.Region, options.Folder, 3, [NodeOptions.WithShards(1), NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log")]);
+            using var region = await Deployment.Start(
+                NodeKind.Region,
+                options.Folder,
+                3,
+                [NodeOptions.WithShards(1), NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log")]);
             var (clients, ids) = (options.Number("clients", 16), options.Number("ids", 10_000));
             await Deployment.StartLoad(region.Nodes, new Workload(Target.Group, clients, Slots: ids / clients, Bytes: bytes));
             for (var written = 0L; written < 2 * ids; written += (await Sample()).Latencies.Total)

@@ -27,13 +27,19 @@ internal static class IdleBenchmark
         foreach (var (node, cpu) in deployment.Nodes.Zip(before))
         {
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{node.Options.Name}: {(node.Cpu - cpu) / time * 100,6:0.00} % of a core, {node.WorkingSet / 1e6,6:0} MB"));
+                CultureInfo.InvariantCulture,
+                $"{node.Options.Name}: {(node.Cpu - cpu) / time * 100,6:0.00} % of a core, {node.WorkingSet / 1e6,6:0} MB"));
         }
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"a link, both ways, in a second: {traffic.Bytes:N0} bytes on the wire, {traffic.Payload:N0} of them in {traffic.Packets:0.0} packets"));
-        Findings.AtMost("idle: CPU of the busiest node", deployment.Nodes.Zip(before, (node, cpu) => (node.Cpu - cpu) / time * 100).Max(), 1, "% of a core");
+            $"a link, both ways, in a second: {traffic.Bytes:N0} bytes on the wire, {traffic.Payload:N0} of them in "
+            + $"{traffic.Packets:0.0} packets"));
+        Findings.AtMost(
+            "idle: CPU of the busiest node",
+            deployment.Nodes.Zip(before, (node, cpu) => (node.Cpu - cpu) / time * 100).Max(),
+            1,
+            "% of a core");
         Findings.AtMost("idle: memory of the largest node", deployment.Nodes.Max(node => node.WorkingSet) / 1e6, 150, "MB");
         Findings.AtMost("idle: bytes a second on a link, both ways", traffic.Bytes, 2_000);
     }
@@ -45,16 +51,21 @@ internal static class IdleBenchmark
     public static async Task Compare(Deployment group, Deployment cluster, Deployment alone, TimeSpan settle, TimeSpan time)
     {
         await Task.Delay(settle);
-        (string What, Deployment Nodes)[] kinds = [("of the group", group), ("of a cluster without the plugin", cluster), ("in no cluster", alone)];
+        (string What, Deployment Nodes)[] kinds =
+            [("of the group", group), ("of a cluster without the plugin", cluster), ("in no cluster", alone)];
         var before = Array.ConvertAll(kinds, kind => CpuOf(kind.Nodes));
         await Task.Delay(time);
-        var costs = kinds.Zip(before, (kind, cpu) => (kind.What, Percent: (CpuOf(kind.Nodes) - cpu) / time * 100, Memory: MegabytesOf(kind.Nodes))).ToList();
+        var costs = kinds.Zip(before, (kind, cpu) =>
+            (kind.What, Percent: (CpuOf(kind.Nodes) - cpu) / time * 100, Memory: MegabytesOf(kind.Nodes))).ToList();
         foreach (var (what, percent, memory) in costs)
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"at rest, a node {what}: {percent:0.00} % of a core, {memory:0} MB"));
-        Findings.Add([Goal.CpuAtRest.Measured(costs[0].Percent - costs[1].Percent), Goal.MemoryAtRest.Measured(costs[0].Memory - costs[1].Memory)]);
+            Console.WriteLine(
+                string.Create(CultureInfo.InvariantCulture, $"at rest, a node {what}: {percent:0.00} % of a core, {memory:0} MB"));
+        Findings.Add(
+            [Goal.CpuAtRest.Measured(costs[0].Percent - costs[1].Percent), Goal.MemoryAtRest.Measured(costs[0].Memory - costs[1].Memory)]);
     }
 
-    private static TimeSpan CpuOf(Deployment nodes) => nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;
+    private static TimeSpan CpuOf(Deployment nodes) =>
+        nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;
 
     private static double MegabytesOf(Deployment nodes) => nodes.Nodes.Average(node => node.WorkingSet) / 1e6;
 }

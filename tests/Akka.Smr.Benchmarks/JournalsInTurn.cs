@@ -27,11 +27,13 @@ internal static class JournalsInTurn
         foreach (var actors in (int[])[1, 32])
         {
             var place = Directory.CreateDirectory(Path.Combine(folder, $"journals-in-turn-{Environment.ProcessId}-{actors}")).FullName;
-            var embedded = ConfigurationFactory.ParseString($"akka.persistence {{ log.folder = \"{place}\", journal.plugin = akka.persistence.journal.log }}");
+            var embedded = ConfigurationFactory.ParseString(
+                $"akka.persistence {{ log.folder = \"{place}\", journal.plugin = akka.persistence.journal.log }}");
             Side[] sides =
             [
                 new("embedded", embedded.WithFallback(LogPersistence.DefaultConfig), actors),
-                new("Akka.Persistence.Sql", sqlite(Path.Combine(place, "journal.db")).WithFallback(SqlPersistence.DefaultConfiguration), actors),
+                new("Akka.Persistence.Sql", sqlite(Path.Combine(place, "journal.db")).WithFallback(SqlPersistence.DefaultConfiguration),
+                    actors),
             ];
             for (var turn = 0; turn < Turns; turn++)
             {
@@ -72,7 +74,8 @@ internal static class JournalsInTurn
             _latencies.Sort();
             var (p50, p99) = (_latencies[_latencies.Count / 2], _latencies[_latencies.Count * 99 / 100]);
             Console.WriteLine(
-                $"{name,-28}{actors,8}{_latencies.Count / _time.TotalSeconds,14:N0}{p50.TotalMicroseconds,7:N0} us{p99.TotalMicroseconds,7:N0} us{_processor.TotalMicroseconds / _latencies.Count,7:N0} us");
+                $"{name,-28}{actors,8}{_latencies.Count / _time.TotalSeconds,14:N0}{p50.TotalMicroseconds,7:N0} "
+                + $"us{p99.TotalMicroseconds,7:N0} us{_processor.TotalMicroseconds / _latencies.Count,7:N0} us");
         }
 
         private static async Task<List<TimeSpan>> Ask(IActorRef actor, long started, TimeSpan turn)

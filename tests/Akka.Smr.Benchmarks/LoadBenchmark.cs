@@ -22,13 +22,15 @@ internal static class LoadBenchmark
     // Defaults. Later arguments override them.
     private static readonly string[] RowsOfGoals = ["--rows", "disk,alone,writes,reads,rivals,rest,restart,failover"];
     private static readonly string[] Quick =
-        ["--clients", "1,64", "--compile", "2", "--warm-up", "0", "--seconds", "1", "--runs", "1", "--settle", "1", "--rest", "1", "--starts", "1", "--times", "1"];
+        ["--clients", "1,64", "--compile", "2", "--warm-up", "0", "--seconds", "1", "--runs", "1", "--settle", "1", "--rest", "1",
+            "--starts", "1", "--times", "1"];
 
     public static async Task Run(string[] words)
     {
         var options = new Options(
             [.. RowsOfGoals, .. words.Contains("--quick") ? Quick : [], .. words.Where(word => word != "--quick")],
-            "clients", "bytes", "nodes", "compile", "warm-up", "seconds", "runs", "rows", "rivals", "journal", "folder", "json", "html", "settle", "rest", "starts", "times");
+            "clients", "bytes", "nodes", "compile", "warm-up", "seconds", "runs", "rows", "rivals", "journal", "folder", "json", "html",
+            "settle", "rest", "starts", "times");
         var journal = NodeConfiguration.Journal(options.Text("journal") ?? "log");
         var rivals = RivalSet.Wanted(options);
         var rounds = new LoadRounds(options, journal);

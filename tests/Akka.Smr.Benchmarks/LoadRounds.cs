@@ -102,7 +102,10 @@ internal sealed class LoadRounds
                 Begin();
             using var group = await Deployment.Start(_options.Folder, count, _journal);
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
-            await Measure(RowNames.WritesOf(count), await LeaderFirst(group), new Workload(Target.Group, _clients[^Math.Min(2, _clients.Length)], Bytes: Bytes));
+            await Measure(
+                RowNames.WritesOf(count),
+                await LeaderFirst(group),
+                new Workload(Target.Group, _clients[^Math.Min(2, _clients.Length)], Bytes: Bytes));
         }
     }
 
@@ -124,7 +127,8 @@ internal sealed class LoadRounds
         if (_options.IsWanted("writes"))
             yield return clients => Measure(RowNames.Writes, nodes, new Workload(Target.Group, clients, Bytes: Bytes));
         if (_options.IsWanted("reads"))
-            yield return clients => Measure(RowNames.Linearizable, nodes, new Workload(Target.Group, clients, Bytes: Bytes, ReadPercent: 100));
+            yield return clients =>
+                Measure(RowNames.Linearizable, nodes, new Workload(Target.Group, clients, Bytes: Bytes, ReadPercent: 100));
     }
 
     private IEnumerable<Func<int, Task>> TurnsOf(Deployment? plain)
@@ -143,7 +147,8 @@ internal sealed class LoadRounds
         {
             yield return async clients => Add(await rivalSet.Measure(name, rival => rival.Write(_measurement, clients, Bytes)));
             if (name == RivalSet.Etcd && _options.IsWanted("etcd"))
-                yield return async clients => Add(await rivalSet.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, clients, Bytes)));
+                yield return async clients =>
+                    Add(await rivalSet.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, clients, Bytes)));
         }
     }
 
@@ -151,11 +156,15 @@ internal sealed class LoadRounds
     private async Task Variants(NodeProcess[] nodes)
     {
         await Measure(RowNames.WritesElsewhere, [nodes[1], nodes[0], .. nodes[2..]], new Workload(Target.Group, 1, Bytes: Bytes));
-        await Measure(RowNames.Local, nodes, new Workload(Target.Group, TypicalClients, Bytes: Bytes, ReadPercent: 100, Consistency: ReadConsistency.Local));
+        await Measure(
+            RowNames.Local,
+            nodes,
+            new Workload(Target.Group, TypicalClients, Bytes: Bytes, ReadPercent: 100, Consistency: ReadConsistency.Local));
         await Measure(RowNames.Mixed, nodes, new Workload(Target.Group, TypicalClients, Bytes: Bytes, ReadPercent: 90));
     }
 
-    private async Task Measure(string what, IReadOnlyList<NodeProcess> nodes, Workload workload) => Add(await _measurement.Of(what, nodes, [], workload));
+    private async Task Measure(string what, IReadOnlyList<NodeProcess> nodes, Workload workload) =>
+        Add(await _measurement.Of(what, nodes, [], workload));
 
     private void Begin()
     {

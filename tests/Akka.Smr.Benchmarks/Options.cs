@@ -27,7 +27,8 @@ internal sealed class Options
 
     public TimeSpan Seconds(string name, int defaultValue) => TimeSpan.FromSeconds(Number(name, defaultValue));
 
-    public int[] Numbers(string name, params int[] defaultValue) => _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : defaultValue;
+    public int[] Numbers(string name, params int[] defaultValue) =>
+        _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : defaultValue;
 
     /// <summary>Returns true if the given part of a benchmark should run. All parts run unless <c>--rows</c> selects some.</summary>
     public bool IsWanted(string rows) => Text("rows") is not { } wanted || wanted.Split(',').Contains(rows);

@@ -26,7 +26,8 @@ internal sealed class RaftCoreBenchmark
     /// <summary>Creates a group and elects a leader.</summary>
     public RaftCoreBenchmark(RaftOptions options)
     {
-        var members = Enumerable.Range(1, 3).Select(id => new Member(new Identity(new MemberId(id), new StorageId(100 + id)), MemberRole.Voter));
+        var members = Enumerable.Range(1, 3).Select(
+            id => new Member(new Identity(new MemberId(id), new StorageId(100 + id)), MemberRole.Voter));
         var configuration = Raft.Membership.Configuration.Create(members);
         var group = new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 1);
         var founding = SnapshotMeta.Founding(group, configuration);
@@ -84,7 +85,8 @@ internal sealed class RaftCoreBenchmark
         var bytes = (GC.GetAllocatedBytesForCurrentThread() - allocated) / (double)commands;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"batches of {batch,2}: {commands / elapsed,12:N0} commands/s  {(bench._steps - steps) / elapsed,12:N0} steps/s  {commands / busy,12:N0} commands per second of processor time  {bytes,8:N0} bytes allocated per command"));
+            $"batches of {batch,2}: {commands / elapsed,12:N0} commands/s  {(bench._steps - steps) / elapsed,12:N0} steps/s  "
+            + $"{commands / busy,12:N0} commands per second of processor time  {bytes,8:N0} bytes allocated per command"));
     }
 
     private static void MeasureAge(double seconds)
@@ -108,7 +110,8 @@ internal sealed class RaftCoreBenchmark
         var ratio = (manyTime / manySteps) / (fewTime / fewSteps);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"a step: {1e9 * fewTime / fewSteps:N0} ns with 1,000 retained entries, {1e9 * manyTime / manySteps:N0} ns with 1,000,000: {ratio:N2} times"));
+            $"a step: {1e9 * fewTime / fewSteps:N0} ns with 1,000 retained entries, {1e9 * manyTime / manySteps:N0} ns with 1,000,000: "
+            + $"{ratio:N2} times"));
     }
 
     private double Time(Proposal[] proposals, double seconds, ref long steps)

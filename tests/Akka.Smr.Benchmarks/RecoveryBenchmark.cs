@@ -16,7 +16,8 @@ internal static class RecoveryBenchmark
 
     // Snapshots are disabled, because the benchmark measures replaying a long log.
     private static readonly string[] NoSnapshots =
-        ["snapshot-after-records = 100000000", "raft.snapshot-after-entries = 100000000", "raft.snapshot-after-bytes = 2 GiB", "raft.max-log-bytes = 2 GiB"];
+        ["snapshot-after-records = 100000000", "raft.snapshot-after-entries = 100000000", "raft.snapshot-after-bytes = 2 GiB",
+            "raft.max-log-bytes = 2 GiB"];
 
     public static async Task Run(string[] words)
     {
@@ -40,8 +41,13 @@ internal static class RecoveryBenchmark
         var one = deployment.Nodes.First(node => node != leader);
         var records = (await Deployment.Samples([one]))[0].Cost.Records;
         var end = (await leader.Status()).Commit;
-        var (_, time) = await Restart(deployment, one, end, string.Create(CultureInfo.InvariantCulture, $"one node, {end:N0} entries in {records:N0} records"));
-        Findings.AtMost(string.Create(CultureInfo.InvariantCulture, $"restart after {commands:N0} commands of {WritingClients} clients"), time.TotalSeconds, 10, "s");
+        var (_, time) = await Restart(
+            deployment, one, end, string.Create(CultureInfo.InvariantCulture, $"one node, {end:N0} entries in {records:N0} records"));
+        Findings.AtMost(
+            string.Create(CultureInfo.InvariantCulture, $"restart after {commands:N0} commands of {WritingClients} clients"),
+            time.TotalSeconds,
+            10,
+            "s");
 
         foreach (var node in deployment.Nodes)
             await node.Kill();
@@ -58,7 +64,8 @@ internal static class RecoveryBenchmark
     /// </summary>
     private static async Task FromOneClient(string folder, int due)
     {
-        using var deployment = await Deployment.Start(folder, 3, string.Create(CultureInfo.InvariantCulture, $"snapshot-after-records = {due}"));
+        using var deployment = await Deployment.Start(
+            folder, 3, string.Create(CultureInfo.InvariantCulture, $"snapshot-after-records = {due}"));
         var leader = await deployment.WaitForLeader();
         var one = deployment.Nodes.First(node => node != leader);
         await Deployment.Samples([one]);
@@ -69,13 +76,17 @@ internal static class RecoveryBenchmark
         var records = (await Deployment.Samples([one]))[0].Cost.Records;
         var status = await leader.Status();
         (one, var time) = await Restart(
-            deployment, one, status.Commit, string.Create(CultureInfo.InvariantCulture, $"one node, {records:N0} records of one client since the last snapshot, at {status.Snapshot},"));
+            deployment, one, status.Commit,
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"one node, {records:N0} records of one client since the last snapshot, at {status.Snapshot},"));
         Findings.AtMost("restart after any time of a single client", time.TotalSeconds, 5, "s");
 
         await Deployment.StartLoad(deployment.Nodes, new Workload(Target.Group, 1));
         status = await Deployment.WaitFor(one, status => status.Snapshot > 0);
         await Deployment.StopLoad(deployment.Nodes);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  no restart reads more: its next snapshot came at entry {status.Snapshot:N0}"));
+        Console.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"  no restart reads more: its next snapshot came at entry {status.Snapshot:N0}"));
     }
 
     private static async Task<(NodeProcess Node, TimeSpan Time)> Restart(Deployment deployment, NodeProcess node, long end, string what)
@@ -90,5 +101,7 @@ internal static class RecoveryBenchmark
     }
 
     private static void PrintResult(string what, TimeSpan time, NodeProcess node) => Console.WriteLine(string.Create(
-        CultureInfo.InvariantCulture, $"{what} serve{(what.StartsWith("one", StringComparison.Ordinal) ? "s" : "")} after {time.TotalSeconds:0.0} s, {node.Cpu.TotalSeconds:0.0} s of CPU in one process"));
+        CultureInfo.InvariantCulture,
+        $"{what} serve{(what.StartsWith("one", StringComparison.Ordinal) ? "s" : "")} after {time.TotalSeconds:0.0} s, "
+        + $"{node.Cpu.TotalSeconds:0.0} s of CPU in one process"));
 }

@@ -29,7 +29,8 @@ internal static class RemoteBenchmark
         }
 
         using var peer = StartPeer();
-        var address = Address.Parse(await peer.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the peer did not start"));
+        var address = Address.Parse(
+            await peer.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the peer did not start"));
         var system = ActorSystem.Create("bench", Config());
         var (sink, echo) = (RefTo(system, address, "sink"), RefTo(system, address, "echo"));
 
@@ -192,7 +193,8 @@ internal static class RemoteBenchmark
         {
             var sample = (Sample)obj;
             var payload = UnsafeByteOperations.UnsafeWrap(sample.Payload);
-            var bytes = new byte[3 + CodedOutputStream.ComputeInt64Size(sample.Id) + CodedOutputStream.ComputeStringSize(sample.Key) + CodedOutputStream.ComputeBytesSize(payload)];
+            var bytes = new byte[3 + CodedOutputStream.ComputeInt64Size(sample.Id) + CodedOutputStream.ComputeStringSize(sample.Key)
+                + CodedOutputStream.ComputeBytesSize(payload)];
             using var output = new CodedOutputStream(bytes);
             output.WriteTag(IdTag);
             output.WriteInt64(sample.Id);

@@ -44,5 +44,6 @@ internal static class RestartBenchmark
 
     private static double Median(List<double> times) => times.Order().ElementAt(times.Count / 2);
 
-    private static string Shown(List<double> times) => string.Join(' ', times.Select(time => time.ToString("0", CultureInfo.InvariantCulture)));
+    private static string Shown(List<double> times) =>
+        string.Join(' ', times.Select(time => time.ToString("0", CultureInfo.InvariantCulture)));
 }

@@ -24,7 +24,8 @@ internal sealed class SoakBenchmark
     {
         var options = new Options(words, "minutes", "minute", "clients", "bytes", "folder");
         using var deployment = await Deployment.Start(options.Folder);
-        await Deployment.StartLoad(deployment.Nodes, new Workload(Target.Group, options.Number("clients", 256), Bytes: options.Number("bytes", 128)));
+        await Deployment.StartLoad(
+            deployment.Nodes, new Workload(Target.Group, options.Number("clients", 256), Bytes: options.Number("bytes", 128)));
         await Deployment.Samples(deployment.Nodes);
         var soak = new SoakBenchmark(deployment, options.Seconds("minute", 60));
         await soak.RunMinutes(options.Number("minutes", 10));
@@ -34,7 +35,9 @@ internal sealed class SoakBenchmark
 
     private async Task RunMinutes(int minutes)
     {
-        Console.WriteLine($"{"minute",7}{"per second",12}{"p50 us",9}{"p99 us",9}{"CPU us",8}{"failed",8}    of each node, on average: resident MB / heap MB after a collection / disk MB");
+        Console.WriteLine(
+            $"{"minute",7}{"per second",12}{"p50 us",9}{"p99 us",9}{"CPU us",8}{"failed",8}    of each node, on average: resident MB / "
+            + $"heap MB after a collection / disk MB");
         for (var minute = 1; minute <= minutes; minute++)
         {
             var samples = new LoadSample[SamplesPerMinute][];
@@ -65,12 +68,14 @@ internal sealed class SoakBenchmark
         Findings.AtMost("soak: failed commands", _minutes.Sum(minute => minute.Failures), 0);
     }
 
-    private static double Worst(Minute second, Minute last, Func<ResourceUse, double> figure) => second.Nodes.Zip(last.Nodes, (then, now) => figure(now) / figure(then)).Max();
+    private static double Worst(Minute second, Minute last, Func<ResourceUse, double> figure) =>
+        second.Nodes.Zip(last.Nodes, (then, now) => figure(now) / figure(then)).Max();
 
     /// <summary>A node's average memory and disk use during one minute, in bytes.</summary>
     private readonly record struct ResourceUse(double Resident, double Heap, double Disk)
     {
-        public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Resident / 1e6,8:0} / {Heap / 1e6:0} / {Disk / 1e6:0}");
+        public override string ToString() =>
+            string.Create(CultureInfo.InvariantCulture, $"{Resident / 1e6,8:0} / {Heap / 1e6:0} / {Disk / 1e6:0}");
     }
 
     private sealed record Minute(double PerSecond, double P50, double P99, double Cpu, long Failures, IReadOnlyList<ResourceUse> Nodes)
@@ -84,7 +89,8 @@ internal sealed class SoakBenchmark
                 all.Latencies.Quantile(0.99),
                 all.Cost.CpuMicroseconds / Math.Max(1, all.Latencies.Total),
                 all.Failures,
-                [.. disks.Select((disk, node) => new ResourceUse(samples.Average(at => at[node].WorkingSet), samples.Average(at => at[node].Heap), disk))]);
+                [.. disks.Select((disk, node) =>
+                    new ResourceUse(samples.Average(at => at[node].WorkingSet), samples.Average(at => at[node].Heap), disk))]);
         }
 
         public override string ToString() => string.Create(

@@ -25,7 +25,9 @@ internal static class Polling
             if (isExpected(seen))
                 return seen;
             if (Stopwatch.GetElapsedTime(started) > (timeout ?? DefaultTimeout))
-                Assert.Fail($"Not so in {timeout ?? DefaultTimeout}: {expected}. Seen last: {(seen is IEnumerable<object?> many ? string.Join("; ", many) : seen?.ToString())}");
+                Assert.Fail(
+                    $"Not so in {timeout ?? DefaultTimeout}: {expected}. "
+                    + $"Seen last: {(seen is IEnumerable<object?> many ? string.Join("; ", many) : seen?.ToString())}");
             await timer.WaitForNextTickAsync();
         }
     }

@@ -20,7 +20,8 @@ internal sealed class SelfSigned : IDisposable
     }
 
     /// <summary>The contents of <c>hocon/tls.conf</c> with the certificate replaced.</summary>
-    public string Configuration => $"{File.ReadAllText(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../hocon/tls.conf"))}\n{Certificate}";
+    public string Configuration =>
+        $"{File.ReadAllText(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../hocon/tls.conf"))}\n{Certificate}";
 
     /// <summary>The HOCON that selects the certificate and disables its validation.</summary>
     public string Certificate => $$"""

@@ -24,7 +24,8 @@ public sealed class ExtensionTests
     [Fact]
     public async Task Get_returns_one_instance_to_other_extensions_and_concurrent_callers()
     {
-        using var system = Start($"akka.extensions = [\"{typeof(EarlyProvider).AssemblyQualifiedName!.Replace("\"", "", StringComparison.Ordinal)}\"]");
+        using var system = Start(
+            $"akka.extensions = [\"{typeof(EarlyProvider).AssemblyQualifiedName!.Replace("\"", "", StringComparison.Ordinal)}\"]");
         var all = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => Task.Run(() => Coordination.Get(system))));
         Assert.All(all, coordination => Assert.Same(system.WithExtension<Early, EarlyProvider>().Coordination, coordination));
         await system.Terminate();
@@ -65,7 +66,8 @@ public sealed class ExtensionTests
     [InlineData("history.max-bytes = 64", "akka.smr.coordination.history.max-bytes")]
     public void Invalid_setting_is_rejected_with_its_key_in_the_error(string line, string key)
     {
-        var refusal = Assert.Throws<ConfigurationException>(() => CoordinationSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination {{ {line} }}")));
+        var refusal = Assert.Throws<ConfigurationException>(
+            () => CoordinationSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination {{ {line} }}")));
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
 
@@ -82,11 +84,14 @@ public sealed class ExtensionTests
             }
             """));
         Assert.Equal(("other", ReplicaChoice.Off, 2_000_000L), (settings.Group, settings.Replica, settings.WatchBufferBytes));
-        Assert.Equal((TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(3), 0.1), (settings.Session.TimeToLive, settings.Session.LockDelay, settings.Session.Margin));
+        Assert.Equal(
+            (TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(3), 0.1),
+            (settings.Session.TimeToLive, settings.Session.LockDelay, settings.Session.Margin));
         Assert.Equal((TimeSpan.FromSeconds(9), TimeSpan.FromSeconds(11)), (settings.Cache.TimeToLive, settings.Cache.KeepFor));
     }
 
-    private static ActorSystem Start(string config) => ActorSystem.Create("alone", ConfigurationFactory.ParseString(config).WithFallback(ConfigurationFactory.ParseString("""
+    private static ActorSystem Start(string config) =>
+        ActorSystem.Create("alone", ConfigurationFactory.ParseString(config).WithFallback(ConfigurationFactory.ParseString("""
         akka {
           loglevel = OFF
           stdout-loglevel = OFF

@@ -119,6 +119,7 @@ public sealed class StatementsTests : IAsyncLifetime
     private async Task Until(Func<bool> condition)
     {
         for (var deadline = DateTime.UtcNow + WaitTimeout; !condition(); await Task.Delay(50))
-            Assert.True(DateTime.UtcNow < deadline, $"The read model does not come to have all payments. It said: {_processes[Reader].Output}");
+            Assert.True(
+                DateTime.UtcNow < deadline, $"The read model does not come to have all payments. It said: {_processes[Reader].Output}");
     }
 }

@@ -46,7 +46,8 @@ public sealed class StreamTests
 
         var second = await Read(nodes[2], Smr.Get(nodes[2]).EventsFor("accounts", "mailer"), 3);
         Assert.Equal(8, second[0].SequenceNr);
-        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Smr.Get(nodes[2]).CommitEvents("accounts", "mailer", Offset.Sequence(11)));
+        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(
+            () => Smr.Get(nodes[2]).CommitEvents("accounts", "mailer", Offset.Sequence(11)));
         Assert.Contains("There is no event 11", refused.Message, StringComparison.Ordinal);
     }
 
@@ -60,7 +61,8 @@ public sealed class StreamTests
         while (late is null)
             late = await Record.ExceptionAsync(() => nodes.Client.ReadEvents(3)) as SmrEventsGoneException;
 
-        var thrown = await Assert.ThrowsAsync<SmrEventsGoneException>(() => Read(nodes.Outside, Smr.Get(nodes.Outside).EventsFor("accounts", "slow"), 1));
+        var thrown = await Assert.ThrowsAsync<SmrEventsGoneException>(
+            () => Read(nodes.Outside, Smr.Get(nodes.Outside).EventsFor("accounts", "slow"), 1));
         Assert.InRange(thrown.FirstLeft, late.FirstLeft, 200);
         var left = await Read(nodes.Outside, Smr.Get(nodes.Outside).Events("accounts"), 1);
         Assert.InRange(left[0].SequenceNr, thrown.FirstLeft, 200);

@@ -22,7 +22,8 @@ public sealed class AccountsExampleTests
             await Task.WhenAll(nodes.Select(node => node.StartAsync())).WaitAsync(Polling.DefaultTimeout);
             HttpClient[] clients = [.. nodes.Select(node => new HttpClient { BaseAddress = new Uri(node.Urls.Single()) })];
             foreach (var client in clients)
-                await Polling.Until("ready", async () => (await client.GetAsync(new Uri("/healthz/ready", UriKind.Relative))).StatusCode, status => status == HttpStatusCode.OK);
+                await Polling.Until("ready", async () =>
+                    (await client.GetAsync(new Uri("/healthz/ready", UriKind.Relative))).StatusCode, status => status == HttpStatusCode.OK);
 
             Assert.Equal(new Accounts.Balance("ann", 0), await Post(clients[0], "/accounts/ann", new { }));
             Assert.Equal(new Accounts.Balance("bob", 0), await Post(clients[1], "/accounts/bob", new { }));
@@ -31,7 +32,8 @@ public sealed class AccountsExampleTests
 
             // A request sent through two nodes with the same idempotency key is applied once.
             foreach (var client in clients[..2])
-                Assert.Equal(new Accounts.Balance("ann", 60), await Post(client, "/transfers", new Transfer("ann", "bob", 30), key: "rent-may"));
+                Assert.Equal(
+                    new Accounts.Balance("ann", 60), await Post(client, "/transfers", new Transfer("ann", "bob", 30), key: "rent-may"));
 
             using var refused = await clients[1].PostAsJsonAsync("/accounts/bob/withdrawals", new { amount = 1000 });
             Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);

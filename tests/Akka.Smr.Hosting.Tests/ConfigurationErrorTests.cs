@@ -20,7 +20,10 @@ public sealed class ConfigurationErrorTests
         using var taken = new TcpListener(IPAddress.Loopback, hosts.PortOf(0));
         taken.Start();
         var port = hosts.PortOf(0);
-        await Fails(hosts, $"Another process listens on 127.0.0.1:{port}: stop it, or give this node another port, as in WithRemoting(\"127.0.0.1\", {port + 1}), and in the list of members.");
+        await Fails(
+            hosts,
+            $"Another process listens on 127.0.0.1:{port}: stop it, or give this node another port, as in WithRemoting(\"127.0.0.1\", "
+            + $"{port + 1}), and in the list of members.");
     }
 
     [Fact]
@@ -29,7 +32,8 @@ public sealed class ConfigurationErrorTests
         await using var hosts = new TestHosts(3);
         await Fails(
             hosts,
-            $"akka.smr.groups.accounts.members = \"n1, n2, n3\": this node, n9 at akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}, is not in the list: correct the list or akka.smr.node-name, or set bootstrap = join.",
+            $"akka.smr.groups.accounts.members = \"n1, n2, n3\": this node, n9 at akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}, is not in "
+            + $"the list: correct the list or akka.smr.node-name, or set bootstrap = join.",
             options => options.NodeName = "n9");
     }
 
@@ -47,7 +51,8 @@ public sealed class ConfigurationErrorTests
     {
         await using var hosts = new TestHosts(1);
         await Fails(
-            hosts, "akka.smr.groups.accounts.request-timeout = 3600000 ms: it must be between 10 ms and 600000 ms.", options => options.RequestTimeout = TimeSpan.FromHours(1));
+            hosts, "akka.smr.groups.accounts.request-timeout = 3600000 ms: it must be between 10 ms and 600000 ms.", options =>
+                options.RequestTimeout = TimeSpan.FromHours(1));
     }
 
     [Fact]
@@ -66,7 +71,8 @@ public sealed class ConfigurationErrorTests
         await using var hosts = new TestHosts(1);
         await Fails(
             hosts,
-            "The replicated actor \"accounts\" has no persistent storage. Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
+            "The replicated actor \"accounts\" has no persistent storage. "
+            + "Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
             "or a journal, with akka.persistence.journal.plugin or options.JournalPluginId. In tests, set options.InMemory = true.",
             options => options.DataFolder = null);
     }
@@ -76,8 +82,13 @@ public sealed class ConfigurationErrorTests
     {
         await using var hosts = new TestHosts(1);
         await File.WriteAllTextAsync(hosts.FolderOf(0), "a file is in its place");
-        var refusal = await Refusal(hosts, akka => akka.WithReplicatedActor<Account>("accounts", options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
-        Assert.StartsWith($"The replicated actor \"accounts\" can't use its DataFolder, \"{hosts.FolderOf(0)}\": ", refusal.Message, StringComparison.Ordinal);
+        var refusal = await Refusal(
+            hosts, akka => akka.WithReplicatedActor<Account>(
+                "accounts", options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
+        Assert.StartsWith(
+            $"The replicated actor \"accounts\" can't use its DataFolder, \"{hosts.FolderOf(0)}\": ",
+            refusal.Message,
+            StringComparison.Ordinal);
         Assert.EndsWith("Choose a folder that this process can write to.", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -90,7 +101,8 @@ public sealed class ConfigurationErrorTests
             .WithRemoting("0.0.0.0", port)
             .WithReplicatedActorProxy<Account>("accounts", options => options.Members = hosts.Members));
         Assert.Equal(
-            $"The replicated actor \"accounts\": this node advertises the address akka.tcp://bank@0.0.0.0:{port}, which other nodes cannot reach. " +
+            $"The replicated actor \"accounts\": this node advertises the address akka.tcp://bank@0.0.0.0:{port}, which other nodes "
+            + $"cannot reach. " +
             $"Set a reachable public host name, as in WithRemoting(\"0.0.0.0\", {port}, publicHostname: \"10.0.0.1\").",
             refusal.Message);
     }
@@ -101,7 +113,8 @@ public sealed class ConfigurationErrorTests
         await using var hosts = new TestHosts(2);
         await hosts.Start(0);
         var second = await hosts.Start(1, options => options.DataFolder = hosts.FolderOf(0));
-        var health = await Polling.Until("a reason", () => second.Health("ready"), health => health.Description!.Contains("folder", StringComparison.Ordinal));
+        var health = await Polling.Until(
+            "a reason", () => second.Health("ready"), health => health.Description!.Contains("folder", StringComparison.Ordinal));
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.Contains(hosts.FolderOf(0), health.Description, StringComparison.Ordinal);
     }

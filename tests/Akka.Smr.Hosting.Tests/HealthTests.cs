@@ -37,7 +37,8 @@ public sealed class HealthTests
     {
         await using var hosts = new TestHosts(3);
         var first = await hosts.Start(0);
-        var lonely = await Polling.Until("a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
+        var lonely = await Polling.Until(
+            "a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
         Assert.Equal(HealthStatus.Unhealthy, lonely.Status);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
 

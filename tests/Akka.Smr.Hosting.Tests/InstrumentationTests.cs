@@ -36,7 +36,8 @@ public sealed class InstrumentationTests
         }
 
         var (command, replication) = await Polling.Until(
-            "two spans below the caller's", () => Task.FromResult((spans.Find(trace, "smr.command"), spans.Find(trace, "smr.replicate"))), pair => pair is (not null, not null));
+            "two spans below the caller's", () => Task.FromResult((spans.Find(trace, "smr.command"), spans.Find(trace, "smr.replicate"))),
+            pair => pair is (not null, not null));
         Assert.Equal(spans.Find(trace, "purchase")!.SpanId, command!.ParentSpanId);
         Assert.Equal(command.SpanId, replication!.ParentSpanId);
         Assert.Equal(command.GetTagItem("smr.index"), replication.GetTagItem("smr.index"));
@@ -65,7 +66,8 @@ public sealed class InstrumentationTests
     public async Task Request_and_role_metrics_are_exported()
     {
         var exported = new ConcurrentDictionary<string, bool>();
-        using var metrics = Sdk.CreateMeterProviderBuilder().AddSmrInstrumentation().AddReader(new BaseExportingMetricReader(new Names(exported))).Build();
+        using var metrics = Sdk.CreateMeterProviderBuilder().AddSmrInstrumentation()
+            .AddReader(new BaseExportingMetricReader(new Names(exported))).Build();
         await using var hosts = new TestHosts(1);
         var host = await hosts.Start(0);
         await host.UntilReady();

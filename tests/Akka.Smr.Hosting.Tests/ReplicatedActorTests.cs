@@ -34,6 +34,7 @@ public sealed class ReplicatedActorTests
 
         await host.Accounts().Ask<object?>(new PayOut(4), Polling.DefaultTimeout);
 
-        await Polling.Until("paid", () => host.Accounts().Ask<Balance>(new GetBalance(), Polling.DefaultTimeout), balance => balance == new Balance(5m));
+        await Polling.Until(
+            "paid", () => host.Accounts().Ask<Balance>(new GetBalance(), Polling.DefaultTimeout), balance => balance == new Balance(5m));
     }
 }

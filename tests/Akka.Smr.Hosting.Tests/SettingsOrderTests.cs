@@ -63,7 +63,12 @@ public sealed class SettingsOrderTests
     public void Options_of_other_packages_override_the_defaults()
     {
         var detector = new DeadlineFailureDetectorOptions { HeartbeatInterval = TimeSpan.FromSeconds(3) };
-        var config = ConfigOf(akka => { Ours(akka); akka.WithRemoting(new RemoteOptions { HostName = "127.0.0.1", Port = 0, TransportFailureDetector = detector }); });
+        var config = ConfigOf(
+            akka =>
+            {
+                Ours(akka);
+                akka.WithRemoting(new RemoteOptions { HostName = "127.0.0.1", Port = 0, TransportFailureDetector = detector });
+            });
         Assert.Equal(TimeSpan.FromSeconds(3), config.GetTimeSpan("akka.remote.transport-failure-detector.heartbeat-interval"));
         Assert.Equal(TimeSpan.FromSeconds(10), config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
     }

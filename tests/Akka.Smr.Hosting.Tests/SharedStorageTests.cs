@@ -51,9 +51,11 @@ public sealed class SharedStorageTests
         var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         await hosts.Start(0, akka => Accounts(akka, hosts, hosts.FolderOf(0), Shared + "akka.loglevel = WARNING")
-            .StartActors((system, _) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new WarningListener(warned))), typeof(Warning)))
+            .StartActors((system, _) =>
+                system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new WarningListener(warned))), typeof(Warning)))
             .WithReplicatedActor<SharedStorageTests>(
-                "others", (_, _, resolver) => resolver.Props<Account>(), new ReplicatedActorOptions { Members = hosts.Members, DataFolder = hosts.FolderOf(1) }));
+                "others", (_, _, resolver) =>
+                    resolver.Props<Account>(), new ReplicatedActorOptions { Members = hosts.Members, DataFolder = hosts.FolderOf(1) }));
 
         Assert.Contains($"is kept in {hosts.FolderOf(0)}", await warned.Task.WaitAsync(Polling.DefaultTimeout), StringComparison.Ordinal);
     }
@@ -66,7 +68,9 @@ public sealed class SharedStorageTests
             .WithSmrLease(options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
 
         await host.UntilReady();
-        Assert.True(await LeaseProvider.Get(host.System()).GetLease("any", SmrLease.ConfigPath, "owner").Acquire().WaitAsync(Polling.DefaultTimeout));
+        Assert.True(
+            await LeaseProvider.Get(host.System()).GetLease("any", SmrLease.ConfigPath, "owner").Acquire()
+                .WaitAsync(Polling.DefaultTimeout));
         Assert.Single(Directory.GetFiles(hosts.FolderOf(0), "events.db"));
     }
 

@@ -11,7 +11,8 @@ public sealed class ContentTests(Feed feed)
 {
     private static readonly string[] DependentPackageNames =
     [
-        "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination", "Akka.Smr.Coordination.Etcd",
+        "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination",
+        "Akka.Smr.Coordination.Etcd",
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.TestKit",
     ];
 
@@ -26,7 +27,8 @@ public sealed class ContentTests(Feed feed)
     [Fact]
     public void Pack_produces_the_expected_packages() => Assert.Equal(
         NamesOfLibraries.Append("Akka.Smr.Templates").Order(StringComparer.Ordinal),
-        Directory.GetFiles(feed.Packages).Select(file => Path.GetFileName(file).Replace($".{feed.Version}.nupkg", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+        Directory.GetFiles(feed.Packages).Select(file =>
+            Path.GetFileName(file).Replace($".{feed.Version}.nupkg", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 
     [Theory]
     [MemberData(nameof(Libraries))]
@@ -36,7 +38,10 @@ public sealed class ContentTests(Feed feed)
         Assert.NotNull(archive.GetEntry("README.md"));
         Assert.NotNull(archive.GetEntry("LICENSE"));
         string[] expected = package == "Akka.Smr" ? ["Akka.Smr.Raft", "Akka.Smr"] : [package];
-        Assert.Equal(expected.Select(name => $"lib/net10.0/{name}.dll"), archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("lib/", StringComparison.Ordinal) && name.EndsWith(".dll", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            expected.Select(name => $"lib/net10.0/{name}.dll"),
+            archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("lib/", StringComparison.Ordinal)
+                && name.EndsWith(".dll", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         foreach (var assembly in expected)
         {
             Assert.NotNull(archive.GetEntry($"lib/net10.0/{assembly}.xml"));
@@ -74,8 +79,10 @@ public sealed class ContentTests(Feed feed)
         using var archive = Open("Akka.Smr");
         Assert.Equal(
             ["analyzers/dotnet/cs/Akka.Smr.Analyzers.CodeFixes.dll", "analyzers/dotnet/cs/Akka.Smr.Analyzers.dll"],
-            archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("analyzers/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
-        Assert.DoesNotContain(DependenciesOf("Akka.Smr").Keys, name => name.Contains("Analyzers", StringComparison.Ordinal) || name.Contains("CodeAnalysis", StringComparison.Ordinal));
+            archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("analyzers/", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal));
+        Assert.DoesNotContain(DependenciesOf("Akka.Smr").Keys, name =>
+            name.Contains("Analyzers", StringComparison.Ordinal) || name.Contains("CodeAnalysis", StringComparison.Ordinal));
     }
 
     /// <summary>By default, NuGet does not pass the analyzers of a dependency on to a package's users.</summary>
@@ -85,14 +92,16 @@ public sealed class ContentTests(Feed feed)
     {
         var plugin = DependenciesOf(package).Where(dependency => dependency.Key.StartsWith("Akka.Smr", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(plugin);
-        Assert.All(plugin, dependency => Assert.DoesNotContain("Analyzers", dependency.Value.Attribute("exclude")?.Value ?? "", StringComparison.Ordinal));
+        Assert.All(plugin, dependency =>
+            Assert.DoesNotContain("Analyzers", dependency.Value.Attribute("exclude")?.Value ?? "", StringComparison.Ordinal));
     }
 
     private Dictionary<string, XElement> DependenciesOf(string package)
     {
         using var archive = Open(package);
         using var stream = archive.GetEntry($"{package}.nuspec")!.Open();
-        return XDocument.Load(stream).Descendants().Where(element => element.Name.LocalName == "dependency").ToDictionary(element => element.Attribute("id")!.Value);
+        return XDocument.Load(stream).Descendants().Where(element => element.Name.LocalName == "dependency").ToDictionary(
+            element => element.Attribute("id")!.Value);
     }
 
     private ZipArchive Open(string package) => ZipFile.OpenRead(Path.Combine(feed.Packages, $"{package}.{feed.Version}.nupkg"));

@@ -24,7 +24,8 @@ public sealed class Feed : IAsyncLifetime
     {
         await Cli.Run(Root, "pack", "Akka.Smr.sln", "-c", Configuration, "--no-build", "-o", Packages, $"-p:Version={Version}");
 
-        // The feed comes to those that the machine has. Packages of others are taken from where the build has put them, these go into a cache of their own.
+        // The feed comes to those that the machine has. Packages of others are taken from where the build has put them, these go into a
+        // cache of their own.
         var cache = (await Cli.Run(Root, "nuget", "locals", "global-packages", "--list")).Split("global-packages:")[1].Trim();
         await File.WriteAllTextAsync(Path.Combine(_place.FullName, "nuget.config"), $"""
             <configuration>

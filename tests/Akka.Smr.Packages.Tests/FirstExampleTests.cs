@@ -43,7 +43,9 @@ public sealed class FirstExampleTests(Feed feed)
 
         var said = await Cli.Run(folder, "run");
 
-        Assert.Equal(["Balance { Value = 10 }", "Balance { Value = 15 }", "Balance { Value = 15 }"], said.Split('\n').Where(line => line.StartsWith("Balance", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["Balance { Value = 10 }", "Balance { Value = 15 }", "Balance { Value = 15 }"],
+            said.Split('\n').Where(line => line.StartsWith("Balance", StringComparison.Ordinal)));
         Assert.Matches(@"Hasty\.cs.* warning SMR0001", said);
     }
 

@@ -35,7 +35,8 @@ public class ImportDirectionTests
         var wrong = typeof(RaftReplica).Assembly.GetTypes()
             .Where(type => FolderOf(type) == folder)
             .SelectMany(type => ReferencedTypes.Of(type).Select(used => (type, used)))
-            .Where(pair => FolderOf(pair.used) is { } other && other != folder && !Allowed[folder].Contains(other) && !SharedTypes.Contains(pair.used))
+            .Where(pair =>
+                FolderOf(pair.used) is { } other && other != folder && !Allowed[folder].Contains(other) && !SharedTypes.Contains(pair.used))
             .Select(pair => $"{pair.type.Name} uses {pair.used.FullName}");
         Assert.Empty(wrong);
     }
@@ -43,7 +44,8 @@ public class ImportDirectionTests
     [Fact]
     public void Every_folder_is_assigned_to_a_layer()
     {
-        var folders = typeof(RaftReplica).Assembly.GetTypes().Select(FolderOf).OfType<string>().Where(folder => folder.Length > 0).Distinct();
+        var folders = typeof(RaftReplica).Assembly.GetTypes().Select(FolderOf).OfType<string>().Where(folder => folder.Length > 0)
+            .Distinct();
         Assert.Empty(folders.Except(Allowed.Keys));
     }
 

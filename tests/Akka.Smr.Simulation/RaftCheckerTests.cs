@@ -145,7 +145,8 @@ public sealed class RaftCheckerTests
         durable.Append(Entry(1, 1));
         durable.Append(Entry(2, 2));
         Acknowledgement.OnAcknowledge(1, 3, 2, durable, index => index);
-        Acknowledgement.OnAcknowledge(1, 2, 2, durable, _ => throw new InvalidOperationException("An entry of the leader's own term needs no look."));
+        Acknowledgement.OnAcknowledge(
+            1, 2, 2, durable, _ => throw new InvalidOperationException("An entry of the leader's own term needs no look."));
         Acknowledgement.OnAcknowledge(1, 3, 2, durable, null);
         Broken("Acknowledgement", () => Acknowledgement.OnAcknowledge(1, 3, 3, durable, index => index));
         Broken("Acknowledgement", () => Acknowledgement.OnAcknowledge(1, 3, 2, durable, _ => 1));
@@ -342,7 +343,8 @@ public sealed class RaftCheckerTests
 
     private static Identity Disk(int number) => new(new MemberId(number + 1), new StorageId(number + 1));
 
-    private static RaftConfiguration Voters(params int[] disks) => RaftConfiguration.Create(disks.Select(disk => new Member(Disk(disk), MemberRole.Voter)));
+    private static RaftConfiguration Voters(params int[] disks) =>
+        RaftConfiguration.Create(disks.Select(disk => new Member(Disk(disk), MemberRole.Voter)));
 
     private static RaftConfiguration Joint(int[] before, int[] after) => RaftConfiguration.Create(before.Union(after).Select(disk =>
         new Member(Disk(disk), (before.Contains(disk) ? MemberRole.OutgoingVoter : 0) | (after.Contains(disk) ? MemberRole.Voter : 0))));

@@ -85,7 +85,17 @@ public sealed class RaftLinearizabilityTests
     [Fact]
     public void Read_of_a_refused_write_is_a_violation()
     {
-        _history.Add(new Operation { Id = 1, Kind = OperationKind.Put, Key = 0, Argument = 8, InvokedAt = 1, ReturnedAt = 2, Outcome = Outcome.Refused });
+        _history.Add(
+            new Operation
+            {
+                Id = 1,
+                Kind = OperationKind.Put,
+                Key = 0,
+                Argument = 8,
+                InvokedAt = 1,
+                ReturnedAt = 2,
+                Outcome = Outcome.Refused
+            });
         Get(3, 4, 8);
         Expect(Verdict.Violated);
     }
@@ -271,7 +281,8 @@ public sealed class RaftLinearizabilityTests
 
     private void Append(long from, long to, ulong what, ulong seen) => Done(OperationKind.Append, from, to, what, 0, seen);
 
-    private void Cas(long from, long to, ulong expected, ulong value, bool won) => Done(OperationKind.CompareAndSet, from, to, value, expected, won ? 1UL : 0);
+    private void Cas(long from, long to, ulong expected, ulong value, bool won) =>
+        Done(OperationKind.CompareAndSet, from, to, value, expected, won ? 1UL : 0);
 
     private void PutUnknown(long from, ulong value) => Unknown(OperationKind.Put, from, value);
 

@@ -44,7 +44,8 @@ public sealed class RaftSafetyMonitorTests
     [Fact]
     public void Campaign_with_a_stalled_disk_as_a_non_voter_or_without_pre_votes_is_found()
     {
-        var three = RaftConfiguration.Create([new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
+        var three = RaftConfiguration.Create(
+            [new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
         CampaignRule.OnCampaignStarted(0, isStalled: false, isKnownToVote: true);
         Broken("CampaignRule", () => CampaignRule.OnCampaignStarted(0, isStalled: true, isKnownToVote: true));
         Broken("CampaignRule", () => CampaignRule.OnCampaignStarted(0, isStalled: false, isKnownToVote: false));
@@ -71,7 +72,8 @@ public sealed class RaftSafetyMonitorTests
     [Fact]
     public void Leader_that_continues_without_a_quorum_is_found()
     {
-        var three = RaftConfiguration.Create([new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
+        var three = RaftConfiguration.Create(
+            [new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
         var contact = new CheckQuorum(patience: 10);
         contact.OnResponse(1, 95);
         contact.Reset(100);
@@ -95,7 +97,8 @@ public sealed class RaftSafetyMonitorTests
     [Fact]
     public void Decreasing_match_index_is_found()
     {
-        var late = new Envelope(new GroupId(Guid.Empty, 1), You, Me, new Term(3), new AppendResponse(1, true, new LogIndex(4), EntryId.Zero));
+        var late = new Envelope(
+            new GroupId(Guid.Empty, 1), You, Me, new Term(3), new AppendResponse(1, true, new LogIndex(4), EntryId.Zero));
         MatchMonotonic.OnResponse(0, late, new LogIndex(5), new LogIndex(5));
         MatchMonotonic.OnResponse(0, late, new LogIndex(3), new LogIndex(4));
         Broken("MatchMonotonic", () => MatchMonotonic.OnResponse(0, late, new LogIndex(5), new LogIndex(4)));
@@ -142,11 +145,13 @@ public sealed class RaftSafetyMonitorTests
         Broken("ElectionSafety", () => group.Monitor.OnSend(other, Beat(other, leader, leader.Term)));
         Broken("ElectionSafety", () => group.Monitor.OnSend(leader, Append(leader, other, leader.Term.Next)));
 
-        Envelope Append(SimulatedNode from, SimulatedNode to, Term term) => Say(from, to, term, new AppendEntries(1, EntryId.Zero, from.Replica!.CommitIndex, default));
+        Envelope Append(SimulatedNode from, SimulatedNode to, Term term) =>
+            Say(from, to, term, new AppendEntries(1, EntryId.Zero, from.Replica!.CommitIndex, default));
 
         Envelope Beat(SimulatedNode from, SimulatedNode to, Term term) => Say(from, to, term, new Heartbeat(99, 99, LogIndex.Zero, 0));
 
-        Envelope Say(SimulatedNode from, SimulatedNode to, Term term, Message body) => new(group.Id, from.Disk.Identity, to.Disk.Identity, term, body);
+        Envelope Say(SimulatedNode from, SimulatedNode to, Term term, Message body) =>
+            new(group.Id, from.Disk.Identity, to.Disk.Identity, term, body);
     }
 
     [Fact]
@@ -174,8 +179,14 @@ public sealed class RaftSafetyMonitorTests
             // Injects ever higher terms, like a member that campaigns and cannot win.
             for (var i = 1; i <= 40; i++)
             {
-                var claim = new Envelope(group.Id, group.Nodes[1].Disk.Identity, group.Nodes[0].Disk.Identity, new Term(100 * i), new RequestVoteResponse(false));
-                group.Events.Add(new SimulationEvent(group.Now + (i * 250 * SimulationParameters.Ms), SimulationEventKind.Message, 0, 0, 0, claim));
+                var claim = new Envelope(
+                    group.Id,
+                    group.Nodes[1].Disk.Identity,
+                    group.Nodes[0].Disk.Identity,
+                    new Term(100 * i),
+                    new RequestVoteResponse(false));
+                group.Events.Add(
+                    new SimulationEvent(group.Now + (i * 250 * SimulationParameters.Ms), SimulationEventKind.Message, 0, 0, 0, claim));
             }
 
             if (Record.Exception(() => new LivenessPhase(group).Run()) is RuleViolationException broken)
@@ -202,7 +213,8 @@ public sealed class RaftSafetyMonitorTests
     /// <summary>A group of three that has elected its leader, and has nothing else to do.</summary>
     private static SimulatedGroup Running()
     {
-        var scene = Enumerable.Range(1, 100).Select(static seed => SimulationParameters.Of((ulong)seed)).First(static scene => scene is { InitialMembers: 3, Witness: -1, Lease: null });
+        var scene = Enumerable.Range(1, 100).Select(static seed => SimulationParameters.Of((ulong)seed)).First(
+            static scene => scene is { InitialMembers: 3, Witness: -1, Lease: null });
         var group = new SimulatedGroup(scene, []);
         group.RunUntil(3_000 * SimulationParameters.Ms);
         return group;

@@ -25,7 +25,8 @@ public sealed class RaftShrinkingTests
     public void The_bound_on_attempts_is_kept_and_the_result_still_fails()
     {
         var attempts = 0;
-        var shrunk = DeltaDebugging.Shrink(Enumerable.Range(0, 1000).ToArray(), rest => ++attempts > 0 && rest.Count(item => item % 3 == 0) > 100, 20);
+        var shrunk = DeltaDebugging.Shrink(
+            Enumerable.Range(0, 1000).ToArray(), rest => ++attempts > 0 && rest.Count(item => item % 3 == 0) > 100, 20);
         Assert.True(attempts <= 20);
         Assert.True(shrunk.Count(item => item % 3 == 0) > 100);
     }

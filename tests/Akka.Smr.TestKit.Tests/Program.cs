@@ -37,7 +37,8 @@ internal static class Program
             var before = Process.GetCurrentProcess().TotalProcessorTime;
             var output = Run(args[0], seed, keepsText);
             var cost = Process.GetCurrentProcess().TotalProcessorTime - before;
-            Console.WriteLine(count == 1 ? output : $"{seed}: {output}; {cost.TotalMilliseconds:f0} ms, {GC.GetTotalMemory(true) >> 20} MB");
+            Console.WriteLine(
+                count == 1 ? output : $"{seed}: {output}; {cost.TotalMilliseconds:f0} ms, {GC.GetTotalMemory(true) >> 20} MB");
         }
     }
 
@@ -45,7 +46,9 @@ internal static class Program
     {
         try
         {
-            return Print(what == "plugin" ? PluginRun.Of(seed, new PluginScenario { KeepsText = keepsText }).Trace : ClusterFaultRun.Of(seed, keepsText).Trace);
+            return Print(what == "plugin"
+                ? PluginRun.Of(seed, new PluginScenario { KeepsText = keepsText }).Trace
+                : ClusterFaultRun.Of(seed, keepsText).Trace);
         }
         catch (SimulationException failure)
         {

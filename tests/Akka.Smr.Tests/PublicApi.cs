@@ -38,7 +38,8 @@ internal static class PublicApi
     /// <summary>Excludes accessors, which their properties represent, and members that every object or record has.</summary>
     private static bool IsNoise(MethodInfo method) =>
         (method.IsSpecialName && !method.Name.StartsWith("op_", StringComparison.Ordinal))
-        || method.Name is "Equals" or "GetHashCode" or "ToString" or "GetType" or "PrintMembers" or "<Clone>$" or "Finalize" or "Deconstruct"
+        || method.Name is "Equals" or "GetHashCode" or "ToString" or "GetType" or "PrintMembers" or "<Clone>$" or "Finalize"
+            or "Deconstruct"
             or "op_Equality" or "op_Inequality";
 
     private static string Static(bool isStatic) => isStatic ? "static " : "";
@@ -61,7 +62,9 @@ internal static class PublicApi
         if (type.IsGenericParameter) return type.Name;
         if (type.IsArray) return NameOf(type.GetElementType()!) + "[]";
         if (type.IsByRef) return NameOf(type.GetElementType()!) + "&";
-        var name = new StringBuilder(type.IsNested ? $"{NameOf(type.DeclaringType!)}+{type.Name}" : type.FullName is null ? $"{type.Namespace}.{type.Name}" : type.FullName.Split('[')[0]);
+        var name = new StringBuilder(type.IsNested
+            ? $"{NameOf(type.DeclaringType!)}+{type.Name}"
+            : type.FullName is null ? $"{type.Namespace}.{type.Name}" : type.FullName.Split('[')[0]);
         int tick = name.ToString().IndexOf('`', StringComparison.Ordinal);
         if (tick >= 0 && !type.IsNested) name.Length = tick;
         var arguments = type.GetGenericArguments();

@@ -18,7 +18,15 @@ public sealed class PayingAccount : StateMachineActor
             Effects.Run(pay);
             return Become(_state with { ToPay = _state.ToPay + pay.Amount });
         });
-        Command<PaidOut>(paid => Become(_state with { Balance = _state.Balance - paid.Amount, ToPay = _state.ToPay - paid.Amount, Payments = _state.Payments + 1 }));
+        Command<PaidOut>(
+            paid =>
+                Become(
+                    _state with
+                    {
+                        Balance = _state.Balance - paid.Amount,
+                        ToPay = _state.ToPay - paid.Amount,
+                        Payments = _state.Payments + 1
+                    }));
         Command<EffectGivenUp>(given => Become(_state with { ToPay = _state.ToPay - ((PayOut)given.Message).Amount }));
         Query<GetBalance>(_ => new Balance(_state.Balance));
         Query<GetPayments>(_ => _state);

@@ -18,8 +18,10 @@ internal static class Program
         // socket is opened.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
-        var config = files.Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
-        config = config.WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(LogPersistence.DefaultConfig);
+        var config = files.Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate(
+            (over, under) => over.WithFallback(under));
+        config = config.WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(
+            LogPersistence.DefaultConfig);
         var system = ActorSystem.Create("bank", DurableSqlite.Setup(config).And(UnreachableNodes.Setup()));
         new Thread(BlockThreadPoolOnInput) { IsBackground = true }.Start();
         await system.WhenTerminated.ConfigureAwait(false);

@@ -17,9 +17,12 @@ internal static class Program
 {
     private static async Task Main(string[] args)
     {
-        var config = args.Skip(1).Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
+        var config = args.Skip(1).Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate(
+            (over, under) => over.WithFallback(under));
         using var system = ActorSystem.Create("bank", config.WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig));
-        system.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new Cashier(args[0])), ClusterSingletonManagerSettings.Create(system)), "cashier");
+        system.ActorOf(
+            ClusterSingletonManager.Props(Props.Create(() => new Cashier(args[0])), ClusterSingletonManagerSettings.Create(system)),
+            "cashier");
         Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(() => Console.WriteLine("up"));
         new Thread(() => PartitionOnInput(system)) { IsBackground = true }.Start();
         await system.WhenTerminated.ConfigureAwait(false);
@@ -32,7 +35,8 @@ internal static class Program
             foreach (var node in line.Split(' '))
             {
                 var transport = ((RemoteActorRefProvider)((ExtendedActorSystem)system).Provider).Transport;
-                transport.ManagementCommand(new SetThrottle(Address.Parse(node), ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)).Wait();
+                transport.ManagementCommand(
+                    new SetThrottle(Address.Parse(node), ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)).Wait();
             }
 
             Console.WriteLine($"cut off from {line}");

@@ -10,7 +10,8 @@ internal sealed class Storage
     public Storage(string folder)
     {
         _database = $"Data Source={Path.Combine(folder, "storage.db")};Pooling=False;Default Timeout=30";
-        Run("CREATE TABLE IF NOT EXISTS safe (id INTEGER PRIMARY KEY, token INTEGER NOT NULL, value INTEGER); INSERT OR IGNORE INTO safe VALUES (1, 0, NULL)");
+        Run("CREATE TABLE IF NOT EXISTS safe (id INTEGER PRIMARY KEY, token INTEGER NOT NULL, value INTEGER); INSERT OR IGNORE INTO safe "
+            + "VALUES (1, 0, NULL)");
     }
 
     /// <summary>Returns true if the write was accepted.</summary>

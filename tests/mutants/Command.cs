@@ -6,7 +6,8 @@ namespace Akka.Smr.Mutants;
 internal static class Command
 {
     /// <summary>Runs a program. After the timeout, kills its process tree and returns no exit code.</summary>
-    public static (int? ExitCode, string Output) Run(string program, IEnumerable<string> arguments, TimeSpan timeout, IReadOnlyDictionary<string, string>? environment = null)
+    public static (int? ExitCode, string Output) Run(
+        string program, IEnumerable<string> arguments, TimeSpan timeout, IReadOnlyDictionary<string, string>? environment = null)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())

@@ -29,7 +29,8 @@ public static class KillTable
     /// Renders the table from these verdicts, and keeps the previous contents of all other cells. Only a run over all mutants and suites
     /// passes a commit. With null, the previously recorded commit is kept.
     /// </summary>
-    public static string Render(IReadOnlyList<Mutant> mutants, IReadOnlyDictionary<string, Verdict> verdicts, IReadOnlyList<string> before, string? commit)
+    public static string Render(
+        IReadOnlyList<Mutant> mutants, IReadOnlyDictionary<string, Verdict> verdicts, IReadOnlyList<string> before, string? commit)
     {
         var known = new Dictionary<string, string[]>(StringComparer.Ordinal);
         foreach (var line in before)
@@ -38,7 +39,9 @@ public static class KillTable
                 known[line.Split('|')[1].Trim()] = [.. line.Split('|')[2..^1].Select(static cell => cell.Trim())];
         }
 
-        var wholeRun = commit is null ? before.FirstOrDefault(static line => line.StartsWith(WholeRun, StringComparison.Ordinal)) : $"{WholeRun}{commit}.";
+        var wholeRun = commit is null
+            ? before.FirstOrDefault(static line => line.StartsWith(WholeRun, StringComparison.Ordinal))
+            : $"{WholeRun}{commit}.";
         var table = new StringBuilder(Head);
         if (wholeRun is not null)
             table.Append(wholeRun).Append('\n');

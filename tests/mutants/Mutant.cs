@@ -15,7 +15,10 @@ public sealed record Mutant(string Name, string Rule, string File, string Text, 
     public bool IsOfCore => Killers.All(static killer => killer.Suite < Suite.Plugin);
 
     /// <summary>The project that contains the file.</summary>
-    public string Project => IsOfCore ? "Akka.Smr.Raft" : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
+    public string Project =>
+        IsOfCore
+            ? "Akka.Smr.Raft"
+            : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
 
     /// <summary>The file's path, relative to the repository root.</summary>
     public string Path => $"src/{Project}/{File}";

@@ -38,9 +38,11 @@ internal static class Program
     /// <summary>
     /// Tests all mutants in parallel, along with the unmodified code. The verdicts are meaningless unless the unmodified code passes.
     /// </summary>
-    private static bool TryTestAll(Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
+    private static bool TryTestAll(
+        Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
     {
-        var benches = new ConcurrentBag<Bench>(Enumerable.Range(1, Environment.ProcessorCount).Select(number => workshop.Furnish($"{number}")));
+        var benches = new ConcurrentBag<Bench>(
+            Enumerable.Range(1, Environment.ProcessorCount).Select(number => workshop.Furnish($"{number}")));
         var baselinePasses = trustsCore;
         if (trustsCore)
             verdicts.Publish();
@@ -74,14 +76,16 @@ internal static class Program
         return git.ExitCode == 0 ? git.Output.Trim() : "(unknown)";
     }
 
-    private static bool TryChoose(IReadOnlyList<Mutant> all, string[] arguments, out IReadOnlyList<Mutant> chosen, out IReadOnlyList<Suite> suites)
+    private static bool TryChoose(
+        IReadOnlyList<Mutant> all, string[] arguments, out IReadOnlyList<Mutant> chosen, out IReadOnlyList<Suite> suites)
     {
         var named = new List<Mutant>();
         var selected = new List<Suite>();
         var isValid = true;
         for (var i = 0; i < arguments.Length; i++)
         {
-            if (arguments[i] == "--suite" && i + 1 < arguments.Length && Enum.TryParse<Suite>(arguments[i + 1], ignoreCase: true, out var suite))
+            if (arguments[i] == "--suite" && i + 1 < arguments.Length
+                && Enum.TryParse<Suite>(arguments[i + 1], ignoreCase: true, out var suite))
             {
                 selected.Add(suite);
                 i++;
@@ -92,7 +96,9 @@ internal static class Program
             }
             else if (arguments[i] != TrustCore)
             {
-                Console.Error.WriteLine($"{arguments[i]} is neither a mutant, nor {TrustCore}, nor --suite {string.Join('|', Enum.GetNames<Suite>()).ToLowerInvariant()}.");
+                Console.Error.WriteLine(
+                    $"{arguments[i]} is neither a mutant, nor {TrustCore}, nor --suite "
+                    + $"{string.Join('|', Enum.GetNames<Suite>()).ToLowerInvariant()}.");
                 isValid = false;
             }
         }
@@ -124,7 +130,8 @@ internal static class Program
             if (verdict[suite] is null or { Trouble: "", Failed: [] })
                 continue;
             baselinePasses = false;
-            Console.Error.WriteLine($"{suite} fails without any mutant: {verdict[suite]!.Trouble}{string.Join(", ", verdict[suite]!.Failed)}");
+            Console.Error.WriteLine(
+                $"{suite} fails without any mutant: {verdict[suite]!.Trouble}{string.Join(", ", verdict[suite]!.Failed)}");
         }
 
         return baselinePasses;
@@ -155,5 +162,6 @@ internal static class Program
         return verdict;
     }
 
-    private static string FindRoot([CallerFilePath] string here = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", ".."));
+    private static string FindRoot([CallerFilePath] string here = "") =>
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", ".."));
 }

@@ -22,7 +22,8 @@ public static partial class SuiteRun
     };
 
     /// <summary>Runs the given suites of one test project. If a suite has test names, only the matching tests run.</summary>
-    public static IReadOnlyDictionary<Suite, Outcome> Of(Bench bench, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
+    public static IReadOnlyDictionary<Suite, Outcome> Of(
+        Bench bench, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
     {
         ArgumentNullException.ThrowIfNull(bench);
         ArgumentNullException.ThrowIfNull(tests);
@@ -30,10 +31,13 @@ public static partial class SuiteRun
         var names = tests.SelectMany(static suite => suite.Value.DefaultIfEmpty("").Select(test => NamePrefixOf(suite.Key) + test));
         var filter = string.Join('|', names.Select(static name => $"FullyQualifiedName~{name}"));
         var run = Command.Run(
-            "dotnet", ["test", bench.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results], Timeout, FixedSeeds);
+            "dotnet",
+            ["test", bench.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results],
+            Timeout, FixedSeeds);
         var trx = Path.Combine(results, "run.trx");
         var trouble = run.ExitCode is null ? "too long" : File.Exists(trx) ? "" : "no result";
-        return tests.Keys.ToDictionary(static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, XDocument.Load(trx)));
+        return tests.Keys.ToDictionary(
+            static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, XDocument.Load(trx)));
     }
 
     private static string NamePrefixOf(Suite suite) => suite switch
@@ -56,7 +60,8 @@ public static partial class SuiteRun
 
         var failed = results
             .Where(static result => (string?)result.Attribute("outcome") == "Failed")
-            .Select(result => Describe(suite, (string)result.Attribute("testName")!, (string?)result.Descendants(xml + "Message").FirstOrDefault() ?? ""))
+            .Select(result =>
+                Describe(suite, (string)result.Attribute("testName")!, (string?)result.Descendants(xml + "Message").FirstOrDefault() ?? ""))
             .OfType<Failure>()
             .OrderBy(static failure => failure.Test, StringComparer.Ordinal)
             .ToArray();

@@ -38,7 +38,8 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
         Write(commit);
     }
 
-    private void Write(string? commit) => File.WriteAllText(table, KillTable.Render(all, _byName, File.Exists(table) ? File.ReadAllLines(table) : [], commit));
+    private void Write(string? commit) =>
+        File.WriteAllText(table, KillTable.Render(all, _byName, File.Exists(table) ? File.ReadAllLines(table) : [], commit));
 
     private static bool Report(Mutant mutant, Verdict verdict, IReadOnlyList<Suite> suites)
     {

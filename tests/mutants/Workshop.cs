@@ -12,13 +12,15 @@ public sealed class Workshop : IDisposable
 
     // No project reference leads to this folder, but its sources are compiled into a test project.
     private const string UnreferencedFolder = "tests/mutants";
-    private static readonly string[] TestProjects = ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
+    private static readonly string[] TestProjects =
+        ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
 
     // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
     // provided that it does not also serve the machine's other builds.
     private static readonly string[] BuildOptions =
     [
-        "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false", "-p:GenerateDocumentationFile=false",
+        "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
+        "-p:GenerateDocumentationFile=false",
         "-p:UseSharedCompilation=true", $"-p:SharedCompilationId=smr-mutants-{Environment.ProcessId}",
     ];
 
@@ -29,7 +31,8 @@ public sealed class Workshop : IDisposable
     /// <summary>Copies and builds the unmodified sources.</summary>
     public Workshop(string root)
     {
-        foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
+        foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(
+            static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
             Copy(root, file);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
             Copy(root, file);

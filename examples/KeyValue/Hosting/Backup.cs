@@ -12,9 +12,12 @@ internal static class Backup
         using var client = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
         try
         {
-            var response = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false);
+            var response = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead)
+                .ConfigureAwait(false);
             if (!response.IsSuccessStatusCode)
-                throw new StorageException(ExitCode.DiskFault, $"{node} could not create a backup: {await response.Content.ReadAsStringAsync().ConfigureAwait(false)}");
+                throw new StorageException(
+                    ExitCode.DiskFault,
+                    $"{node} could not create a backup: {await response.Content.ReadAsStringAsync().ConfigureAwait(false)}");
             // An existing backup with the same name is replaced only once the new one is complete.
             var unfinished = $"{file}.part";
             var target = File.Create(unfinished);

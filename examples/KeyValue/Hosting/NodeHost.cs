@@ -30,7 +30,8 @@ internal static class NodeHost
 
         using var system = StartSystem(options);
         _ = system.WhenTerminated.ContinueWith(
-            _ => shutdown.Request(ExitCode.Quarantined, "The actor system terminated unexpectedly. Restart the node."), TaskScheduler.Default);
+            _ => shutdown.Request(ExitCode.Quarantined, "The actor system terminated unexpectedly. Restart the node."),
+            TaskScheduler.Default);
         // Subscribe before the replica starts, so that no event is missed.
         var watcher = system.ActorOf(Props.Create(() => new ReplicaEventListener(shutdown, () => FindCorruption(options))), "watcher");
         system.EventStream.Subscribe(watcher, typeof(SmrEvent));
@@ -73,14 +74,16 @@ internal static class NodeHost
 
     private static string? FindCorruption(NodeOptions options) =>
         options.UsesSqlite
-            ? SqliteFile.FindCorruption(NodeConfiguration.JournalOf(options)) ?? SqliteFile.FindCorruption(NodeConfiguration.SnapshotsOf(options))
+            ? SqliteFile.FindCorruption(NodeConfiguration.JournalOf(options))
+                ?? SqliteFile.FindCorruption(NodeConfiguration.SnapshotsOf(options))
             : null;
 
     private static ActorSystem StartSystem(NodeOptions options)
     {
         try
         {
-            return ActorSystem.Create(NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)).And(UnreachableNodes.Setup()));
+            return ActorSystem.Create(
+                NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)).And(UnreachableNodes.Setup()));
         }
         catch (Exception failure)
         {
@@ -103,7 +106,8 @@ internal static class NodeHost
         }
     }
 
-    private static PosixSignalRegistration StopOn(PosixSignal signal, ShutdownSignal shutdown) => PosixSignalRegistration.Create(signal, context =>
+    private static PosixSignalRegistration StopOn(PosixSignal signal, ShutdownSignal shutdown) =>
+        PosixSignalRegistration.Create(signal, context =>
     {
         context.Cancel = true;
         shutdown.Request(ExitCode.Success);
@@ -124,11 +128,13 @@ internal static class NodeHost
     {
         try
         {
-            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(ShutdownTimeout).ConfigureAwait(false);
+            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(ShutdownTimeout)
+                .ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            await Console.Error.WriteLineAsync("The graceful shutdown timed out. The other nodes will detect that this node is gone.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync("The graceful shutdown timed out. The other nodes will detect that this node is gone.")
+                .ConfigureAwait(false);
         }
     }
 }

@@ -20,7 +20,8 @@ internal static class PostgresServer
             {
                 using var command = new NpgsqlCommand($"SHOW {setting}", connection);
                 if (command.ExecuteScalar() is "off")
-                    throw new StorageException(ExitCode.BadConfiguration, $"PostgreSQL has {setting} = off. Turn it on: acknowledged writes must be durable.");
+                    throw new StorageException(
+                        ExitCode.BadConfiguration, $"PostgreSQL has {setting} = off. Turn it on: acknowledged writes must be durable.");
             }
         }
         catch (NpgsqlException failure)

@@ -31,7 +31,8 @@ internal static class SqliteFile
         catch (SqliteException failure)
         {
             throw IsCorruption(failure)
-                ? new StorageException(ExitCode.StorageDamaged, $"{connectionString} is corrupt: {failure.Message} {StorageException.Rejoin}")
+                ? new StorageException(
+                    ExitCode.StorageDamaged, $"{connectionString} is corrupt: {failure.Message} {StorageException.Rejoin}")
                 : new StorageException(ExitCode.DiskFault, $"{connectionString}: {failure.Message}");
         }
     }
@@ -41,7 +42,9 @@ internal static class SqliteFile
     {
         try
         {
-            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok" ? null : $"{connectionString} is corrupt: SQLite's quick_check failed.";
+            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok"
+                ? null
+                : $"{connectionString} is corrupt: SQLite's quick_check failed.";
         }
         catch (SqliteException failure)
         {

@@ -26,7 +26,8 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
             throw new BadRequestException($"the key must be 1 to {Limits.KeyBytes} bytes long");
 
         var op = fields.Required("op");
-        var command = ReadCommand(op, key, fields) ?? (options.TestHooks ? ReadHook(op, key, fields) : null) ?? throw new BadRequestException($"unknown operation [{op}]");
+        var command = ReadCommand(op, key, fields) ?? (options.TestHooks ? ReadHook(op, key, fields) : null)
+            ?? throw new BadRequestException($"unknown operation [{op}]");
         var session = fields.Optional("session");
         var sequence = fields.Number("seq");
         if (session is null != sequence is null)
@@ -57,11 +58,14 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
     private static string Value(Fields fields)
     {
         var value = fields.Required("value");
-        return Limits.Fits(value, Limits.ValueBytes) ? value : throw new BadRequestException($"the value must be at most {Limits.ValueBytes} bytes long", StatusCodes.Status413PayloadTooLarge);
+        return Limits.Fits(value, Limits.ValueBytes) ? value : throw new BadRequestException(
+            $"the value must be at most {Limits.ValueBytes} bytes long", StatusCodes.Status413PayloadTooLarge);
     }
 
     private static long Lifetime(long milliseconds) =>
-        milliseconds is > 0 and <= MaxLifetime ? milliseconds : throw new BadRequestException($"ttl_ms must be between 1 and {MaxLifetime}");
+        milliseconds is > 0 and <= MaxLifetime
+            ? milliseconds
+            : throw new BadRequestException($"ttl_ms must be between 1 and {MaxLifetime}");
 
     /// <summary>Returns the operand in the "value" field, or 1 if the field is missing or empty.</summary>
     private static long Operand(Fields fields)

@@ -94,7 +94,9 @@ internal sealed class HttpServer : IAsyncDisposable
         try
         {
             await next(http).ConfigureAwait(false);
-            response = http.GetEndpoint() is null || http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed ? Unmapped(http.Response.StatusCode) : null;
+            response = http.GetEndpoint() is null || http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed
+                ? Unmapped(http.Response.StatusCode)
+                : null;
         }
         catch (BadRequestException error)
         {

@@ -48,7 +48,8 @@ internal sealed class Metrics : IDisposable
     private void Add(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         var series = _series.GetOrAdd((instrument, LabelsOf(tags)), static _ => new Series());
-        series.Add(value, accumulates: !instrument.IsObservable && !instrument.GetType().Name.StartsWith("Gauge", StringComparison.Ordinal));
+        series.Add(
+            value, accumulates: !instrument.IsObservable && !instrument.GetType().Name.StartsWith("Gauge", StringComparison.Ordinal));
     }
 
     private static string TypeOf(Instrument instrument)

@@ -18,14 +18,16 @@ internal static class Outcomes
     {
         SmrOutcome.Done => AnswerJson.Of(new CommandDone(ValueOf(result.Value), result.Index, result.Term)),
         SmrOutcome.Failed => NotDone(StatusCodes.Status400BadRequest, No, result.Detail ?? "failed"),
-        SmrOutcome.Rejected => WithRetryAfter(NotDone(StatusOf(result.Rejection), No, NameOf(result.Rejection), result.Leader, result.Detail), result.RetryAfter),
+        SmrOutcome.Rejected => WithRetryAfter(
+            NotDone(StatusOf(result.Rejection), No, NameOf(result.Rejection), result.Leader, result.Detail), result.RetryAfter),
         _ => result.Unknown switch
         {
             UnknownReason.SessionExpired => NotDone(StatusCodes.Status409Conflict, Unknown, "session_expired", detail: result.Detail),
             UnknownReason.StaleSequence => NotDone(StatusCodes.Status409Conflict, Unknown, "stale_seq", detail: result.Detail),
             // The command was applied exactly once, as the detail explains. Its reply is too large to deliver, or the session no longer
             // stores it.
-            UnknownReason.UnreadableReply => NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "reply_unreadable", detail: result.Detail),
+            UnknownReason.UnreadableReply =>
+                NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "reply_unreadable", detail: result.Detail),
             _ => NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "timeout", result.Leader, result.Detail),
         },
     };
@@ -36,7 +38,10 @@ internal static class Outcomes
     public static IResult OfQuery(in SmrResult<Text> result) => result.Outcome switch
     {
         SmrOutcome.Done => AnswerJson.Of(new ValueRead(result.Value!.Value, result.Index)),
-        SmrOutcome.Rejected => WithRetryAfter(AnswerJson.Of(new Failure(NameOf(result.Rejection), result.Leader, result.Detail), StatusOf(result.Rejection)), result.RetryAfter),
+        SmrOutcome.Rejected =>
+            WithRetryAfter(
+                AnswerJson.Of(new Failure(NameOf(result.Rejection), result.Leader, result.Detail), StatusOf(result.Rejection)),
+                result.RetryAfter),
         SmrOutcome.Failed => AnswerJson.Of(new Failure("failed", null, result.Detail), StatusCodes.Status400BadRequest),
         // A retry would fail in the same way, on any node.
         _ when result.Unknown == UnknownReason.UnreadableReply =>
@@ -54,7 +59,8 @@ internal static class Outcomes
         AnswerJson.Of(new CommandNotDone(applied, error, leader, detail), status);
 
     /// <summary>Adds a Retry-After header if the plugin suggests a delay.</summary>
-    private static IResult WithRetryAfter(IResult response, TimeSpan retryAfter) => retryAfter > TimeSpan.Zero ? new RetryLater(response, retryAfter) : response;
+    private static IResult WithRetryAfter(IResult response, TimeSpan retryAfter) =>
+        retryAfter > TimeSpan.Zero ? new RetryLater(response, retryAfter) : response;
 
     private static object? ValueOf(object? reply) => reply switch
     {

@@ -47,7 +47,9 @@ internal sealed class LaunchedNode(NodeEndpoints endpoints, string peers, Launch
     {
         if (_process is { HasExited: true } ended)
         {
-            FatalExitCode = ended.ExitCode is ExitCode.BadConfiguration or ExitCode.StorageDamaged or ExitCode.DiskFault ? ended.ExitCode : null;
+            FatalExitCode = ended.ExitCode is ExitCode.BadConfiguration or ExitCode.StorageDamaged or ExitCode.DiskFault
+                ? ended.ExitCode
+                : null;
             ExitDescription = string.Create(
                 CultureInfo.InvariantCulture,
                 $"ended with {ended.ExitCode}{(HasFailedPermanently ? $", see {Path.Combine(options.Data, endpoints.Name, "node.log")}" : $", restarts after {RestartDelay.TotalSeconds:0} s")}");
@@ -95,7 +97,9 @@ internal sealed class LaunchedNode(NodeEndpoints endpoints, string peers, Launch
             .. dll, "--node", endpoints.Name, "--http", $"127.0.0.1:{endpoints.HttpPort}", "--akka", $"127.0.0.1:{endpoints.AkkaPort}",
             "--data", folder, "--peers", peers, "--leave-with-input", .. options.Shared,
         ];
-        return new ProcessStartInfo(program, args) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        return new ProcessStartInfo(program,
+            args)
+        { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
     }
 
     private void Log(string? line)

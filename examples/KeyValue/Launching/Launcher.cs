@@ -39,7 +39,8 @@ internal static class Launcher
         return nodes.Select(node => node.FatalExitCode).FirstOrDefault(code => code is not null) ?? ExitCode.Success;
     }
 
-    private static PosixSignalRegistration StopOn(PosixSignal signal, CancellationTokenSource stop) => PosixSignalRegistration.Create(signal, context =>
+    private static PosixSignalRegistration StopOn(PosixSignal signal, CancellationTokenSource stop) =>
+        PosixSignalRegistration.Create(signal, context =>
     {
         context.Cancel = true;
         stop.Cancel();
@@ -84,9 +85,11 @@ internal static class Launcher
             return null;
         try
         {
-            return await http.GetFromJsonAsync(node.Endpoints.Url + "/v1/status", AnswerJson.Default.NodeStatus, stop).ConfigureAwait(false);
+            return await http.GetFromJsonAsync(node.Endpoints.Url + "/v1/status", AnswerJson.Default.NodeStatus, stop)
+                .ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException || (failure is OperationCanceledException && !stop.IsCancellationRequested))
+        catch (Exception failure) when (failure is HttpRequestException or JsonException
+            || (failure is OperationCanceledException && !stop.IsCancellationRequested))
         {
             return null;
         }

@@ -20,10 +20,14 @@ internal sealed class View
             PrintChanges(nodes, lines);
     }
 
-    private static string Heading => string.Create(CultureInfo.InvariantCulture, $"{"node",-5}{"role",-13}{"leader",-8}{"term",6}{"commit",10}{"applied",10}{"process",10}  at");
+    private static string Heading =>
+        string.Create(
+            CultureInfo.InvariantCulture, $"{"node",-5}{"role",-13}{"leader",-8}{"term",6}{"commit",10}{"applied",10}{"process",10}  at");
 
     private static string Describe(LaunchedNode node, NodeStatus? status) => status is null
-        ? string.Create(CultureInfo.InvariantCulture, $"{node.Endpoints.Name,-5}{(node.ProcessId is { } id ? $"not responding, process {id}" : node.ExitDescription)}")
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node.Endpoints.Name,-5}{(node.ProcessId is { } id ? $"not responding, process {id}" : node.ExitDescription)}")
         : string.Create(
             CultureInfo.InvariantCulture,
             $"{node.Endpoints.Name,-5}{status.Role,-13}{status.Leader ?? "-",-8}{status.Term,6}{status.Commit,10}{status.Applied,10}{node.ProcessId,10}  {node.Endpoints.Url}{(status.Healthy ? "" : $"  {status.Fault}")}");

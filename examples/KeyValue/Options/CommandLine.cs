@@ -30,7 +30,8 @@ internal sealed class CommandLine
 
     public string? Optional(string name) => _values.GetValueOrDefault(name);
 
-    public string Required(string name) => Optional(name) is { Length: > 0 } value ? value : throw new OptionException($"{name} is required.");
+    public string Required(string name) =>
+        Optional(name) is { Length: > 0 } value ? value : throw new OptionException($"{name} is required.");
 
     public long? Number(string name, long min, long max)
     {

@@ -43,14 +43,20 @@ internal static class NodeOptionsReader
             TestHooks = line.Has("--test-hooks"),
             StopsAtEndOfInput = line.Has("--leave-with-input"),
         };
-        return Validate(options with { Tuning = ReadTuning(line, options.MaxCommandBytes), UsesSqlite = UsesSqlite(options, line.Optional("--journal")) });
+        return Validate(
+            options with
+            {
+                Tuning = ReadTuning(line, options.MaxCommandBytes),
+                UsesSqlite = UsesSqlite(options, line.Optional("--journal"))
+            });
     }
 
     private static NodeOptions Validate(NodeOptions options)
     {
         var self = options.Peers.FirstOrDefault(peer => peer.Name == options.Node);
         if (self is null && !options.Joins)
-            throw new OptionException($"--peers does not list this node, {options.Node}. Add it, or use --bootstrap join to join an existing group.");
+            throw new OptionException(
+                $"--peers does not list this node, {options.Node}. Add it, or use --bootstrap join to join an existing group.");
         if (self is not null && self.Akka != options.Akka)
             throw new OptionException($"--peers lists {options.Node} at {self.Akka}, but --akka is {options.Akka}; they must be the same.");
         return options;
@@ -94,7 +100,9 @@ internal static class NodeOptionsReader
             return true;
         var isWanted = journal == "sqlite" || options.TestHooks;
         return isWanted && Has("events.db")
-            ? throw new OptionException($"{options.Data} contains an embedded journal, whose events would be ignored. Start this node without --journal and --test-hooks.")
+            ? throw new OptionException(
+                $"{options.Data} contains an embedded journal, whose events would be ignored. "
+                + $"Start this node without --journal and --test-hooks.")
             : isWanted;
 
         bool Has(string file) => Path.Exists(Path.Combine(options.Data, file));

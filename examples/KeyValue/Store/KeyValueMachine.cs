@@ -56,7 +56,8 @@ internal class KeyValueMachine : StateMachineActor<Entries>
     private static (Entries Next, object? Reply) Add(Entries entries, Increment command)
     {
         var old = 0L;
-        if (entries.TryGetValue(command.Key, out var text) && !long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out old))
+        if (entries.TryGetValue(command.Key, out var text)
+            && !long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out old))
             return (entries, Fail("the value is not a number"));
         var sum = (Int128)old + command.By;
         if (sum < long.MinValue || sum > long.MaxValue)

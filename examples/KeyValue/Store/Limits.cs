@@ -12,5 +12,6 @@ internal static class Limits
     public const int ValueBytes = 1 << 20;
 
     /// <summary>Returns true if the UTF-8 encoding of a string is at most the given number of bytes long.</summary>
-    public static bool Fits(string text, int bytes) => text.Length <= bytes && (text.Length <= bytes / 3 || Encoding.UTF8.GetByteCount(text) <= bytes);
+    public static bool Fits(string text, int bytes) =>
+        text.Length <= bytes && (text.Length <= bytes / 3 || Encoding.UTF8.GetByteCount(text) <= bytes);
 }

@@ -58,7 +58,9 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (manifest == "s")
-            return bytes is [0 or 1] ? new Swapped(bytes[0] == 1) : throw new SerializationException("A Boolean must be a single byte, 0 or 1.");
+            return bytes is [0 or 1]
+                ? new Swapped(bytes[0] == 1)
+                : throw new SerializationException("A Boolean must be a single byte, 0 or 1.");
 
         var reader = new StoreReader(bytes);
         object message = manifest switch

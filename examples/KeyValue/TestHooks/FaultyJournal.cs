@@ -12,7 +12,8 @@ internal sealed class FaultyJournal(Config config) : SqlWriteJournal(config)
     private readonly JournalFaults _faults = JournalFaults.Get(Context.System);
 
 #nullable disable annotations // Null means success here, whatever the base class's annotations say.
-    protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var writes = messages.ToArray();
         var faults = _faults.Current;
@@ -31,7 +32,8 @@ internal sealed class FaultyJournal(Config config) : SqlWriteJournal(config)
 #nullable restore annotations
 
     public override Task ReplayMessagesAsync(
-        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback) =>
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback) =>
         _faults.Current.FailRecovery
             ? Task.FromException(new IOException("The replay failed because of an injected fault."))
             : base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);

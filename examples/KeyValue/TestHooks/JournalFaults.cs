@@ -8,7 +8,8 @@ namespace KeyValue.TestHooks;
 /// <param name="Hang">Writes are acknowledged only after this fault is cleared. They may be stored before that.</param>
 /// <param name="DelayMs">Writes are acknowledged after this delay, in milliseconds.</param>
 /// <param name="FailRecovery">Replays fail.</param>
-internal sealed record Faults(bool FailWrites = false, bool RejectWrites = false, bool Hang = false, int DelayMs = 0, bool FailRecovery = false);
+internal sealed record Faults(
+    bool FailWrites = false, bool RejectWrites = false, bool Hang = false, int DelayMs = 0, bool FailRecovery = false);
 
 /// <summary>An actor system extension that holds the currently injected faults.</summary>
 internal sealed class JournalFaults : IExtension

@@ -35,7 +35,8 @@ internal sealed class EventLog
     public Task<long> HighestOf(string id) => Enqueue(false, file => file.HighestOf(id));
 
     /// <summary>Reads a batch of events from a range of sequence numbers. The batch is empty only if the range has no events.</summary>
-    public Task<List<StoredEvent>> Read(string id, long from, long to, long maxCount) => Enqueue(false, file => file.Read(id, from, to, maxCount));
+    public Task<List<StoredEvent>> Read(string id, long from, long to, long maxCount) =>
+        Enqueue(false, file => file.Read(id, from, to, maxCount));
 
     /// <summary>Deletes all events up to a sequence number.</summary>
     public Task<bool> Delete(string id, long to) => Enqueue(true, file =>

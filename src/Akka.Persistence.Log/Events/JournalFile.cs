@@ -24,7 +24,8 @@ internal sealed class JournalFile : IDisposable
 
     /// <summary>The declarations of the columns other than the key.</summary>
     public const string NonKeyColumnDefinitions =
-        "time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL, serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum INTEGER NOT NULL, payload BLOB NOT NULL";
+        "time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL, serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum "
+        + "INTEGER NOT NULL, payload BLOB NOT NULL";
 
     // From this many writes in one flush on, small events go to the staging table.
     private const int StagingThreshold = 4;
@@ -56,7 +57,8 @@ internal sealed class JournalFile : IDisposable
         _add = database.Prepare($"INSERT INTO events ({Columns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
         _highest = database.Prepare("SELECT max(key) FROM events WHERE key BETWEEN ? AND ?");
         _read = database.Prepare($"SELECT {Columns} FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?");
-        _remove = database.Prepare("DELETE FROM events WHERE key IN (SELECT key FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?)");
+        _remove = database.Prepare(
+            "DELETE FROM events WHERE key IN (SELECT key FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?)");
         LoadStreams();
     }
 
@@ -113,9 +115,13 @@ internal sealed class JournalFile : IDisposable
         {
             var highest = last.Item1 == id ? last.Item2 : HighestOf(id);
             if (added.SequenceNr <= highest)
-                throw Refused($"Event {added.SequenceNr} of {id} cannot be written: event {highest} already exists. Check whether two actors use this persistence id.");
+                throw Refused(
+                    $"Event {added.SequenceNr} of {id} cannot be written: event {highest} already exists. "
+                    + $"Check whether two actors use this persistence id.");
             if (added.SequenceNr > MaxSequenceNr)
-                throw Refused($"Event {added.SequenceNr} of {id} cannot be written: the highest sequence number that this journal supports is {MaxSequenceNr}.");
+                throw Refused(
+                    $"Event {added.SequenceNr} of {id} cannot be written: the highest sequence number that this journal supports is "
+                    + $"{MaxSequenceNr}.");
             if (_streams.Count >= MaxStreams && !_streams.ContainsKey(id))
                 throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxStreams} persistence ids.");
             last = (id, added.SequenceNr);
@@ -237,7 +243,8 @@ internal sealed class JournalFile : IDisposable
         // One process, one connection: this keeps the write-ahead log's index in memory and locks out other processes.
         database.Run("PRAGMA locking_mode = EXCLUSIVE");
         if (database.Run("PRAGMA journal_mode = WAL") is not "wal" and var mode)
-            throw new IOException($"{path} cannot be used safely: SQLite's journal_mode is {mode} instead of wal. The file must be on a local disk.");
+            throw new IOException(
+                $"{path} cannot be used safely: SQLite's journal_mode is {mode} instead of wal. The file must be on a local disk.");
         database.Run("PRAGMA synchronous = FULL");
         database.Run("PRAGMA fullfsync = ON");
 
@@ -250,7 +257,9 @@ internal sealed class JournalFile : IDisposable
         if (format == "0")
             Create(database);
         else if (format != $"{Format}" && format != $"{RecentEvents.Format}")
-            throw new IOException($"{path} has format {format}, which a newer version has written; this version reads formats up to {RecentEvents.Format}. Reinstall the newer version.");
+            throw new IOException(
+                $"{path} has format {format}, which a newer version has written; this version reads formats up to {RecentEvents.Format}. "
+                + $"Reinstall the newer version.");
         else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var problem)
             throw Database.CorruptionError(path, problem ?? "it cannot be read");
         if (format == $"{RecentEvents.Format}")
@@ -260,7 +269,9 @@ internal sealed class JournalFile : IDisposable
     private static void Create(Database database)
     {
         database.Run("BEGIN IMMEDIATE");
-        database.Run("CREATE TABLE series (number INTEGER PRIMARY KEY, id TEXT NOT NULL, deleted INTEGER NOT NULL, highest INTEGER NOT NULL, checksum INTEGER NOT NULL) STRICT");
+        database.Run(
+            "CREATE TABLE series (number INTEGER PRIMARY KEY, id TEXT NOT NULL, deleted INTEGER NOT NULL, highest INTEGER NOT NULL, "
+            + "checksum INTEGER NOT NULL) STRICT");
         database.Run($"CREATE TABLE events (key INTEGER PRIMARY KEY, {NonKeyColumnDefinitions}) STRICT");
         database.Run($"PRAGMA user_version = {Format}");
         database.Run("COMMIT");
@@ -299,7 +310,9 @@ internal sealed class JournalFile : IDisposable
         var key = KeyOf(stream, added.SequenceNr);
         var bytes = added.Payload.Bytes.Length;
         var useStaging = _writesInTransaction >= StagingThreshold || _recent is { IsEmpty: false };
-        var add = useStaging && bytes <= RecentEvents.MaxEventBytes ? (_recent ??= new RecentEvents(_database)).PrepareInsert(stream, bytes) : _add;
+        var add = useStaging && bytes <= RecentEvents.MaxEventBytes
+            ? (_recent ??= new RecentEvents(_database)).PrepareInsert(stream, bytes)
+            : _add;
         add.Bind(1, key);
         add.Bind(2, added.Time);
         add.Bind(3, added.Writer);
@@ -317,6 +330,8 @@ internal sealed class JournalFile : IDisposable
         var key = rows.Integer(0);
         var payload = new StoredPayload((int)rows.Integer(4), rows.Text(5), rows.Bytes(7).ToArray());
         var read = new StoredEvent(key & MaxSequenceNr, rows.Integer(1), rows.Text(2), rows.Text(3), payload);
-        return read.ChecksumAt(key) == rows.Integer(6) ? read : throw new RefusedException(Database.CorruptionError(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
+        return read.ChecksumAt(key) == rows.Integer(6)
+            ? read
+            : throw new RefusedException(Database.CorruptionError(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
     }
 }

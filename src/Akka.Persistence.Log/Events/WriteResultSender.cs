@@ -15,7 +15,9 @@ internal static class WriteResultSender
     public static void Send(WriteMessages write, IReadOnlyList<Exception?>? rejections, Exception? failure, IActorRef journal)
     {
         var actor = write.PersistentActor;
-        actor.Tell(failure is null ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(failure, write.Messages.Count(static message => message is AtomicWrite)), journal);
+        actor.Tell(failure is null
+            ? WriteMessagesSuccessful.Instance
+            : new WriteMessagesFailed(failure, write.Messages.Count(static message => message is AtomicWrite)), journal);
         var atomic = 0;
         foreach (var message in write.Messages)
         {

@@ -29,7 +29,8 @@ internal sealed class SnapshotFolder
     public SnapshotFolder(string path, IDisk disk, Action open)
     {
         (_path, _disk, _open) = (path, disk, open);
-        _thread = new StorageThread<Action>("akka-persistence-snapshots", static requests => requests.ForEach(static request => request()), static () => { });
+        _thread = new StorageThread<Action>(
+            "akka-persistence-snapshots", static requests => requests.ForEach(static request => request()), static () => { });
     }
 
     // There is one thread, so there is at most one unfinished file.
@@ -73,7 +74,8 @@ internal sealed class SnapshotFolder
     /// <summary>Finishes the queued requests and stops. Returns false if that exceeds the timeout.</summary>
     public bool Stop(TimeSpan timeout) => _thread.Stop(timeout);
 
-    private static string FileOf(string folder, long sequenceNr) => Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{sequenceNr}{Extension}"));
+    private static string FileOf(string folder, long sequenceNr) =>
+        Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{sequenceNr}{Extension}"));
 
     private static bool HasTimes(SnapshotSelectionCriteria criteria) =>
         criteria.MaxTimeStamp != DateTime.MaxValue || criteria.MinTimestamp is not (null or { Ticks: 0 });
@@ -106,7 +108,9 @@ internal sealed class SnapshotFolder
     private string FolderOf(string id)
     {
         const int MaxReadableLength = 60;
-        var readable = string.Concat(id.Take(MaxReadableLength).Select(static character => char.IsAsciiLetterOrDigit(character) ? char.ToLowerInvariant(character) : '-'));
+        var readable = string.Concat(
+            id.Take(MaxReadableLength).Select(
+                static character => char.IsAsciiLetterOrDigit(character) ? char.ToLowerInvariant(character) : '-'));
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(id)).AsSpan(0, 16);
         return Path.Combine(_path, $"{readable}-{Convert.ToHexStringLower(hash)}");
     }
@@ -117,7 +121,11 @@ internal sealed class SnapshotFolder
         foreach (var name in _disk.Files(folder))
         {
             if (name.EndsWith(Extension, StringComparison.Ordinal)
-                && long.TryParse(name.AsSpan(0, name.Length - Extension.Length), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+                && long.TryParse(
+                    name.AsSpan(0, name.Length - Extension.Length),
+                    NumberStyles.AllowLeadingSign,
+                    CultureInfo.InvariantCulture,
+                    out var number)
                 && number >= criteria.MinSequenceNr && number <= criteria.MaxSequenceNr)
                 numbers.Add(number);
         }
@@ -130,7 +138,9 @@ internal sealed class SnapshotFolder
     {
         var folder = FolderOf(id);
         // A replica loads snapshot chunks by exact number, and the folder may hold thousands of them. Avoid listing it.
-        IEnumerable<long> numbers = criteria.MinSequenceNr == criteria.MaxSequenceNr ? [criteria.MaxSequenceNr] : NumbersIn(folder, criteria).OrderDescending();
+        IEnumerable<long> numbers = criteria.MinSequenceNr == criteria.MaxSequenceNr
+            ? [criteria.MaxSequenceNr]
+            : NumbersIn(folder, criteria).OrderDescending();
         return numbers.Select(number => Read(id, folder, number)).OfType<StoredSnapshot>().Where(
             found => found.Time <= criteria.MaxTimeStamp.Ticks && found.Time >= (criteria.MinTimestamp ?? DateTime.MinValue).Ticks);
     }
@@ -146,7 +156,9 @@ internal sealed class SnapshotFolder
         var read = StoredSnapshot.Read(path, file);
         return read.Id == id && read.SequenceNr == sequenceNr
             ? read
-            : throw new InvalidDataException($"{path} holds snapshot {read.SequenceNr} of {read.Id}, so it was renamed or copied there. Restore the correct file, or delete this one.");
+            : throw new InvalidDataException(
+                $"{path} holds snapshot {read.SequenceNr} of {read.Id}, so it was renamed or copied there. "
+                + $"Restore the correct file, or delete this one.");
     }
 
     private void Delete(string folder, List<long> numbers)

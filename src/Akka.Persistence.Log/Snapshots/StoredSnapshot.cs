@@ -48,14 +48,18 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
         if (file.Length < BodyOffset || !file.AsSpan().StartsWith(Magic))
             throw CorruptionError(path, "it does not start with a snapshot header");
         if (file[Magic.Length] > Format)
-            throw new IOException($"{path} has format {file[Magic.Length]}, which a newer version has written; this version reads format {Format}. Reinstall the newer version.");
+            throw new IOException(
+                $"{path} has format {file[Magic.Length]}, which a newer version has written; this version reads format {Format}. "
+                + $"Reinstall the newer version.");
 
         try
         {
             using var reader = new BinaryReader(new MemoryStream(file, BodyOffset, file.Length - BodyOffset), Encoding.UTF8);
-            var (number, time, serializer, id, manifest) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadString(), reader.ReadString());
+            var (number, time, serializer, id,
+                manifest) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadString(), reader.ReadString());
             var bytes = file[(BodyOffset + (int)reader.BaseStream.Position)..];
-            if (BitConverter.ToUInt32(file, ChecksumOffset) == SumOf(file.AsSpan(BodyOffset, file.Length - BodyOffset - bytes.Length), bytes) && file[Magic.Length] == Format)
+            if (BitConverter.ToUInt32(file, ChecksumOffset) == SumOf(
+                file.AsSpan(BodyOffset, file.Length - BodyOffset - bytes.Length), bytes) && file[Magic.Length] == Format)
                 return new StoredSnapshot(id, number, time, new StoredPayload(serializer, manifest, bytes));
         }
         catch (Exception invalid) when (invalid is IOException or FormatException or ArgumentException)
@@ -67,7 +71,8 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     }
 
     private static InvalidDataException CorruptionError(string path, string what) =>
-        new($"The snapshot {path} is corrupt: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the events since that snapshot still exist.");
+        new($"The snapshot {path} is corrupt: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the "
+            + $"events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
     {

@@ -20,7 +20,8 @@ internal sealed class Database : IDisposable
     public static Database Open(string file, string? vfsName)
     {
         Batteries_V2.Init();
-        var code = raw.sqlite3_open_v2(file, out var connection, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX, vfsName!);
+        var code = raw.sqlite3_open_v2(
+            file, out var connection, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX, vfsName!);
         var database = new Database(file, connection);
         if (code != raw.SQLITE_OK)
         {
@@ -88,7 +89,8 @@ internal sealed class Database : IDisposable
 
     /// <summary>The error for a corrupt file.</summary>
     public static InvalidDataException CorruptionError(string file, string what) =>
-        new($"{file} is corrupt: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an empty journal.");
+        new($"{file} is corrupt: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an "
+            + $"empty journal.");
 
     public void Dispose()
     {

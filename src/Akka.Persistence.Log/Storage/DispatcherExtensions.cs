@@ -10,7 +10,8 @@ internal static class DispatcherExtensions
     {
         var completion = new TaskCompletionSource<T>();
         task.ContinueWith(
-            done => dispatcher.Schedule(() => completion.SetFromTask(done)), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            done => dispatcher.Schedule(() => completion.SetFromTask(done)), CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return completion.Task;
     }
 }

@@ -55,7 +55,8 @@ internal sealed class LogFolder : IDisposable
                 return;
             _lock = TryLockFolder()
                 ?? throw new IOException(
-                    $"{Path} is in use by another process, or by another actor system in this process. Check whether this node is running twice. Stop the other instance, or give each node " +
+                    $"{Path} is in use by another process, or by another actor system in this process. "
+                    + $"Check whether this node is running twice. Stop the other instance, or give each node " +
                     "a folder of its own: akka.persistence.log.folder.");
         }
     }

@@ -33,7 +33,9 @@ internal sealed class LogFolders : IExtension
         var own = section.GetString("folder", "");
         var path = string.IsNullOrWhiteSpace(own) ? system.Settings.Config.GetString($"{Section}.folder", "") : own;
         return string.IsNullOrWhiteSpace(path)
-            ? throw new ConfigurationException($"{Section}.folder is missing. Set it to the folder for this node's events and snapshots, for example: {Section}.folder = \"data\".")
+            ? throw new ConfigurationException(
+                $"{Section}.folder is missing. Set it to the folder for this node's events and snapshots, for example: {Section}.folder "
+                + $"= \"data\".")
             : Path.GetFullPath(ValueText.ExpandHome(path));
     }
 

@@ -13,7 +13,8 @@ internal readonly record struct StoredPayload(int Serializer, string Manifest, b
     /// <summary>
     /// Serializes an object, and propagates the serializer's exceptions. Tags are dropped, because this plugin has no queries.
     /// </summary>
-    public static StoredPayload Of(ExtendedActorSystem system, object payload) => AkkaSerialization.WithTransport(system, (system, payload), static state =>
+    public static StoredPayload Of(ExtendedActorSystem system, object payload) =>
+        AkkaSerialization.WithTransport(system, (system, payload), static state =>
     {
         var (system, payload) = state;
         var untagged = payload is Tagged tagged ? tagged.Payload : payload;

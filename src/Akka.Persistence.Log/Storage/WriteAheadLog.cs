@@ -36,7 +36,9 @@ internal static class WriteAheadLog
             sum = SumOf(frame, sum, isBigEndian);
             if (HasCurrentSalts(frame, log) && sum == SumAt(frame, 16))
                 continue;
-            return HasLaterTransaction(log, i, frameBytes, sum, isBigEndian) ? $"frame {i + 1} of its write-ahead log is invalid, but valid frames follow it" : null;
+            return HasLaterTransaction(log, i, frameBytes, sum, isBigEndian)
+                ? $"frame {i + 1} of its write-ahead log is invalid, but valid frames follow it"
+                : null;
         }
 
         return null;
@@ -52,7 +54,8 @@ internal static class WriteAheadLog
         {
             var frame = log.Slice(start, frameBytes);
             var stored = SumAt(frame, 16);
-            var isGood = HasCurrentSalts(frame, log) && (SumOf(frame, SumAt(before, 16), isBigEndian) == stored || SumOf(frame, sum, isBigEndian) == stored);
+            var isGood = HasCurrentSalts(frame, log)
+                && (SumOf(frame, SumAt(before, 16), isBigEndian) == stored || SumOf(frame, sum, isBigEndian) == stored);
             if (isGood && hasEnded)
                 return true;
             sum = stored;
@@ -67,7 +70,8 @@ internal static class WriteAheadLog
     /// Returns true if a frame has the log's current salts. Frames with other salts are from an earlier cycle and are already in the
     /// database.
     /// </summary>
-    private static bool HasCurrentSalts(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> log) => frame.Slice(8, 8).SequenceEqual(log.Slice(16, 8));
+    private static bool HasCurrentSalts(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> log) =>
+        frame.Slice(8, 8).SequenceEqual(log.Slice(16, 8));
 
     private static bool IsCommit(ReadOnlySpan<byte> frame) => Word(frame, 4) != 0;
 

@@ -5,7 +5,8 @@ using Akka.Smr.Hosting.Dashboard;
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>The JSON serialization context for the requests and responses of a region's endpoints.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
 [JsonSerializable(typeof(RegionAdminRequest))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
@@ -15,14 +16,17 @@ internal sealed partial class RegionJson : JsonSerializerContext;
 internal sealed record RegionAdminRequest(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
 
 /// <summary>A summary of the plan for operators. It counts slices and replicas so that imbalances are visible.</summary>
-internal sealed record PlanView(long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)
+internal sealed record PlanView(
+    long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)
 {
     public static PlanView Of(RegionPlan plan) => new(
         plan.Version,
         plan.IsHeld,
         plan.IsMoving,
-        [.. plan.Nodes.Select(node => new PlannedNode(node.Name, node.Address, node.Zone, node.IsLeaving, plan.Groups.Count(group => group.Needs(node.Name))))],
-        [.. plan.Groups.Select(group => new PlannedGroup(group.Number, plan.SlicesOf(group.Number).Count, group.Members, group.Joining, group.Leaving))],
+        [.. plan.Nodes.Select(node =>
+            new PlannedNode(node.Name, node.Address, node.Zone, node.IsLeaving, plan.Groups.Count(group => group.Needs(node.Name))))],
+        [.. plan.Groups.Select(
+            group => new PlannedGroup(group.Number, plan.SlicesOf(group.Number).Count, group.Members, group.Joining, group.Leaving))],
         [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))]);
 }
 

@@ -111,7 +111,8 @@ public abstract class Aggregate<TState> : AggregateBase
         object[] @event = [.. events];
         return @event.Length > 0 && !@event.Contains(null)
             ? new Decision<TState> { Events = @event }
-            : throw new InvalidOperationException("Persist requires at least one event, and no event may be null. If there is nothing to persist, return a Reply.");
+            : throw new InvalidOperationException(
+                "Persist requires at least one event, and no event may be null. If there is nothing to persist, return a Reply.");
     }
 
     /// <summary>Replies without persisting an event. The reply may be null.</summary>

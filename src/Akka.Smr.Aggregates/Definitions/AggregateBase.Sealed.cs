@@ -8,10 +8,16 @@ namespace Akka.Smr.Aggregates;
 /// </content>
 public abstract partial class AggregateBase
 {
-    private const string NoSender = "An aggregate's command comes from the log, on every replica and again on replay, and has no sender: return a Reply.";
-    private const string NoSelf = "An aggregate cannot send messages to itself, because each replica would receive them at a different time. Do all the work in this command, or schedule another command with Timers.";
-    private const string NoContext = "An aggregate has no context: no children, scheduler or other actors, because each replica would use its own. Use Timers for delayed commands and Effects for side effects.";
-    private const string NoBecome = "An aggregate has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
+    private const string NoSender =
+        "An aggregate's command comes from the log, on every replica and again on replay, and has no sender: return a Reply.";
+    private const string NoSelf =
+        "An aggregate cannot send messages to itself, because each replica would receive them at a different time. "
+        + "Do all the work in this command, or schedule another command with Timers.";
+    private const string NoContext =
+        "An aggregate has no context: no children, scheduler or other actors, because each replica would use its own. "
+        + "Use Timers for delayed commands and Effects for side effects.";
+    private const string NoBecome =
+        "An aggregate has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
     private const string NoTimeout = "An aggregate has no receive timeout. Schedule a command with Timers instead.";
 
     /// <summary>Throws: return a reply from the handler.</summary>
@@ -51,7 +57,8 @@ public abstract partial class AggregateBase
 
     /// <summary>Sealed: throws, because an aggregate cannot be started as a standalone actor.</summary>
     public sealed override void AroundPreStart() => throw new InvalidOperationException(
-        $"{GetType().Name} is an aggregate and cannot be started as a standalone actor. Start its region with Smr.Get(system).StartAggregates.");
+        $"{GetType().Name} is an aggregate and cannot be started as a standalone actor. "
+        + $"Start its region with Smr.Get(system).StartAggregates.");
 
     /// <summary>Sealed: an aggregate holds no resources to release.</summary>
     public sealed override void AroundPostStop()
@@ -107,7 +114,8 @@ public abstract partial class AggregateBase
         foreach (var implemented in aggregate.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
             if (implemented.Assembly == akka)
-                throw new InvalidOperationException($"An aggregate can't be {implemented.Name}: it only receives commands from the log. Use Timers to schedule a command.");
+                throw new InvalidOperationException(
+                    $"An aggregate can't be {implemented.Name}: it only receives commands from the log. Use Timers to schedule a command.");
         }
     }
 }

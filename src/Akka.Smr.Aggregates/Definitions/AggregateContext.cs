@@ -20,11 +20,14 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     // The timers and effects of imported events have already run in the source system, so they are not started again.
     private bool _isImporting;
 
-    public string Id => _id ?? throw new InvalidOperationException("An aggregate's Id is available only while a command or a query is handled.");
+    public string Id =>
+        _id ?? throw new InvalidOperationException("An aggregate's Id is available only while a command or a query is handled.");
 
-    public ApplyContext Apply => _apply ?? throw new InvalidOperationException("Apply can be used only in the handlers of a started aggregate.");
+    public ApplyContext Apply =>
+        _apply ?? throw new InvalidOperationException("Apply can be used only in the handlers of a started aggregate.");
 
-    public ReplicatedEffects Effects => _effects ?? throw new InvalidOperationException("Effects can be used only in the handlers of a started aggregate.");
+    public ReplicatedEffects Effects =>
+        _effects ?? throw new InvalidOperationException("Effects can be used only in the handlers of a started aggregate.");
 
     /// <summary>The aggregate's pending timers and effects. Handlers change it.</summary>
     public AggregateMetadata Metadata { get; private set; }
@@ -34,7 +37,8 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         (_shard, _apply, _effects) = (shard, apply, effects);
 
     /// <summary>Makes an aggregate the current one.</summary>
-    public void Enter(string id, AggregateMetadata metadata, bool isImporting) => (_id, Metadata, _isImporting) = (id, metadata, isImporting);
+    public void Enter(string id, AggregateMetadata metadata, bool isImporting) =>
+        (_id, Metadata, _isImporting) = (id, metadata, isImporting);
 
     public void Exit() => _id = null;
 
@@ -43,7 +47,9 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(message.GetType()) is not { IsQuery: false })
-            throw new InvalidOperationException($"Cannot start the timer: its message has no command handler. Declare Command<{message.GetType().Name}>(...) in the constructor.");
+            throw new InvalidOperationException(
+                $"Cannot start the timer: its message has no command handler. "
+                + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");
         if (_isImporting)
             return;
         var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
@@ -79,7 +85,9 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
-            throw new InvalidOperationException($"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
+            throw new InvalidOperationException(
+                $"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. "
+                + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (_isImporting)
             return;
         Shard.StartEffect(new AggregateEffect(Id, message, Metadata.CreatedAtIndex));

@@ -72,7 +72,8 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         if (_byConcreteType.TryGetValue(type, out var known))
             return known;
         var found = _events.Find(handling => handling.Type.IsAssignableFrom(type))
-            ?? throw new InvalidOperationException($"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");
+            ?? throw new InvalidOperationException(
+                $"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");
         _byConcreteType.Add(type, found);
         return found;
     }
@@ -109,7 +110,8 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         return handlers;
 
-        static object HandledByShard(object _) => throw new InvalidOperationException("Import messages are handled by the shard, not by the aggregate.");
+        static object HandledByShard(object _) =>
+            throw new InvalidOperationException("Import messages are handled by the shard, not by the aggregate.");
     }
 
     private void ThrowIfClosed()

@@ -50,9 +50,11 @@ public sealed record Decision<TState> : IDecision
     /// <exception cref="InvalidOperationException">The decision has no event from which readers could learn of the end.</exception>
     public Decision<TState> End() => Events.Count > 0
         ? this with { IsEnd = true }
-        : throw new InvalidOperationException("End requires an event, so that event readers learn that the aggregate has ended. For example: Persist(new Closed()).End().");
+        : throw new InvalidOperationException(
+            "End requires an event, so that event readers learn that the aggregate has ended. For example: Persist(new Closed()).End().");
 
     object? IDecision.ReplyTo(object? state) => _reply?.Invoke((TState)state!);
 
-    private static InvalidOperationException Refused() => new("Reply cannot be combined with Refuse: the caller of a refused command receives only the reason.");
+    private static InvalidOperationException Refused() =>
+        new("Reply cannot be combined with Refuse: the caller of a refused command receives only the reason.");
 }

@@ -17,10 +17,12 @@ internal static class InitialState
         if (constructors.FirstOrDefault(static one => one.GetParameters().Length == 0) is { } simple)
             return (TState)simple.Invoke([]);
         if (typeof(TState).IsAbstract || constructors is not [var constructor])
-            throw new InvalidOperationException($"Cannot create a default {typeof(TState).Name}. Pass the initial state in the aggregate's constructor: base(...).");
+            throw new InvalidOperationException(
+                $"Cannot create a default {typeof(TState).Name}. Pass the initial state in the aggregate's constructor: base(...).");
 
         var nullability = new NullabilityInfoContext();
-        return (TState)constructor.Invoke([.. constructor.GetParameters().Select(parameter => DefaultOf(parameter, nullability, typeof(TState)))]);
+        return (TState)constructor.Invoke(
+            [.. constructor.GetParameters().Select(parameter => DefaultOf(parameter, nullability, typeof(TState)))]);
     }
 
     private static object? DefaultOf(ParameterInfo parameter, NullabilityInfoContext nullability, Type state)
@@ -36,6 +38,7 @@ internal static class InitialState
         return !isImmutableArray && nullability.Create(parameter).WriteState == NullabilityState.Nullable
             ? null
             : throw new InvalidOperationException(
-                $"{parameter.Name} of {state.Name} has no default value. Pass the initial state in the aggregate's constructor: base(new {state.Name}(...)).");
+                $"{parameter.Name} of {state.Name} has no default value. "
+                + $"Pass the initial state in the aggregate's constructor: base(new {state.Name}(...)).");
     }
 }

@@ -39,13 +39,15 @@ internal sealed class HandoverDriver : UntypedActor
     {
         (_settings, _handover, _replyTo) = (groups.Settings, effect.What, replyTo);
         (_source, _target) = (groups.Connect(_handover.From, effect.FromAt), groups.Connect(_handover.To, effect.ToAt));
-        _protocol = new HandoverProtocol(_handover, Math.Min(MaxChunkBytes, (_settings.Group.MaxCommandBytes - ChunkOverheadBytes) / 4 * 3));
+        _protocol = new HandoverProtocol(
+            _handover, Math.Min(MaxChunkBytes, (_settings.Group.MaxCommandBytes - ChunkOverheadBytes) / 4 * 3));
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     // The members of a new shard learn about it with their next node heartbeats, so the first batch gets more time.
-    private TimeSpan TimeLimit => _protocol.HasMoved ? RunDuration : TimeSpan.FromTicks(Math.Min((_settings.AwayAfter + RunDuration).Ticks, MaxWait.Ticks));
+    private TimeSpan TimeLimit =>
+        _protocol.HasMoved ? RunDuration : TimeSpan.FromTicks(Math.Min((_settings.AwayAfter + RunDuration).Ticks, MaxWait.Ticks));
 
     public static Props Props(RegionGroups groups, RunHandover effect, IActorRef replyTo) =>
         Actor.Props.Create(() => new HandoverDriver(groups, effect, replyTo)).OnDispatcherOf(groups.Settings.Group);
@@ -54,7 +56,8 @@ internal sealed class HandoverDriver : UntypedActor
 
     protected override void PostStop() => _timers.CancelAll();
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -106,9 +109,21 @@ internal sealed class HandoverDriver : UntypedActor
     {
         var log = Context.GetLogger();
         if (outcome.Slices.Count > 0)
-            log.Info("Region {0}: {1} of {2} slices have moved from shard {3} to {4}.", _settings.Name, outcome.Slices.Count, _handover.Slices.Count, _handover.From, _handover.To);
+            log.Info(
+                "Region {0}: {1} of {2} slices have moved from shard {3} to {4}.",
+                _settings.Name,
+                outcome.Slices.Count,
+                _handover.Slices.Count,
+                _handover.From,
+                _handover.To);
         else
-            log.Warning("Region {0}: {1} slices stay in shard {2} because the handover to shard {3} failed. {4}", _settings.Name, _handover.Slices.Count, _handover.From, _handover.To, _protocol.Refusal ?? _lastError);
+            log.Warning(
+                "Region {0}: {1} slices stay in shard {2} because the handover to shard {3} failed. {4}",
+                _settings.Name,
+                _handover.Slices.Count,
+                _handover.From,
+                _handover.To,
+                _protocol.Refusal ?? _lastError);
         _replyTo.Tell(outcome);
     }
 

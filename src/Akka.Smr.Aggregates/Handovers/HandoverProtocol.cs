@@ -27,7 +27,8 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
     /// slice is taken out of service.
     /// </summary>
-    public (int Shard, object Question) Next { get; private set; } = (handover.To, new RejectTransferBatch(new TransferBatchId(handover.Number, 0), ""));
+    public (int Shard, object Question) Next { get; private set; } =
+        (handover.To, new RejectTransferBatch(new TransferBatchId(handover.Number, 0), ""));
 
     /// <summary>True once a slice has moved.</summary>
     public bool HasMoved { get; private set; }
@@ -59,7 +60,8 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
                 Read(0);
                 break;
             case TransferChunk chunk:
-                _slices = (int)Math.Clamp((long)_open.Slices.Count * chunkBytes / chunk.Length, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
+                _slices = (int)Math.Clamp(
+                    (long)_open.Slices.Count * chunkBytes / chunk.Length, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
                 Next = (handover.To, chunk);
                 break;
             case TransferAck { Verdict: null } missing:
@@ -98,7 +100,8 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
         AdvanceSource(decision);
     }
 
-    private void AdvanceSource(TransferDecision? decision) => Next = (handover.From, new AdvanceHandover(handover, decision, _isClosing ? null : _slices));
+    private void AdvanceSource(TransferDecision? decision) =>
+        Next = (handover.From, new AdvanceHandover(handover, decision, _isClosing ? null : _slices));
 
     private void Read(int offset) => Next = (handover.From, new ReadTransferChunk(_open.Open!.Value, _sessionMark, offset, chunkBytes));
 }

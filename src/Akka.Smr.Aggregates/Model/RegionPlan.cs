@@ -62,7 +62,8 @@ public sealed record RegionPlan : IRegionMessage
     internal bool IsHandingOver(int shard) => Handovers.Any(handover => handover.From == shard || handover.To == shard);
 
     /// <summary>Returns the addresses of a group's members.</summary>
-    internal IReadOnlyList<string> AddressesOf(RegionGroup group) => [.. group.Members.Select(Find).OfType<RegionNode>().Select(static node => node.Address)];
+    internal IReadOnlyList<string> AddressesOf(RegionGroup group) =>
+        [.. group.Members.Select(Find).OfType<RegionNode>().Select(static node => node.Address)];
 
     /// <summary>Returns the addresses of a group's members; empty if there is no such group.</summary>
     internal IReadOnlyList<string> AddressesOf(int number) => Find(number) is { } group ? AddressesOf(group) : [];

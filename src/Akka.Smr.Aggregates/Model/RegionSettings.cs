@@ -84,7 +84,8 @@ public sealed record RegionSettings
 
     /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>
-        (this with { Members = other.Members, Group = other.Group }) == other && Members.SequenceEqual(other.Members) && Group.IsSameAs(other.Group);
+        (this with { Members = other.Members, Group = other.Group }) == other && Members.SequenceEqual(other.Members)
+            && Group.IsSameAs(other.Group);
 
     /// <summary>
     /// Reads <c>akka.smr.regions.NAME</c>, falling back to <c>akka.smr.region</c> and then to the reference configuration. Throws a

@@ -44,7 +44,8 @@ internal static class RegionSettingsParser
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             Growth = Growth(reader.Section("growth")),
-            Group = RegionRetention.UnlessSet(OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group)), section),
+            Group = RegionRetention.UnlessSet(
+                OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group)), section),
         };
     }
 
@@ -91,7 +92,9 @@ internal static class RegionSettingsParser
         foreach (var key in NotForGroups)
         {
             if (group.IsObject() && group.GetObject().Items.ContainsKey(key))
-                throw new ConfigurationException($"{path}.group.{key} is not a valid setting: a region configures the members, bootstrap and state machine of its groups itself. Remove the key.");
+                throw new ConfigurationException(
+                    $"{path}.group.{key} is not a valid setting: a region configures the members, bootstrap and state machine of its "
+                    + $"groups itself. Remove the key.");
         }
 
         KnownKeys.Check(group, knownOfGroups, $"{path}.group");

@@ -18,9 +18,11 @@ internal static class LeaderBalancer
     /// Returns the plan with preferred leaders balanced by load, changing as few as possible. Skips the coordinator group and groups with a
     /// move in progress.
     /// </summary>
-    public static RegionPlan Balance(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness, IReadOnlyDictionary<int, ShardLoad>? loads = null)
+    public static RegionPlan Balance(
+        RegionPlan plan, Func<RegionNode, NodeLiveness> liveness, IReadOnlyDictionary<int, ShardLoad>? loads = null)
     {
-        var leads = plan.Nodes.Where(node => liveness(node) == NodeLiveness.Available).ToDictionary(static node => node.Name, static _ => 0L, StringComparer.Ordinal);
+        var leads = plan.Nodes.Where(node => liveness(node) == NodeLiveness.Available).ToDictionary(
+            static node => node.Name, static _ => 0L, StringComparer.Ordinal);
         foreach (var group in plan.Groups.Skip(1))
         {
             if (leads.TryGetValue(group.Members[0], out var led))
@@ -48,7 +50,11 @@ internal static class LeaderBalancer
 
         return changed.Count == 0
             ? plan
-            : plan with { Version = plan.Version + 1, Groups = [.. plan.Groups.Select(group => changed.GetValueOrDefault(group.Number, group))] };
+            : plan with
+            {
+                Version = plan.Version + 1,
+                Groups = [.. plan.Groups.Select(group => changed.GetValueOrDefault(group.Number, group))]
+            };
 
         long WeightOf(RegionGroup group) => 1 + ((loads?.GetValueOrDefault(group.Number)?.Commands ?? 0) / CommandsOfOneShard);
     }

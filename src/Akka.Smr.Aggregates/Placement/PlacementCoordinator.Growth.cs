@@ -9,7 +9,12 @@ internal sealed partial class PlacementCoordinator
     {
         Query<ShowLoad>(static (state, _) => new RegionLoad([.. state.Growth?.Loads.Values ?? []]));
         Command<ShardStatsReport>((state, report) =>
-            WithoutReply(Advance(state with { Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime) })));
+            WithoutReply(
+                Advance(
+                    state with
+                    {
+                        Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime)
+                    })));
         Command<HandedOver>((state, done) => WithoutReply(Advance(StartNewHandovers(state, SplitMerge(state).CompleteHandover(done)))));
         Command<SplitShard>((state, command) => SplitMerge(state).SplitRefusal(command.Shard) is { } reason
             ? (state, Fail($"Shard {command.Shard} can't split: {reason}."))
@@ -39,5 +44,6 @@ internal sealed partial class PlacementCoordinator
         return state;
     }
 
-    private void StartHandover(RegionHandover handover, RegionPlan plan) => Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To)));
+    private void StartHandover(RegionHandover handover, RegionPlan plan) =>
+        Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To)));
 }

@@ -24,7 +24,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         Query<ReadPlan>(static (state, query) => PackedPlan.PageOf(state.Plan, query));
         Command<ReplicaAdded>((state, done) => WithoutReply(OnReplicaAdded(state, done)));
         Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
-        Command<EffectGivenUp>((state, failed) => WithoutReply(failed.Message is RunHandover effect ? RetryHandover(state, effect.What.Number) : OnEffectGivenUp(state, failed.Message)));
+        Command<EffectGivenUp>(
+            (state, failed) => WithoutReply(
+                failed.Message is RunHandover effect ? RetryHandover(state, effect.What.Number) : OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
         Command<HoldPlan>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<DismissNode>(Dismiss);
@@ -37,7 +39,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
 
     private static (PlanState Next, object? Reply) WithoutReply(PlanState next) => (next, null);
 
-    private static PlanState Changed(PlanState state, RegionPlan plan) => state with { Plan = plan with { Version = state.Plan.Version + 1 } };
+    private static PlanState Changed(PlanState state, RegionPlan plan) =>
+        state with { Plan = plan with { Version = state.Plan.Version + 1 } };
 
     private (PlanState Next, object? Reply) AdvanceAndReply(PlanState state)
     {
@@ -54,7 +57,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     private (PlanState Next, object? Reply) Dismiss(PlanState state, DismissNode command)
     {
         if (state.Plan.Find(command.Node) is not { } node)
-            return (state, Fail($"The region has no node {command.Node}; it has {string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
+            return (state, Fail(
+                $"The region has no node {command.Node}; it has "
+                + $"{string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
         var nodes = state.Plan.Nodes.Select(known => known == node ? node with { IsLeaving = command.IsLeaving } : known);
         return AdvanceAndReply(Changed(state, state.Plan with { Nodes = [.. nodes] }));
     }
@@ -64,7 +69,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         var group = state.Plan.Find(command.Group);
         var reason = group is null ? $"there is no group {command.Group}"
             : group.IsMoving ? $"group {command.Group} already has a move in progress"
-            : !group.Members.Contains(command.From) ? $"{command.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
+            : !group.Members.Contains(command.From)
+                ? $"{command.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
             : group.Members.Contains(command.To) ? $"{command.To} is already a member of the group"
             : state.Plan.Find(command.To) is null ? $"the region has no node {command.To}"
             : null;
@@ -80,7 +86,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         var now = Apply.ClusterTime;
         state = SplitMerge(state).RemoveUnusedShards();
         while (state is { Terms: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
-            && plan.Groups.Count(group => group.IsMoving && (Apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
+            && plan.Groups.Count(
+                group => group.IsMoving && (Apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
         {
             if (Rebalancer.Of(plan, Liveness) is { } move)
                 state = StartMove(state, move);

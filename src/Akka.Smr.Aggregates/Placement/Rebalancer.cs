@@ -44,9 +44,11 @@ internal sealed class Rebalancer
     /// </summary>
     public static (RegionGroup Group, string Member)? FindSurplusMember(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness) => (
         from @group in plan.Groups
-        where !@group.IsMoving && @group.Members.Count > Math.Max(plan.Replicas, MinFaultTolerantMembers) && HasLiveMajority(plan, @group, liveness)
+        where !@group.IsMoving && @group.Members.Count > Math.Max(plan.Replicas, MinFaultTolerantMembers)
+            && HasLiveMajority(plan, @group, liveness)
         from member in @group.Members
-        where plan.Find(member) is { IsLeaving: true } && HasLiveMajority(plan, @group with { Members = [.. @group.Members.Where(other => other != member)] }, liveness)
+        where plan.Find(member) is { IsLeaving: true }
+            && HasLiveMajority(plan, @group with { Members = [.. @group.Members.Where(other => other != member)] }, liveness)
         select ((RegionGroup, string)?)(@group, member)).FirstOrDefault();
 
     /// <summary>Returns true if a majority of a group's members is live.</summary>
@@ -65,7 +67,8 @@ internal sealed class Rebalancer
     }
 
     private IEnumerable<RegionNode> Members(RegionGroup group) =>
-        group.Members.Where(name => name != group.Leaving).Append(group.Joining).Select(name => name is null ? null : _nodes.GetValueOrDefault(name)).OfType<RegionNode>();
+        group.Members.Where(name => name != group.Leaving).Append(group.Joining)
+            .Select(name => name is null ? null : _nodes.GetValueOrDefault(name)).OfType<RegionNode>();
 
     private Move? Replace() => (
         from leaver in new[] { NodeLiveness.Gone, NodeLiveness.Leaving }
@@ -91,7 +94,8 @@ internal sealed class Rebalancer
         foreach (var group in _plan.Groups.Where(group => !group.IsMoving && AreAllAvailable(group)))
         {
             var members = Members(group).ToList();
-            var crowded = members.Where(member => members.Exists(other => other != member && Zones.AreSame(other, member))).MaxBy(member => _load[member.Name]);
+            var crowded = members.Where(member => members.Exists(other => other != member && Zones.AreSame(other, member))).MaxBy(
+                member => _load[member.Name]);
             if (crowded is null)
                 continue;
             var target = ChooseTarget(group, without: crowded.Name);
@@ -111,7 +115,8 @@ internal sealed class Rebalancer
         from target in _candidates.OrderBy(node => _load[node.Name])
         where _load[source.Name] - _load[target.Name] > 1
         from @group in _plan.Groups
-        where @group.Number > 0 && !@group.IsMoving && @group.Members.Contains(source.Name) && !@group.Members.Contains(target.Name) && AreAllAvailable(@group)
+        where @group.Number > 0 && !@group.IsMoving && @group.Members.Contains(source.Name) && !@group.Members.Contains(target.Name)
+            && AreAllAvailable(@group)
         let members = Members(@group).ToList()
         where Zones.Crowding([.. members.Where(member => member != source), target]) <= Zones.Crowding(members)
         select new Move(@group.Number, target.Name, source.Name)).FirstOrDefault();
@@ -126,7 +131,10 @@ internal sealed class Rebalancer
     }
 
     private bool IsSafe(RegionGroup group, string? removed) =>
-        KeepsMajority(group.Members.Count, group.Members.Count(member => IsLive(LivenessOf(member))), removed is not null && IsLive(LivenessOf(removed)));
+        KeepsMajority(
+            group.Members.Count,
+            group.Members.Count(member => IsLive(LivenessOf(member))),
+            removed is not null && IsLive(LivenessOf(removed)));
 
     private bool AreAllAvailable(RegionGroup group) => group.Members.All(member => LivenessOf(member) == NodeLiveness.Available);
 

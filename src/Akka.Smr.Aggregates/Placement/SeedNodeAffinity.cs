@@ -21,11 +21,13 @@ internal static class SeedNodeAffinity
     public static MoveMember? Of(RegionPlan plan, IReadOnlyList<string> listed, string node)
     {
         var coordinator = plan.Groups[0];
-        if (coordinator.IsMoving || coordinator.Members.Count(listed.Contains) >= MinSeedMembers || !listed.Except(coordinator.Members).Contains(node) || plan.Find(node) is not { IsLeaving: false } returning)
+        if (coordinator.IsMoving || coordinator.Members.Count(listed.Contains) >= MinSeedMembers
+            || !listed.Except(coordinator.Members).Contains(node) || plan.Find(node) is not { IsLeaving: false } returning)
             return null;
 
         var members = coordinator.Members.Select(plan.Find).OfType<RegionNode>().ToList();
-        var replaced = members.Find(member => !listed.Contains(member.Name) && Zones.Crowding([.. members.Except([member]), returning]) <= Zones.Crowding(members));
+        var replaced = members.Find(
+            member => !listed.Contains(member.Name) && Zones.Crowding([.. members.Except([member]), returning]) <= Zones.Crowding(members));
         return replaced is null ? null : new MoveMember(0, replaced.Name, node);
     }
 }

@@ -24,15 +24,19 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 
         var (limits, shards) = (Growth.Limits, ProjectedShardCount());
         if (shards < limits.MaxShards
-            && Growth.Loads.Values.Where(load => Growth.FillOf(load) > 1 && IsHealthy(load.Shard) && SplitRefusal(load.Shard) is null).MaxBy(Growth.FillOf) is { } fullest)
+            && Growth.Loads.Values.Where(load => Growth.FillOf(load) > 1 && IsHealthy(load.Shard) && SplitRefusal(load.Shard) is null)
+                .MaxBy(Growth.FillOf) is { } fullest)
         {
             return Split(fullest.Shard);
         }
 
         if (limits.MergeAfter == TimeSpan.Zero || shards <= (limits.MinShards > 0 ? limits.MinShards : Plan.InitialShards))
             return null;
-        var small = Growth.SmallSince.Where(since => now - since.Value >= limits.MergeAfter && IsHealthy(since.Key)).Select(since => Growth.Loads[since.Key]);
-        return small.OrderBy(static load => (load.Slices, load.Bytes)).ToList() is [var least, var next, ..] ? Merge(least.Shard, next.Shard) : null;
+        var small = Growth.SmallSince.Where(since => now - since.Value >= limits.MergeAfter && IsHealthy(since.Key)).Select(
+            since => Growth.Loads[since.Key]);
+        return small.OrderBy(static load => (load.Slices, load.Bytes)).ToList() is [var least, var next, ..]
+            ? Merge(least.Shard, next.Shard)
+            : null;
     }
 
     /// <summary>Returns the reason why a shard cannot split, as a clause for an error message; null if it can.</summary>
@@ -40,7 +44,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         ?? (Plan.SlicesOf(shard).Count < 2 ? "it has fewer than two slices"
             : FindEmptyShard() is not null ? null
             : Plan.Groups.Count > Slices.Count ? "the region has as many shards as slices, and no empty shard has all its members"
-            : AvailableNodes().Count < Math.Min(Plan.Replicas, Plan.Find(shard)!.Members.Count) ? "too few nodes are available for another shard"
+            : AvailableNodes().Count < Math.Min(Plan.Replicas, Plan.Find(shard)!.Members.Count)
+                ? "too few nodes are available for another shard"
             : null);
 
     /// <summary>Returns the reason why a shard cannot merge; null if it can.</summary>
@@ -59,7 +64,11 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             return StartHandover(state, shard, spare.Number, half);
 
         var number = Math.Max(Growth.LastShard, Plan.InitialShards) + 1;
-        var plan = Plan with { FoundedWith = Plan.InitialShards, Groups = [.. Plan.Groups, InitialPlacement.Of(Plan, number, AvailableNodes()) with { IsUnused = true }] };
+        var plan = Plan with
+        {
+            FoundedWith = Plan.InitialShards,
+            Groups = [.. Plan.Groups, InitialPlacement.Of(Plan, number, AvailableNodes()) with { IsUnused = true }]
+        };
         return StartHandover(state with { Plan = plan, Growth = Growth with { LastShard = number } }, shard, number, half);
     }
 
@@ -81,7 +90,9 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
                 Handovers = [.. Plan.Handovers.Where(handover => handover != ended)],
             },
         };
-        return moved.Count > 0 && moved.Count < ended.Slices.Count ? StartHandover(next, ended.From, ended.To, ended.Slices.Except(moved)) : next;
+        return moved.Count > 0 && moved.Count < ended.Slices.Count
+            ? StartHandover(next, ended.From, ended.To, ended.Slices.Except(moved))
+            : next;
     }
 
     /// <summary>
@@ -90,7 +101,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     /// </summary>
     public PlanState RemoveUnusedShards()
     {
-        var left = Plan.Groups.Where(group => !group.IsUnused || Plan.IsHandingOver(group.Number) || group.Members.All(member => LivenessOf(member) is NodeLiveness.Available or NodeLiveness.Away)).ToList();
+        var left = Plan.Groups.Where(group => !group.IsUnused || Plan.IsHandingOver(group.Number)
+            || group.Members.All(member => LivenessOf(member) is NodeLiveness.Available or NodeLiveness.Away)).ToList();
         return left.Count == Plan.Groups.Count ? state : state with { Plan = Plan with { Version = Plan.Version + 1, Groups = left } };
     }
 
@@ -101,13 +113,19 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         return state with
         {
             Plan = plan with { Version = plan.Version + 1, FoundedWith = plan.InitialShards, Handovers = [.. plan.Handovers, handover] },
-            Growth = growth with { LastHandover = handover.Number, Loads = growth.Loads.RemoveRange([from, to]), SmallSince = growth.SmallSince.RemoveRange([from, to]) },
+            Growth = growth with
+            {
+                LastHandover = handover.Number,
+                Loads = growth.Loads.RemoveRange([from, to]),
+                SmallSince = growth.SmallSince.RemoveRange([from, to])
+            },
         };
     }
 
     private string? RegionRefusal() => !Plan.IsFounded ? "the region is not initialized yet"
         : Plan.Nodes.FirstOrDefault(node => state.Growth?.Able.Contains(node.Name) != true) is { } silent
-            ? $"{silent.Name} has not reported the load of its shards yet. Try again when it has started, and all nodes run this version of Akka.Smr"
+            ? $"{silent.Name} has not reported the load of its shards yet. "
+                + $"Try again when it has started, and all nodes run this version of Akka.Smr"
             : null;
 
     private string? ShardRefusal(int shard) => shard < 1 || Plan.Find(shard) is null ? $"there is no shard {shard}"
@@ -127,9 +145,12 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         return owners.Distinct().Count();
     }
 
-    private RegionGroup? FindEmptyShard() => Plan.Groups.Skip(1).FirstOrDefault(group => !Plan.Slices.Contains(group.Number) && !Plan.IsHandingOver(group.Number) && IsHealthy(group.Number));
+    private RegionGroup? FindEmptyShard() =>
+        Plan.Groups.Skip(1).FirstOrDefault(
+            group => !Plan.Slices.Contains(group.Number) && !Plan.IsHandingOver(group.Number) && IsHealthy(group.Number));
 
-    private bool IsHealthy(int shard) => Plan.Find(shard) is { IsMoving: false } group && group.Members.All(member => LivenessOf(member) == NodeLiveness.Available);
+    private bool IsHealthy(int shard) =>
+        Plan.Find(shard) is { IsMoving: false } group && group.Members.All(member => LivenessOf(member) == NodeLiveness.Available);
 
     private List<RegionNode> AvailableNodes() => [.. Plan.Nodes.Where(node => state.LivenessOf(node, now) == NodeLiveness.Available)];
 

@@ -35,14 +35,21 @@ internal sealed record GrowthState(GrowthSettings Limits)
     /// <summary>Applies a node's report, ignoring measurements taken before slices moved.</summary>
     public GrowthState WithReport(ShardStatsReport report, RegionPlan plan, TimeSpan now)
     {
-        var next = this with { Limits = report.Limits, Able = [.. plan.Nodes.Select(static node => node.Name).Where(node => node == report.Node || Able.Contains(node))] };
+        var next = this with
+        {
+            Limits = report.Limits,
+            Able = [.. plan.Nodes.Select(static node => node.Name).Where(node => node == report.Node || Able.Contains(node))]
+        };
         var slices = plan.Slices.CountBy(static shard => shard).ToDictionary();
-        foreach (var load in report.Loads.Where(load => slices.GetValueOrDefault(load.Shard, -1) == load.Slices && !plan.IsHandingOver(load.Shard)))
+        foreach (var load in report.Loads.Where(
+            load => slices.GetValueOrDefault(load.Shard, -1) == load.Slices && !plan.IsHandingOver(load.Shard)))
         {
             next = next with
             {
                 Loads = next.Loads.SetItem(load.Shard, load),
-                SmallSince = next.FillOf(load) < MergeThreshold ? next.SmallSince.SetItem(load.Shard, SmallSince.GetValueOrDefault(load.Shard, now)) : next.SmallSince.Remove(load.Shard),
+                SmallSince = next.FillOf(load) < MergeThreshold
+                    ? next.SmallSince.SetItem(load.Shard, SmallSince.GetValueOrDefault(load.Shard, now))
+                    : next.SmallSince.Remove(load.Shard),
             };
         }
 

@@ -24,8 +24,10 @@ internal static class InitialPlacement
 
     private static IEnumerable<RegionGroup> Place(RegionPlan plan, IEnumerable<int> numbers, IReadOnlyList<RegionNode> nodes)
     {
-        var members = nodes.ToDictionary(static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);
-        var first = nodes.ToDictionary(static node => node.Name, node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name), StringComparer.Ordinal);
+        var members = nodes.ToDictionary(
+            static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);
+        var first = nodes.ToDictionary(
+            static node => node.Name, node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name), StringComparer.Ordinal);
         foreach (var number in numbers)
         {
             var chosen = new List<RegionNode>();

@@ -21,7 +21,8 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
         var plan = Plan with
         {
             Version = Plan.Version + (hasChanged ? 1 : 0),
-            Nodes = [.. Plan.Nodes.Where(other => other.Name != node.Name).Append(updated).OrderBy(static other => other.Name, StringComparer.Ordinal)],
+            Nodes = [.. Plan.Nodes.Where(other => other.Name != node.Name).Append(updated).OrderBy(
+                static other => other.Name, StringComparer.Ordinal)],
         };
         if (!plan.IsFounded)
             plan = TryBootstrap(plan, node);
@@ -41,7 +42,8 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
     /// <summary>Removes the nodes that are gone and have no replicas left. A node that returns registers as a new one.</summary>
     public PlanState RemoveGoneNodes(TimeSpan now)
     {
-        var left = Plan.Nodes.Where(node => LivenessOf(node, now) != NodeLiveness.Gone || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
+        var left = Plan.Nodes.Where(node => LivenessOf(node, now) != NodeLiveness.Gone
+            || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
         return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
     }
 

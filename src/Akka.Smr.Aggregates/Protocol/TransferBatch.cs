@@ -10,7 +10,12 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <param name="Slices">The slices and their offsets.</param>
 /// <param name="Timers">The timers, ordered by due time.</param>
 /// <param name="Calls">The pending effects, oldest first, each with its existing idempotency key.</param>
-internal sealed record TransferBatch(TransferBatchId Id, int To, ImmutableSortedDictionary<int, SliceOffsets> Slices, IReadOnlyList<SuspendedTimer> Timers, IReadOnlyList<byte[]> Calls);
+internal sealed record TransferBatch(
+    TransferBatchId Id,
+    int To,
+    ImmutableSortedDictionary<int, SliceOffsets> Slices,
+    IReadOnlyList<SuspendedTimer> Timers,
+    IReadOnlyList<byte[]> Calls);
 
 /// <summary>A timer that is suspended during a transfer.</summary>
 /// <param name="Key">The timer's name within the shard.</param>

@@ -37,7 +37,8 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
                 sessions = reader.Bytes();
         }
 
-        return new TransferPayload(version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
+        return new TransferPayload(
+            version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
     }
 
     public byte[] Write()

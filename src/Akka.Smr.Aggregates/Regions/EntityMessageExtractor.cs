@@ -65,6 +65,8 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
             return null;
         else
             return new AggregateMessage(id, content);
-        return content is SmrCommand { Session.Length: > 0 } command ? command with { Session = SessionNames.Of(id, command.Session) } : content;
+        return content is SmrCommand { Session.Length: > 0 } command
+            ? command with { Session = SessionNames.Of(id, command.Session) }
+            : content;
     }
 }

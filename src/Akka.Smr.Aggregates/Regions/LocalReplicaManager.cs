@@ -27,7 +27,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         _orphans.ApplyPlan(plan, Now);
         WarnOfSingleSeedNode(before, plan);
-        foreach (var removed in before.Groups.Where(group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
+        foreach (var removed in before.Groups.Where(
+            group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
             smr.StopReplica(groups.NameOf(removed.Number), before.AddressesOf(removed));
         foreach (var group in plan.Groups)
         {
@@ -73,10 +74,12 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     /// </summary>
     private void WarnOfSingleSeedNode(RegionPlan before, RegionPlan plan)
     {
-        if (settings.Members is [var only] && only.Name == settings.NodeName && before.AddressesOf(0).Count <= 1 && plan.Find(0) is { Members.Count: > 1 } coordinator)
+        if (settings.Members is [var only] && only.Name == settings.NodeName && before.AddressesOf(0).Count <= 1
+            && plan.Find(0) is { Members.Count: > 1 } coordinator)
         {
             smr.System.Log.Warning(
-                "Region {0}: the member list contains only this node. If it starts with empty storage, it would bootstrap a second region. List the current members of group 0: {1}.",
+                "Region {0}: the member list contains only this node. If it starts with empty storage, it would bootstrap a second region. "
+                + "List the current members of group 0: {1}.",
                 settings.Name, string.Join(", ", coordinator.Members));
         }
     }

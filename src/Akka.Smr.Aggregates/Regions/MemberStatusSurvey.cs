@@ -50,9 +50,11 @@ internal sealed class MemberStatusSurvey(int memberCount)
     public bool CanRemove(string node) => Leader is { } leader && (!IsVoter(node) || OthersHaveAllEvents(node, leader));
 
     /// <summary>Returns true if the node is not a member and the group does not need the events stored there.</summary>
-    public bool IsIndependentOf(string node) => Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAllEvents(node, leader);
+    public bool IsIndependentOf(string node) =>
+        Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAllEvents(node, leader);
 
-    private IEnumerable<string> Voters => (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
+    private IEnumerable<string> Voters =>
+        (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
 
     private bool OthersHaveAllEvents(string node, GroupStatus leader)
     {

@@ -20,7 +20,8 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     /// <summary>Updates the tracked shards from a new plan.</summary>
     public void ApplyPlan(RegionPlan plan, TimeSpan now)
     {
-        var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && delay > TimeSpan.Zero).Select(static group => group.Number).ToHashSet();
+        var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && delay > TimeSpan.Zero)
+            .Select(static group => group.Number).ToHashSet();
         foreach (var shard in _due.Keys.Where(shard => !away.Contains(shard)).ToList())
             _due.Remove(shard);
         foreach (var shard in away)
@@ -28,7 +29,8 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     }
 
     /// <summary>Makes the next due shard the current one and returns it; null if none is due or a cleanup is in progress.</summary>
-    public int? StartNext(TimeSpan now) => Current is null ? Current = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
+    public int? StartNext(TimeSpan now) =>
+        Current is null ? Current = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
 
     /// <summary>Completes the current cleanup. If the shard is not clean, it is retried after the same delay.</summary>
     public void Complete(bool isClean, TimeSpan now)

@@ -6,7 +6,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class PendingRequestBuffer
 {
-    private readonly SortedSet<RoutedRequest> _requests = new(Comparer<RoutedRequest>.Create(static (one, other) => one.Number.CompareTo(other.Number)));
+    private readonly SortedSet<RoutedRequest> _requests = new(
+        Comparer<RoutedRequest>.Create(static (one, other) => one.Number.CompareTo(other.Number)));
 
     public int Count => _requests.Count;
 

@@ -31,7 +31,8 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
     public static void Send(IActorRef coordinator, object message, MessageKind kind, RequestCompletion completion) =>
         coordinator.Submit(message, kind, new PlanRequest(coordinator, message, kind, completion));
 
-    public static Task<SmrResult<T>> Ask<T>(SmrClient coordinator, object message, MessageKind kind, CancellationToken cancellationToken = default)
+    public static Task<SmrResult<T>> Ask<T>(
+        SmrClient coordinator, object message, MessageKind kind, CancellationToken cancellationToken = default)
     {
         var (proxy, completion, result) = coordinator.NewCall<T>(cancellationToken);
         Send(proxy, message, kind, completion);
@@ -39,7 +40,8 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
     }
 
     /// <summary>Returns true if a request was executed but its reply could not be delivered.</summary>
-    public static bool IsUnreadable(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
+    public static bool IsUnreadable(in SmrResult<object?> result) =>
+        result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
 
     public override void Answer(in SmrResult<object?> result)
     {
@@ -63,7 +65,9 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
         }
         else
         {
-            GiveUp(result.Rejection == SmrRejection.NotHandled ? "a member of group 0 runs an older version that does not support paging." : result.Detail);
+            GiveUp(result.Rejection == SmrRejection.NotHandled
+                ? "a member of group 0 runs an older version that does not support paging."
+                : result.Detail);
         }
     }
 
@@ -71,7 +75,9 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
     {
         // After a command, the plan must reflect that command. A query keeps its requested consistency.
         var read = new ReadPlan(_bytes.Count, _pageBytes);
-        object request = kind == MessageKind.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
+        object request = kind == MessageKind.Command
+            ? new SmrQuery(read, ReadConsistency.Linearizable)
+            : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
         coordinator.Submit(request, MessageKind.Query, this);
     }
 
@@ -119,5 +125,6 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
     /// Fails with an unknown outcome, never with the outcome of a page read: an executed command must not be reported as rejected.
     /// </summary>
     private void GiveUp(string? reason) =>
-        completion.Answer(Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Reading the plan in pages also failed: {reason}"));
+        completion.Answer(
+            Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Reading the plan in pages also failed: {reason}"));
 }

@@ -66,7 +66,9 @@ internal sealed class PlanWatch
     /// <summary>Handles a reply. Returns the plan if it is newer.</summary>
     public RegionPlan? OnReply(RequestCompleted completed, RegionPlan plan)
     {
-        var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && found.Version > plan.Version ? found : null;
+        var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && found.Version > plan.Version
+            ? found
+            : null;
         RecordError(completed.Result);
         if (completed.About is SmrQuery)
             _isRefreshing = false;
@@ -95,7 +97,8 @@ internal sealed class PlanWatch
     /// </summary>
     private void OnStatus(in SmrResult<object?> result, RegionPlan plan)
     {
-        if (result.Value is StatusReport { Status: var status } && (status.Members.Count > 0 || status.FaultKind == ReplicaFault.NotAMember))
+        if (result.Value is StatusReport { Status: var status }
+            && (status.Members.Count > 0 || status.FaultKind == ReplicaFault.NotAMember))
             SendHeartbeat(plan, isCoordinator: status.Members.Any(member => member.Name == _settings.NodeName));
         else
             SchedulePoll(plan);
@@ -113,7 +116,8 @@ internal sealed class PlanWatch
             AwayAfter = _settings.AwayAfter,
             GoneAfter = _settings.ReplaceAfter,
         };
-        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version) { IsKeeper = isCoordinator }, MessageKind.Command);
+        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version) { IsKeeper = isCoordinator },
+            MessageKind.Command);
     }
 
     private void Ask(object message, MessageKind kind)

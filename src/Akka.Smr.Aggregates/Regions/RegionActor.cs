@@ -34,11 +34,17 @@ internal sealed class RegionActor : UntypedActor
     // The trace context of the current message; default if tracing is off.
     private ActivityContext _span;
 
-    public RegionActor(RegionSettings settings, EntityMessageExtractor extractor, RegionGroups groups, IActorRef coordinator, LocalReplicaManager? replicas)
+    public RegionActor(
+        RegionSettings settings,
+        EntityMessageExtractor extractor,
+        RegionGroups groups,
+        IActorRef coordinator,
+        LocalReplicaManager? replicas)
     {
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
         _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
-        _reconciler = replicas is null ? null : new ReplicaReconciler(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
+        _reconciler = replicas is null ? null : new ReplicaReconciler(
+            Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator);
     }
@@ -56,7 +62,12 @@ internal sealed class RegionActor : UntypedActor
     /// <param name="groups">The region's groups.</param>
     /// <param name="coordinator">The proxy of the coordinator group.</param>
     /// <param name="replicas">Manages this node's replicas; null for a proxy.</param>
-    public static Props Props(RegionSettings settings, EntityMessageExtractor extractor, RegionGroups groups, IActorRef coordinator, LocalReplicaManager? replicas) =>
+    public static Props Props(
+        RegionSettings settings,
+        EntityMessageExtractor extractor,
+        RegionGroups groups,
+        IActorRef coordinator,
+        LocalReplicaManager? replicas) =>
         Actor.Props.Create(() => new RegionActor(settings, extractor, groups, coordinator, replicas));
 
     protected override void PreStart() => _watch.Poll(Plan);
@@ -129,25 +140,42 @@ internal sealed class RegionActor : UntypedActor
         }
         catch (Exception thrown)
         {
-            Reject(SenderCompletion, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" threw an exception for {message.GetType()}: {thrown.Message}");
+            Reject(
+                SenderCompletion,
+                SmrRejection.NotHandled,
+                $"The extractor of the region \"{_settings.Name}\" threw an exception for {message.GetType()}: {thrown.Message}");
             return;
         }
 
         if (payload is null)
         {
             var what = id.Length == 0 ? "names no aggregate" : "has no content";
-            Reject(SenderCompletion, SmrRejection.NotHandled, $"{message.GetType()} {what}, according to the extractor of the region \"{_settings.Name}\". Send a ShardingEnvelope, or handle the type in the extractor.");
+            Reject(
+                SenderCompletion, SmrRejection.NotHandled,
+                $"{message.GetType()} {what}, according to the extractor of the region \"{_settings.Name}\". "
+                + $"Send a ShardingEnvelope, or handle the type in the extractor.");
             return;
         }
 
         var now = Now;
-        var request = new RoutedRequest(Self, SenderCompletion) { Number = ++_requestCount, Slice = Slices.Of(id), Message = payload, Deadline = now + _settings.Group.RequestTimeout, Span = _span };
+        var request = new RoutedRequest(Self, SenderCompletion)
+        {
+            Number = ++_requestCount,
+            Slice = Slices.Of(id),
+            Message = payload,
+            Deadline = now + _settings.Group.RequestTimeout,
+            Span = _span
+        };
         if (_routes.TrySend(request, now))
             return;
         if (_waiting.Count >= _settings.Group.MaxPendingRequests)
         {
             var what = Plan.IsFounded ? "aggregates that are moving" : "the region to start";
-            Reject(request, SmrRejection.Overloaded, $"{_waiting.Count} requests are already waiting for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
+            Reject(
+                request,
+                SmrRejection.Overloaded,
+                $"{_waiting.Count} requests are already waiting for {what}; see group.max-pending-requests.",
+                _settings.Group.RetryInterval);
             return;
         }
 
@@ -169,8 +197,10 @@ internal sealed class RegionActor : UntypedActor
     {
         var now = Now;
         var why = Plan.IsFounded
-            ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". Check that both shards and group 0 have a majority of their members."
-            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of {_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
+            ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
+                + $"Check that both shards and group 0 have a majority of their members."
+            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of "
+                + $"{_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
         foreach (var request in _waiting.RemoveWhere(request => request.Deadline <= now))
             Reject(request, SmrRejection.Unavailable, _watch.LastError ?? why);
         _expiryDue = null;

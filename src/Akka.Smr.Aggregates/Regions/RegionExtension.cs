@@ -32,9 +32,13 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             if (actors is null)
                 return region;
             if (isProxy)
-                throw new InvalidOperationException($"The region \"{settings.Name}\" already runs on this node as a proxy. To host aggregates here, call StartAggregates before StartAggregatesProxy.");
+                throw new InvalidOperationException(
+                    $"The region \"{settings.Name}\" already runs on this node as a proxy. "
+                    + $"To host aggregates here, call StartAggregates before StartAggregatesProxy.");
             if (!requested.IsSameAs(settings))
-                throw new InvalidOperationException($"The region \"{settings.Name}\" runs on this node with other settings. Its settings cannot change until the actor system terminates.");
+                throw new InvalidOperationException(
+                    $"The region \"{settings.Name}\" runs on this node with other settings. "
+                    + $"Its settings cannot change until the actor system terminates.");
             return region;
         }
         catch when (!running.IsValueCreated)
@@ -49,7 +53,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionGroups GroupsOf(string region) => _running.TryGetValue(region, out var running)
         ? new RegionGroups(Smr.Get(system), running.Value.Settings)
-        : throw new InvalidOperationException($"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
+        : throw new InvalidOperationException(
+            $"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
 
     private Running Run(RegionSettings requested, ShardActors? actors, IMessageExtractor? extractor)
     {
@@ -65,7 +70,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
         var groups = new RegionGroups(smr, settings);
-        var isCoordinator = actors is not null && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
+        var isCoordinator = actors is not null
+            && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
         var coordinator = isCoordinator
             ? smr.Start(groups.ForCoordinator(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
             : smr.StartProxy(groups.ForCoordinator());

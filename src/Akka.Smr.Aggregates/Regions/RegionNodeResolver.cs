@@ -10,12 +10,14 @@ internal static class RegionNodeResolver
     /// <summary>Fills in the settings that were left unset.</summary>
     public static RegionSettings Complete(ExtendedActorSystem system, RegionSettings requested)
     {
-        IReadOnlyList<MemberAddress> members = [.. requested.Members.Select(static member => member with { Address = NodeAddress.Normalize(member.Address) })];
+        IReadOnlyList<MemberAddress> members =
+            [.. requested.Members.Select(static member => member with { Address = NodeAddress.Normalize(member.Address) })];
 
         // With the local actor provider there are no other nodes.
         var own = system.Provider.DefaultAddress;
         if (members.Count == 0 && requested.ExpectNodes == 0 && own.Host is null)
-            members = [new MemberAddress(requested.Group.NodeName.Length > 0 ? requested.Group.NodeName : MemberList.NameOf(own), own.ToString())];
+            members = [new MemberAddress(
+                requested.Group.NodeName.Length > 0 ? requested.Group.NodeName : MemberList.NameOf(own), own.ToString())];
         var group = requested.Group with
         {
             Name = requested.Name,
@@ -34,6 +36,7 @@ internal static class RegionNodeResolver
     {
         if (requested.Zone.Length > 0 || requested.ZoneRole.Length == 0 || !BootstrapValidator.IsInCluster(system))
             return requested.Zone;
-        return Cluster.Cluster.Get(system).SelfRoles.Where(role => role.StartsWith(requested.ZoneRole, StringComparison.Ordinal)).Order(StringComparer.Ordinal).FirstOrDefault() ?? "";
+        return Cluster.Cluster.Get(system).SelfRoles.Where(role => role.StartsWith(requested.ZoneRole, StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal).FirstOrDefault() ?? "";
     }
 }

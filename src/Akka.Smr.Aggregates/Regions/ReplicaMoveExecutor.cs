@@ -84,7 +84,8 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         {
             Fail(survey.Leader is null
                 ? "The group has no leader yet."
-                : $"{_node} stays in {survey.Leader.Group} until a majority of the other members answers and has all events; see their GroupStatus.MissingEvents. "
+                : $"{_node} stays in {survey.Leader.Group} until a majority of the other members answers and has all events; see their "
+                    + $"GroupStatus.MissingEvents. "
                     + "If events are permanently lost, remove the member with SmrClient.RemoveMember.");
         }
     }

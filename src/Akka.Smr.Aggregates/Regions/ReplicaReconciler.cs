@@ -13,7 +13,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// because a leader elected after a failure would otherwise stay forever. A replica that its group does not recognize has lost its storage,
 /// and is reported to the coordinator so that it can be added anew. Only local replicas are queried, so no quiesced group wakes up.
 /// </summary>
-internal sealed class ReplicaReconciler(IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef coordinator)
+internal sealed class ReplicaReconciler(
+    IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef coordinator)
 {
     private const string LeaderRole = "Leader";
 
@@ -55,7 +56,8 @@ internal sealed class ReplicaReconciler(IActorRef region, string address, Region
         return true;
     }
 
-    private void SendToCoordinator(object command, ReplicaCheck check) => coordinator.Submit(command, MessageKind.Command, new ActorCompletion(region, check));
+    private void SendToCoordinator(object command, ReplicaCheck check) =>
+        coordinator.Submit(command, MessageKind.Command, new ActorCompletion(region, check));
 
     private void SendToReplica(ReplicaCheck check, ISmrMessage message) =>
         groups.Proxy(check.Group, [address]).SubmitAdmin(message, new ActorCompletion(region, check), address);

@@ -46,7 +46,11 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
         }
         else if (_mayHaveRun && result.Outcome == SmrOutcome.Rejected)
         {
-            completion?.Answer(Results.Unknown(UnknownReason.TimedOut, $"The command's session has moved to another shard, which has not reported whether the command was applied: {result.Detail}"));
+            completion?.Answer(
+                Results.Unknown(
+                    UnknownReason.TimedOut,
+                    $"The command's session has moved to another shard, which has not reported whether the command was applied: "
+                    + $"{result.Detail}"));
         }
         else
         {

@@ -93,7 +93,8 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         ShardOf(route.Shard).Submit(new GetSliceOwner(lookup.Slice), MessageKind.Command, new ActorCompletion(region, lookup));
     }
 
-    private bool IsAheadOfPlan(int slice) => Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);
+    private bool IsAheadOfPlan(int slice) =>
+        Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);
 
     private void OnRedirect(RoutedRequest request, WrongShard redirect)
     {
@@ -123,7 +124,10 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         if (next.Attempts < ImmediateLookups)
             LookUpOwner(next);
         else
-            timers.StartSingleTimer(next, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * (1 + next.Attempts - ImmediateLookups), _settings.RetryInterval.Ticks)));
+            timers.StartSingleTimer(
+                next,
+                next,
+                TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * (1 + next.Attempts - ImmediateLookups), _settings.RetryInterval.Ticks)));
     }
 
     private void SendWaiting(TimeSpan now) => waiting.RemoveWhere(request => now < request.Deadline && TrySend(request, now));

@@ -23,7 +23,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     private MemberStatusSurvey? _survey;
     private bool _isClean;
 
-    public static Props Props(RegionGroups groups, RegionPlan plan, int shard) => Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard));
+    public static Props Props(RegionGroups groups, RegionPlan plan, int shard) =>
+        Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard));
 
     // The next cleaner retries whatever has failed.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(static _ => Directive.Stop);
@@ -55,12 +56,17 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                 if (survey == _survey)
                     OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
-            case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } } when (update.Plan ?? plan).Find(shard)?.HasLeft(_node) == true:
+            case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } }
+                when (update.Plan ?? plan).Find(shard)?.HasLeft(_node) == true:
                 Erase();
                 break;
             case Erased erased:
                 if (erased.Failure is { } failure)
-                    Context.GetLogger().Warning("Group {0}: the local data of former member {1} could not be erased; retrying later: {2}", groups.NameOf(shard), _node, failure);
+                    Context.GetLogger().Warning(
+                        "Group {0}: the local data of former member {1} could not be erased; retrying later: {2}",
+                        groups.NameOf(shard),
+                        _node,
+                        failure);
                 Finish(isClean: erased.Failure is null);
                 break;
             case RequestCompleted or Terminated:

@@ -26,10 +26,12 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     /// <summary>Starts the next measurement if it is due.</summary>
     public void StartIfDue(RegionPlan plan, TimeSpan now)
     {
-        if (_pendingReplies > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null || (_hasReported && now - _startedAt < settings.Growth.WeighInterval))
+        if (_pendingReplies > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null
+            || (_hasReported && now - _startedAt < settings.Growth.WeighInterval))
             return;
         (_interval, _startedAt, _previous, _samples) = (now - _startedAt, now, _samples, []);
-        foreach (var group in plan.Groups.Where(group => _hasReported && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
+        foreach (var group in plan.Groups.Where(
+            group => _hasReported && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
             Ask(shardOf(group.Number), new SmrQuery(new GetShardStats(), ReadConsistency.Local), new StatsRequest(group.Number));
         ReportIfComplete();
     }

@@ -20,7 +20,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Returns a group's proxy, creating it if necessary with the given initial contact addresses.</summary>
     public IActorRef Proxy(int number, IReadOnlyList<string> addresses) => smr.StartProxy(Of(number) with
     {
-        Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(static (address, index) => new MemberAddress($"{index + 1}", address))],
+        Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(
+            static (address, index) => new MemberAddress($"{index + 1}", address))],
     });
 
     /// <summary>Returns a group's proxy after updating its member addresses.</summary>
@@ -40,7 +41,12 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         // This node's address may have changed without the plan knowing it yet.
         var own = smr.System.Provider.DefaultAddress.ToString();
         var members = group.Members.Select(plan.Find).OfType<RegionNode>()
-            .Select((node, index) => new MemberAddress(node.Name, node.Name == settings.NodeName ? own : node.Address) { Priority = index == 0 && group.Number > 0 ? PreferredLeaderPriority : 0 });
+            .Select(
+                (node, index) =>
+                    new MemberAddress(node.Name, node.Name == settings.NodeName
+                        ? own
+                        : node.Address)
+                    { Priority = index == 0 && group.Number > 0 ? PreferredLeaderPriority : 0 });
         return Of(group.Number) with
         {
             Members = [.. members],
@@ -49,12 +55,32 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     }
 
     /// <summary>Returns the settings with which the nodes of a new region bootstrap or contact the coordinator group.</summary>
-    public GroupSettings ForCoordinator() => Of(0) with { Members = settings.CoordinatorMembers, BootstrapExpect = settings.Members.Count > 0 ? 0 : settings.CoordinatorCount, Role = settings.Role };
+    public GroupSettings ForCoordinator() =>
+        Of(0) with
+        {
+            Members = settings.CoordinatorMembers,
+            BootstrapExpect = settings.Members.Count > 0 ? 0 : settings.CoordinatorCount,
+            Role = settings.Role
+        };
 
     private GroupSettings Of(int number) => number > 0
         ? settings.Group with { Name = NameOf(number) }
-        : settings.Group with { Name = NameOf(0), Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero }, Effects = MoveOptions, StateMachineVersionLimit = 0 };
+        : settings.Group with
+        {
+            Name = NameOf(0),
+            Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero },
+            Effects = MoveOptions,
+            StateMachineVersionLimit = 0
+        };
 
     /// <summary>The effect options for moves. A new member may take long to catch up, and a failed move is retried later.</summary>
-    private static EffectOptions MoveOptions => new() { MaxConcurrent = 128, MaxAttempts = 10, AttemptTimeout = TimeSpan.FromMinutes(2), RetryInterval = TimeSpan.FromSeconds(1), MaxRetryInterval = TimeSpan.FromSeconds(30) };
+    private static EffectOptions MoveOptions =>
+        new()
+        {
+            MaxConcurrent = 128,
+            MaxAttempts = 10,
+            AttemptTimeout = TimeSpan.FromMinutes(2),
+            RetryInterval = TimeSpan.FromSeconds(1),
+            MaxRetryInterval = TimeSpan.FromSeconds(30)
+        };
 }

@@ -8,7 +8,8 @@ namespace Akka.Smr.Aggregates.Shards;
 /// <param name="aggregateHandlers">The handlers of the aggregate.</param>
 /// <param name="run">Executes an envelope.</param>
 /// <param name="isQuery">True if the envelopes contain queries.</param>
-internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers, Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
+internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers, Func<T, object?> run, bool isQuery)
+    : Handler(typeof(T), isQuery)
     where T : AggregateEnvelope
 {
     public override IEnumerable<Type> MessageTypes => aggregateHandlers.MessageTypes;
@@ -19,11 +20,14 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
     {
         var type = ((AggregateEnvelope)message).Message.GetType();
         var handler = aggregateHandlers.Find(type);
-        return handler?.IsQuery == IsQuery ? null : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
+        return handler?.IsQuery == IsQuery
+            ? null
+            : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
     }
 
     // Commands and queries go into one list, because a proxy matches them in declaration order, as the aggregate does.
-    public override IEnumerable<HandledType> Describe() => typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(aggregateHandlers.Describe()) : base.Describe();
+    public override IEnumerable<HandledType> Describe() =>
+        typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(aggregateHandlers.Describe()) : base.Describe();
 
     public override Handler Copy() => new AggregateEnvelopeHandler<T>(aggregateHandlers.Copy(), run, IsQuery);
 }

@@ -66,7 +66,8 @@ internal sealed class AggregateRecordCodec
     public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];
 
     /// <summary>Returns a serialized record with its state upgraded to this version.</summary>
-    public byte[] Upgrade(byte[] record) => record.AsSpan().EndsWith(PreviousVersionMarker) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
+    public byte[] Upgrade(byte[] record) =>
+        record.AsSpan().EndsWith(PreviousVersionMarker) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
 
     /// <summary>
     /// Deserializes a record. Throws <see cref="UnreadableStateException"/> if this node cannot, although other nodes may. Exceptions from

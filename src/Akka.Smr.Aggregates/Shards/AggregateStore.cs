@@ -137,7 +137,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         return bytes + (unknown * measured.Order().ElementAtOrDefault(measured.Count / 2));
     }
 
-    private Dictionary<string, object> SliceOf(string id) => CollectionsMarshal.GetValueRefOrAddDefault(_slices, Slices.Of(id), out _) ??= new(StringComparer.Ordinal);
+    private Dictionary<string, object> SliceOf(string id) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_slices, Slices.Of(id), out _) ??= new(StringComparer.Ordinal);
 
     private void Forget(object stored)
     {

@@ -19,7 +19,8 @@ internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
         {
             case EffectCall { Message: AggregateEffect effect } request when _effect is null:
                 (_group, _effect) = (Sender, effect);
-                Context.Watch(Context.ActorOf(worker, "worker")).Tell(request with { Message = effect.Message, Key = effect.Key.Length > 0 ? effect.Key : request.Key });
+                Context.Watch(Context.ActorOf(worker, "worker")).Tell(
+                    request with { Message = effect.Message, Key = effect.Key.Length > 0 ? effect.Key : request.Key });
                 break;
             case Terminated:
                 Context.Stop(Self);

@@ -15,7 +15,8 @@ namespace Akka.Smr.Aggregates.Shards;
 /// or rejects the batch permanently, at one entry of its log. The source drops the slices or resumes serving them only on the decision
 /// about that same batch. Any message may be duplicated or arbitrarily delayed.
 /// </remarks>
-internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
+internal sealed class HandoverParticipant(
+    StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
 {
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
     private (TransferChunk Whole, UInt128 Mark)? _packed;
@@ -81,7 +82,8 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         return new TransferAck(received + chunk.Bytes.Length, null);
     }
 
-    public TransferAck Reject(RejectTransferBatch command) => IsDecided(command.Leg) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Leg, command.Why, 0));
+    public TransferAck Reject(RejectTransferBatch command) =>
+        IsDecided(command.Leg) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Leg, command.Why, 0));
 
     private bool IsDecided(TransferBatchId batch) => Ownership.Decided is { } last && !last.Leg.IsBefore(batch);
 
@@ -105,7 +107,8 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
             id,
             to,
             slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(OffsetsOf(slice))),
-            [.. timers.Select(timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
+            [.. timers.Select(
+                timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
             [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
         effects.ForEach(effect => shard.RemoveEffect(effect.Id));
@@ -131,7 +134,8 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         };
 
         SliceOffsets FromNow(SliceOffsets offsets) =>
-            new(offsets.Index - apply.Index, offsets.Ticks - apply.ClusterTime.Ticks, [.. offsets.Trail.Where(position => position.Shard != options.Number && position.Offset > 0)]);
+            new(offsets.Index - apply.Index, offsets.Ticks - apply.ClusterTime.Ticks,
+                [.. offsets.Trail.Where(position => position.Shard != options.Number && position.Offset > 0)]);
     }
 
     private void FinishBatch(TransferBatch batch, bool isAccepted)
@@ -150,7 +154,8 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         Sessions.Drop(name => !SessionNames.MayBeOf(name, serves));
     }
 
-    private ImmutableSortedDictionary<int, int> GoneTo(int target, TransferBatch batch) => Ownership.Gone.SetItems(batch.Slices.Keys.Select(slice => KeyValuePair.Create(slice, target)));
+    private ImmutableSortedDictionary<int, int> GoneTo(int target, TransferBatch batch) =>
+        Ownership.Gone.SetItems(batch.Slices.Keys.Select(slice => KeyValuePair.Create(slice, target)));
 
     private TransferChunk Pack(TransferBatch batch, UInt128 mark)
     {
@@ -175,7 +180,10 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
             return new TransferDecision(id, "The aggregates were damaged on their way.", 0);
         var payload = TransferPayload.Read(bytes);
         if (payload.Version != apply.Version)
-            return new TransferDecision(id, $"The aggregates are of version {payload.Version}, and shard {options.Number} runs version {apply.Version}: update all nodes first.", 0);
+            return new TransferDecision(
+                id,
+                $"The aggregates are of version {payload.Version}, and shard {options.Number} runs version {apply.Version}: update all "
+                + $"nodes first.", 0);
 
         var mark = Sessions.Import(payload.Sessions.Span, apply.ClusterTime.Ticks);
         foreach (var (aggregate, record) in payload.Aggregates.Aggregates)

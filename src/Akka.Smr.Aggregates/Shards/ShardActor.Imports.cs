@@ -20,7 +20,9 @@ internal sealed partial class ShardActor
             if (import.Snapshot is { } snapshot && import.After > sequence)
             {
                 if (!_definition.StateType.IsInstanceOfType(snapshot))
-                    throw new InvalidOperationException($"The snapshot of {id} was converted to a {snapshot.GetType().Name}, but the state of {_aggregate.GetType().Name} is a {_definition.StateType.Name}.");
+                    throw new InvalidOperationException(
+                        $"The snapshot of {id} was converted to a {snapshot.GetType().Name}, but the state of {_aggregate.GetType().Name} "
+                        + $"is a {_definition.StateType.Name}.");
                 (_aggregate.State, sequence) = (snapshot, import.After);
             }
 
@@ -34,7 +36,9 @@ internal sealed partial class ShardActor
             }
 
             if (sequence > 0)
-                _pending.Put(id, new AggregateRecord(sequence, metadata with { IsImporting = !import.IsComplete, LastImported = sequence }, _aggregate.State));
+                _pending.Put(
+                    id, new AggregateRecord(
+                        sequence, metadata with { IsImporting = !import.IsComplete, LastImported = sequence }, _aggregate.State));
             return sequence;
         }
         finally
@@ -50,5 +54,6 @@ internal sealed partial class ShardActor
     private static object? CheckDuplicateImport(string id, AggregateRecord record, ImportEvents history) =>
         history.After + history.Events.Count <= record.Metadata.LastImported ? record.Metadata.LastImported
         : record.Metadata.LastImported == 0 ? Fail($"Cannot import events into {id}: the aggregate was already created in this region.")
-        : Fail($"The import of {id} was completed at event {record.Metadata.LastImported}, but events have been persisted elsewhere since.");
+        : Fail(
+            $"The import of {id} was completed at event {record.Metadata.LastImported}, but events have been persisted elsewhere since.");
 }

@@ -87,7 +87,9 @@ internal sealed partial class ShardActor : StateMachineBase
         _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
         _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, RunQuery, isQuery: true));
         _api.Declare(new AggregateEnvelopeHandler<AggregateTimer>(handlers, OnTimer, isQuery: false));
-        _api.Declare(new AggregateEnvelopeHandler<AggregateEffectResult>(handlers, answer => OnEffectResult(answer.Id, answer.CreatedAtIndex, answer.Message), isQuery: false));
+        _api.Declare(
+            new AggregateEnvelopeHandler<AggregateEffectResult>(
+                handlers, answer => OnEffectResult(answer.Id, answer.CreatedAtIndex, answer.Message), isQuery: false));
         _api.Declare(new Handler<EffectGivenUp>(OnEffectGivenUp, isQuery: false));
         _api.DeclareFeedCommands(_pending.Clear);
     }
@@ -121,7 +123,8 @@ internal sealed partial class ShardActor : StateMachineBase
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership));
         });
         if (_definition.Upgrade is { } upgrade)
-            _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part => RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion));
+            _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part =>
+                RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion));
     }
 
     private object? Run(string id, object message)
@@ -141,7 +144,8 @@ internal sealed partial class ShardActor : StateMachineBase
         try
         {
             var decision = _definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
-                ?? throw new InvalidOperationException($"The handler of {message.GetType().Name} returned null. Return Persist, Reply or Refuse.");
+                ?? throw new InvalidOperationException(
+                    $"The handler of {message.GetType().Name} returned null. Return Persist, Reply or Refuse.");
             if (decision.Refusal is { } refusal)
                 return Fail(refusal);
             var sequence = record?.Sequence ?? 0;
@@ -163,7 +167,10 @@ internal sealed partial class ShardActor : StateMachineBase
     private void ApplyAndPublish(string id, long sequence, object @event, DateTimeOffset at, bool isLast)
     {
         _definition.HandlingOf(@event).Apply(@event);
-        Publish(new AggregateEvent(id, sequence, @event) { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.Trail });
+        Publish(
+            new AggregateEvent(id, sequence,
+                @event)
+            { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.Trail });
     }
 
     private void EndAggregate(string id, long imported)
@@ -185,7 +192,8 @@ internal sealed partial class ShardActor : StateMachineBase
             return _definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
             {
                 IDecision { Refusal: { } refusal } => Fail(refusal),
-                IDecision => throw new InvalidOperationException($"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
+                IDecision => throw new InvalidOperationException(
+                    $"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
                 var answer => answer,
             };
         }
@@ -218,7 +226,8 @@ internal sealed partial class ShardActor : StateMachineBase
         _pending.Clear();
         if (_store.Find(id) is not { } record || record.Metadata.CreatedAtIndex != createdAtIndex)
             return null;
-        _store.Put(id, record with { Metadata = record.Metadata with { PendingEffects = record.Metadata.PendingEffects - 1 }, Bytes = null });
+        _store.Put(
+            id, record with { Metadata = record.Metadata with { PendingEffects = record.Metadata.PendingEffects - 1 }, Bytes = null });
         return Run(id, answer);
     }
 
@@ -249,7 +258,9 @@ internal sealed partial class ShardActor : StateMachineBase
         }
         catch (UnreadablePartException unreadable)
         {
-            throw new InvalidOperationException($"The state of {_aggregate.GetType().Name} can't be used: {unreadable.Message} {UnreadablePartException.RemedyForLiveState}", unreadable);
+            throw new InvalidOperationException(
+                $"The state of {_aggregate.GetType().Name} can't be used: {unreadable.Message} "
+                + $"{UnreadablePartException.RemedyForLiveState}", unreadable);
         }
     }
 
@@ -257,6 +268,8 @@ internal sealed partial class ShardActor : StateMachineBase
     {
         PassivationFailure = thrown;
         if (_passivationFailures++ % LogEvery == 0)
-            Log.Warning("The aggregate {0} cannot be passivated, and no snapshot can be taken, because its state cannot be serialized: {1} ({2} times so far)", id, thrown.Message, _passivationFailures);
+            Log.Warning(
+                "The aggregate {0} cannot be passivated, and no snapshot can be taken, because its state cannot be serialized: {1} ({2} "
+                + "times so far)", id, thrown.Message, _passivationFailures);
     }
 }

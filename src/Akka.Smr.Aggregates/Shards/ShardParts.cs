@@ -40,7 +40,8 @@ internal static class ShardParts
     /// <summary>
     /// Writes the data that is equal on every replica: all aggregates in id order, with their states if the user has declared a digest.
     /// </summary>
-    public static void Digest(KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
+    public static void Digest(
+        KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
     {
         Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
         foreach (var (id, stored) in view)
@@ -67,7 +68,9 @@ internal static class ShardParts
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
         {
-            throw new InvalidOperationException($"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.", thrown);
+            throw new InvalidOperationException(
+                $"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.",
+                thrown);
         }
     }
 

@@ -20,7 +20,8 @@ namespace Akka.Smr.Aggregates.Testing;
 /// </remarks>
 public sealed class AggregateTest
 {
-    private static readonly Lazy<ActorSystem> Shared = new(static () => ActorSystem.Create("aggregates", "akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
+    private static readonly Lazy<ActorSystem> Shared = new(
+        static () => ActorSystem.Create("aggregates", "akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
 
     private readonly InMemoryShard _shard;
     private readonly string _id;

@@ -53,7 +53,8 @@ internal sealed class InMemoryShard
     /// <summary>Upgrades to a later version, keeping the state.</summary>
     public void SwitchTo(int version) => Runner.Upgrade(version);
 
-    public byte[] Encode(object message) => UserPayload.Encode(_system.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+    public byte[] Encode(object message) =>
+        UserPayload.Encode(_system.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
     /// <summary>Runs a command and returns its reply or failure.</summary>
     public (object? Reply, string? WhyNot) Run(object command) => Run(Encode(command));
@@ -62,7 +63,8 @@ internal sealed class InMemoryShard
     public (object? Reply, string? WhyNot) Run(ReadOnlyMemory<byte> command) => Runner.RunCommand(NextEntry(command));
 
     public (object? Reply, string? WhyNot) Ask(object query) =>
-        Runner.RunQuery(Encode(query), new EntryId(new LogIndex(Index), new Term(1)), ClusterTime.Ticks, (StartTime + ClusterTime).UtcTicks);
+        Runner.RunQuery(
+            Encode(query), new EntryId(new LogIndex(Index), new Term(1)), ClusterTime.Ticks, (StartTime + ClusterTime).UtcTicks);
 
     /// <summary>Runs an action on the state machine in the context of a command.</summary>
     public void RunAsCommand(Action<ShardActor> action)

@@ -11,7 +11,8 @@ namespace Akka.Smr.Analyzers.CallGraph;
 internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
 {
     private readonly HashSet<ITypeSymbol> _collections = new(
-        types.Select(StateOf).OfType<ITypeSymbol>().SelectMany(SerializedMembers.TypesIn).Where(part => part.IsIn("System.Collections") && !Unordered.IsList(part)),
+        types.Select(StateOf).OfType<ITypeSymbol>().SelectMany(SerializedMembers.TypesIn).Where(
+            part => part.IsIn("System.Collections") && !Unordered.IsList(part)),
         SymbolEqualityComparer.Default);
 
     /// <summary>Returns true if the operation creates such a collection, or is the comparer passed to one.</summary>
@@ -19,7 +20,9 @@ internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
     {
         while (value.Parent is IConversionOperation && value.Type.Is("System.StringComparer"))
             value = value.Parent;
-        var created = value.Parent is IArgumentOperation { Parent: { } call, Parameter.Type.Name: "IComparer" or "IEqualityComparer" } ? call : value;
+        var created = value.Parent is IArgumentOperation { Parent: { } call, Parameter.Type.Name: "IComparer" or "IEqualityComparer" }
+            ? call
+            : value;
         return created.Type is { } type && (_collections.Contains(type) || type.AllInterfaces.Any(_collections.Contains));
     }
 

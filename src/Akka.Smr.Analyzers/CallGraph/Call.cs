@@ -30,8 +30,10 @@ internal sealed class Call(ISymbol target, IOperation site)
         IObjectCreationOperation creation => [creation.Constructor],
         IMethodReferenceOperation reference => [reference.Method],
         IPropertyReferenceOperation { Property.IsStatic: true } reference => [reference.Property, reference.Property.GetMethod],
-        IPropertyReferenceOperation { Parent: ISimpleAssignmentOperation assignment } reference when assignment.Target == operation => [reference.Property.SetMethod],
-        IPropertyReferenceOperation { Parent: IAssignmentOperation or IIncrementOrDecrementOperation } reference => [reference.Property.GetMethod, reference.Property.SetMethod],
+        IPropertyReferenceOperation { Parent: ISimpleAssignmentOperation assignment } reference when assignment.Target == operation =>
+            [reference.Property.SetMethod],
+        IPropertyReferenceOperation { Parent: IAssignmentOperation or IIncrementOrDecrementOperation } reference =>
+            [reference.Property.GetMethod, reference.Property.SetMethod],
         IPropertyReferenceOperation reference => [reference.Property.GetMethod],
         IFieldReferenceOperation { Field: { IsStatic: true, IsConst: false } field } => [field],
         IBinaryOperation { OperatorMethod: { } method } => [method],

@@ -14,7 +14,8 @@ internal sealed class CallGraphWalker
     /// Code that several kinds of handler reach is reported for the first kind in this list. Upgrades come first because they must not be
     /// advised to use <c>Apply</c>.
     /// </summary>
-    private static readonly HandlerKinds[] HandlersInOrder = [HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot];
+    private static readonly HandlerKinds[] HandlersInOrder =
+        [HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot];
 
     private readonly Code _code;
     private readonly Implementations _implementations;
@@ -35,7 +36,9 @@ internal sealed class CallGraphWalker
     {
         var walk = new CallGraphWalker(code);
         var constructors = walk._implementations.Types.Where(Report.IsReplicated).SelectMany(machine => machine.InstanceConstructors);
-        var constructionSteps = walk.Visit(constructors.Select(constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.DisplayName()))));
+        var constructionSteps = walk.Visit(
+            constructors.Select(
+                constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.DisplayName()))));
         foreach (var kind in HandlersInOrder)
             walk.ReportFindings(walk.Visit(walk._handlers.Where(handler => handler.Kind == kind)));
         walk.ReportFindings(constructionSteps);
@@ -63,7 +66,8 @@ internal sealed class CallGraphWalker
             if (!known.Add(step.Symbol))
                 continue;
             if (!_functions.TryGetValue(step.Symbol, out var function))
-                _functions.Add(step.Symbol, function = step.Lambda is { } lambda ? Function.Of(lambda, _code) : Function.Of(step.Symbol, _code));
+                _functions.Add(
+                    step.Symbol, function = step.Lambda is { } lambda ? Function.Of(lambda, _code) : Function.Of(step.Symbol, _code));
             visited.Add(step);
             foreach (var call in function.Calls)
             {
@@ -84,16 +88,23 @@ internal sealed class CallGraphWalker
         if (target is null or { Name: "GetHashCode" })
             return null;
         var lambda = call.Site as IAnonymousFunctionOperation;
-        if (step.Kind == HandlerKinds.Construction && call.Site is IAnonymousFunctionOperation or IMethodReferenceOperation && Declaration.Enclosing(call.Site) is { } declaration)
+        if (step.Kind == HandlerKinds.Construction && call.Site is IAnonymousFunctionOperation or IMethodReferenceOperation
+            && Declaration.Enclosing(call.Site) is { } declaration)
         {
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
-            _handlers.Add(new Step(target, declaration.Kind, new CallPath(null, declaration.Name)) { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
+            _handlers.Add(
+                new Step(target, declaration.Kind,
+                    new CallPath(null, declaration.Name))
+                { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
             return null;
         }
 
         // A static field is initialized once per process, by whichever code first accesses it.
         var kind = target is IMethodSymbol ? step.Kind : HandlerKinds.Construction;
-        return new Step(target, kind, lambda is null ? step.Path.To(target.DisplayName()) : step.Path) { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.Site) };
+        return new Step(target, kind, lambda is null
+            ? step.Path.To(target.DisplayName())
+            : step.Path)
+        { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.Site) };
     }
 }

@@ -38,7 +38,8 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
 
         // The provisional entry ensures that a recursive method is analyzed only once.
         _returnsUnordered.Add(method, false);
-        return _returnsUnordered[method] = BodiesOf(method).SelectMany(body => body.DescendantsAndSelf()).Any(operation => OrderDetector.IsReturned(operation, this));
+        return _returnsUnordered[method] = BodiesOf(method).SelectMany(body => body.DescendantsAndSelf()).Any(
+            operation => OrderDetector.IsReturned(operation, this));
     }
 
     /// <summary>
@@ -57,7 +58,8 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
 
         if (symbol is not IMethodSymbol { MethodKind: MethodKind.Constructor } constructor || ChainsToThisConstructor(constructor))
             yield break;
-        foreach (var member in constructor.ContainingType.GetMembers().Where(member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol))
+        foreach (var member in constructor.ContainingType.GetMembers().Where(
+            member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol))
         {
             foreach (var initializer in BodiesOf(member))
                 yield return initializer;
@@ -73,9 +75,11 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
     };
 
     private bool ChainsToThisConstructor(IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences.Any(reference =>
-        reference.GetSyntax(cancellation) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.RawKind: (int)Microsoft.CodeAnalysis.CSharp.SyntaxKind.ThisKeyword });
+        reference.GetSyntax(
+            cancellation) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.RawKind: (int)Microsoft.CodeAnalysis.CSharp.SyntaxKind.ThisKeyword });
 
-    private IOperation? BodyOf(SyntaxNode declaration) => CodeIn(declaration) is { } code ? ModelOf(code.SyntaxTree).GetOperation(code, cancellation) : null;
+    private IOperation? BodyOf(SyntaxNode declaration) =>
+        CodeIn(declaration) is { } code ? ModelOf(code.SyntaxTree).GetOperation(code, cancellation) : null;
 
     private SemanticModel ModelOf(SyntaxTree tree)
     {

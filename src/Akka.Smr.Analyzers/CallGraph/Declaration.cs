@@ -31,11 +31,13 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
             // The factory of the previous version is construction code, which declares its own handlers.
             if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade", ContainingType.Name: "Aggregate" } } })
                 return null;
-            if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method } && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
+            if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
+                && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
                 return Of(method);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
                 return AssumedCommandHandler;
-            if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation or IReturnOperation)
+            if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation
+                or IReturnOperation)
                 return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at ? AssumedCommandHandler : null;
         }
 

@@ -43,7 +43,8 @@ internal sealed class Function
 
     /// <summary>Analyzes a named function.</summary>
     public static Function Of(ISymbol symbol, Code code) =>
-        new(symbol, code.BodiesOf(symbol).SelectMany(body => body is ILocalFunctionOperation local ? local.ChildOperations.AsEnumerable() : [body]), code);
+        new(symbol, code.BodiesOf(symbol).SelectMany(
+            body => body is ILocalFunctionOperation local ? local.ChildOperations.AsEnumerable() : [body]), code);
 
     /// <summary>Analyzes a lambda.</summary>
     public static Function Of(IAnonymousFunctionOperation lambda, Code code) => new(lambda.Symbol, [lambda.Body], code);

@@ -45,10 +45,12 @@ internal sealed class Implementations(Code code)
     private static IMethodSymbol? In(INamedTypeSymbol type, IMethodSymbol method)
     {
         if (method.ContainingType.TypeKind != TypeKind.Interface)
-            return type.GetMembers(method.Name).OfType<IMethodSymbol>().FirstOrDefault(own => SymbolEqualityComparer.Default.Equals(own.OverriddenMethod?.OriginalDefinition, method));
+            return type.GetMembers(method.Name).OfType<IMethodSymbol>().FirstOrDefault(
+                own => SymbolEqualityComparer.Default.Equals(own.OverriddenMethod?.OriginalDefinition, method));
 
         // For a generic interface, the type implements a constructed version.
-        var declared = type.AllInterfaces.FirstOrDefault(one => SymbolEqualityComparer.Default.Equals(one.OriginalDefinition, method.ContainingType))
+        var declared = type.AllInterfaces.FirstOrDefault(
+            one => SymbolEqualityComparer.Default.Equals(one.OriginalDefinition, method.ContainingType))
             ?.GetMembers(method.Name).FirstOrDefault(member => SymbolEqualityComparer.Default.Equals(member.OriginalDefinition, method));
         return declared is null ? null : type.FindImplementationForInterfaceMember(declared) as IMethodSymbol;
     }

@@ -14,7 +14,8 @@ internal sealed class Report(AggregateStates states)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
-    private const string NoComparerAdvice = "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
+    private const string NoComparerAdvice =
+        "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MaxNameLength = 40;
 
     private readonly HashSet<(SyntaxNode, Rule)> _reported = [];
@@ -29,20 +30,27 @@ internal sealed class Report(AggregateStates states)
     {
         if (!IsRelevant(finding, step) || !_reported.Add((finding.Value.Syntax, finding.Rule)))
             return;
-        var losesComparer = finding.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine) && states.IsStateCollection(finding.Value);
+        var losesComparer = finding.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine)
+            && states.IsStateCollection(finding.Value);
         var advice = losesComparer ? NoComparerAdvice : finding.Rule.AdviceFor(step.Kind);
-        var properties = finding.Fix is { } fix && !losesComparer && IsFixApplicable(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
-        _diagnostics.Add(Diagnostic.Create(finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path));
+        var properties = finding.Fix is { } fix && !losesComparer && IsFixApplicable(fix, step)
+            ? fix.ToProperties()
+            : ImmutableDictionary<string, string?>.Empty;
+        _diagnostics.Add(
+            Diagnostic.Create(finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path));
     }
 
     private static bool IsRelevant(Finding finding, Step step)
     {
-        if (!finding.Rule.AppliesTo(step.Kind) || (finding.OnlyIn & step.Kind) == 0 || (finding.AppliesToReplyOnly && !step.IsHandler) || (finding.AppliesToDigestOnly && step.ReturnsState))
+        if (!finding.Rule.AppliesTo(step.Kind) || (finding.OnlyIn & step.Kind) == 0 || (finding.AppliesToReplyOnly && !step.IsHandler)
+            || (finding.AppliesToDigestOnly && step.ReturnsState))
             return false;
         if (finding.SkipsFlowCheck)
             return true;
         var sinks = ValueFlow.Of(finding.Value);
-        return step.Kind == HandlerKinds.Construction ? (sinks & (ValueSinks.Stored | ValueSinks.Returned)) != 0 : sinks != ValueSinks.Logged;
+        return step.Kind == HandlerKinds.Construction
+            ? (sinks & (ValueSinks.Stored | ValueSinks.Returned)) != 0
+            : sinks != ValueSinks.Logged;
     }
 
     /// <summary>
@@ -71,7 +79,8 @@ internal sealed class Report(AggregateStates states)
     private static Location LocationOf(IOperation operation) => operation.Syntax switch
     {
         AwaitExpressionSyntax wait => wait.AwaitKeyword.GetLocation(),
-        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member } when (operation as IInvocationOperation)?.TargetMethod is not { IsStatic: true, IsExtensionMethod: false } =>
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member }
+            when (operation as IInvocationOperation)?.TargetMethod is not { IsStatic: true, IsExtensionMethod: false } =>
             member.Name.GetLocation(),
         InvocationExpressionSyntax { Expression: MemberBindingExpressionSyntax member } => member.Name.GetLocation(),
         InvocationExpressionSyntax call => call.Expression.GetLocation(),

@@ -10,7 +10,8 @@ internal static class DetectorSet
     /// <summary>Adds the findings for an operation, excluding those of its children.</summary>
     public static void Detect(IOperation operation, Code code, ImmutableArray<Finding>.Builder findings)
     {
-        if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation) ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
+        if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation)
+            ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
             findings.Add(finding);
         if (CommandContextDetector.Of(operation) is { } commandContext)
             findings.Add(commandContext);

@@ -11,7 +11,8 @@ internal static class DigestSinks
 {
     /// <summary>Returns true if the arguments of this method enter the digest, in the order of the calls.</summary>
     public static bool Contains(IMethodSymbol method) => (method.ContainingType?.Name, method.Name) is
-        ("Aggregate", "Persist" or "Reply") or ("Decision", "Reply") or ("StateMachineBase", "Publish") or ("ReplicatedEffects" or "AggregateEffects", "Run")
+        ("Aggregate", "Persist" or "Reply") or ("Decision", "Reply") or ("StateMachineBase",
+            "Publish") or ("ReplicatedEffects" or "AggregateEffects", "Run")
         or ("ReplicatedTimers" or "AggregateTimers", "StartSingleTimer" or "StartPeriodicTimer" or "Cancel")
         && method.ContainingType.IsIn("Akka.Smr");
 
@@ -19,5 +20,6 @@ internal static class DigestSinks
     /// Returns true if a lambda or method group creates an aggregate's reply, as in <c>Persist(e).Reply(s => s.Total)</c>.
     /// </summary>
     public static bool IsReply(IOperation function) =>
-        function.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation call } } && Contains(call.TargetMethod);
+        function.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation call } }
+            && Contains(call.TargetMethod);
 }

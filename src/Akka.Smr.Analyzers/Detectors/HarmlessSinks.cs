@@ -8,7 +8,8 @@ internal static class HarmlessSinks
 {
     private static readonly HashSet<string> OutputTypes = new(StringComparer.Ordinal)
     {
-        "Akka.Event.ILoggingAdapter", "Microsoft.Extensions.Logging.ILogger", "Microsoft.Extensions.Logging.ILogger`1", "Serilog.ILogger", "Serilog.Log", "NLog.Logger",
+        "Akka.Event.ILoggingAdapter", "Microsoft.Extensions.Logging.ILogger", "Microsoft.Extensions.Logging.ILogger`1", "Serilog.ILogger",
+        "Serilog.Log", "NLog.Logger",
         "System.Console", "System.IO.TextWriter", "System.Diagnostics.Debug", "System.Diagnostics.Trace", "System.Diagnostics.Activity",
         "System.Diagnostics.Metrics.Counter`1", "System.Diagnostics.Metrics.Histogram`1", "System.Diagnostics.Metrics.UpDownCounter`1",
     };
@@ -24,5 +25,6 @@ internal static class HarmlessSinks
         return IsOutputType(method.ContainingType) || (method.IsStatic && method.Parameters.Any(parameter => IsOutputType(parameter.Type)));
     }
 
-    private static bool IsOutputType(ITypeSymbol? type) => type is INamedTypeSymbol named && OutputTypes.Contains(ApiTable.FullNameOf(named.OriginalDefinition));
+    private static bool IsOutputType(ITypeSymbol? type) =>
+        type is INamedTypeSymbol named && OutputTypes.Contains(ApiTable.FullNameOf(named.OriginalDefinition));
 }

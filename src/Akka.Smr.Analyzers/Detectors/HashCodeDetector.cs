@@ -7,7 +7,8 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// <summary>Detects calls to <c>GetHashCode</c>, except on types whose hash code depends only on their bits.</summary>
 internal static class HashCodeDetector
 {
-    private static readonly string[] StableTypes = ["System.Guid", "System.TimeSpan", "System.DateTimeOffset", "System.DateOnly", "System.TimeOnly"];
+    private static readonly string[] StableTypes =
+        ["System.Guid", "System.TimeSpan", "System.DateTimeOffset", "System.DateOnly", "System.TimeOnly"];
 
     public static Finding? Of(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod: { Name: "GetHashCode", Parameters.Length: 0, IsStatic: false }, Instance: { } instance } && !HasStableHashCode(instance.Type)

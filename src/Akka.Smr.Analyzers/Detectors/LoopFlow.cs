@@ -22,12 +22,18 @@ internal static class LoopFlow
             sinks |= step switch
             {
                 IReturnOperation { Kind: OperationKind.YieldReturn } => ValueSinks.Returned,
-                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsLoopLocal(loop, part)) && !IsLookup(loop, step) => ValueSinks.Used,
-                IInvocationOperation { Instance: { } list } call when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
-                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } digested } when DigestSinks.Contains(digested) => ValueSinks.Used,
-                ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } => OfTarget(loop, text, ofList),
-                IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
-                IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
+                IReturnOperation { ReturnedValue: { } value }
+                    when value.DescendantsAndSelf().Any(part => IsLoopLocal(loop, part)) && !IsLookup(loop, step) => ValueSinks.Used,
+                IInvocationOperation { Instance: { } list } call
+                    when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
+                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } digested }
+                    when DigestSinks.Contains(digested) => ValueSinks.Used,
+                ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } =>
+                    OfTarget(loop, text, ofList),
+                IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" =>
+                    ValueSinks.Used,
+                IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" =>
+                    ValueSinks.Used,
                 _ => ValueSinks.None,
             };
         }
@@ -37,10 +43,12 @@ internal static class LoopFlow
 
     /// <summary>Returns true if the operation is an equality test.</summary>
     public static bool IsEquality(IOperation operation) =>
-        operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } or IInvocationOperation { TargetMethod.Name: "Equals" } or IIsPatternOperation { Pattern: IConstantPatternOperation };
+        operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } or IInvocationOperation { TargetMethod.Name: "Equals" }
+            or IIsPatternOperation { Pattern: IConstantPatternOperation };
 
     /// <summary>Adding to an immutable list does not change it, so the new list is followed instead.</summary>
-    private static ValueSinks OfReceiver(IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, ValueSinks> ofList)
+    private static ValueSinks OfReceiver(
+        IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, ValueSinks> ofList)
     {
         // `text.Append(a).Append(b)` adds to `text`.
         while (list is IInvocationOperation { Instance: { } earlier })
@@ -57,7 +65,8 @@ internal static class LoopFlow
         return target switch
         {
             ILocalReferenceOperation { Local: { } local } => local.Type.SpecialType == SpecialType.System_String
-                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(ValueSinks.None, (sinks, use) => sinks | (ValueFlow.Of(use) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used))
+                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(
+                    ValueSinks.None, (sinks, use) => sinks | (ValueFlow.Of(use) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used))
                 : ofList(local),
             IMemberReferenceOperation => ValueSinks.Used,
             _ => ValueSinks.None,
@@ -69,7 +78,8 @@ internal static class LoopFlow
     /// </summary>
     private static bool IsLoopLocal(IForEachLoopOperation loop, IOperation part) =>
         part is ILocalReferenceOperation { Local: { } local }
-        && local.DeclaringSyntaxReferences.Any(place => place.SyntaxTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.Span));
+        && local.DeclaringSyntaxReferences.Any(
+            place => place.SyntaxTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.Span));
 
     /// <summary>
     /// Returns true if the loop exits on an equality test. Usually at most one element matches, so the order does not matter.

@@ -22,14 +22,20 @@ internal static class OrderDetector
             return new Finding(Catalogue.Order, operation) { SkipsFlowCheck = true };
         if ((sinks & ValueSinks.Returned) != 0 && !(isOrigin && IsReturnedUnchanged(operation)))
             return new Finding(Catalogue.Order, operation) { SkipsFlowCheck = true, AppliesToReplyOnly = true };
-        return isOrigin && IsInReply(operation) ? new Finding(Catalogue.Order, operation) { SkipsFlowCheck = true, AppliesToReplyOnly = true, AppliesToDigestOnly = true, OnlyIn = HandlerKinds.Command } : null;
+        return isOrigin && IsInReply(operation)
+            ? new Finding(Catalogue.Order,
+                operation)
+            { SkipsFlowCheck = true, AppliesToReplyOnly = true, AppliesToDigestOnly = true, OnlyIn = HandlerKinds.Command }
+            : null;
     }
 
     /// <summary>Returns true if this operation makes its method return a sequence in an undefined order.</summary>
-    public static bool IsReturned(IOperation operation, Code code) => IsOrigin(operation, code) && (OrderFlow.Of(operation) & ValueSinks.Returned) != 0;
+    public static bool IsReturned(IOperation operation, Code code) =>
+        IsOrigin(operation, code) && (OrderFlow.Of(operation) & ValueSinks.Returned) != 0;
 
     private static bool IsReturnedUnchanged(IOperation collection) =>
-        Unordered.Is(collection.Type) && collection.Parent is IConversionOperation { Type.SpecialType: SpecialType.System_Object, Parent: IReturnOperation };
+        Unordered.Is(collection.Type)
+            && collection.Parent is IConversionOperation { Type.SpecialType: SpecialType.System_Object, Parent: IReturnOperation };
 
     private static ISymbol? MemberOf(IOperation operation) => operation switch
     {
@@ -46,16 +52,19 @@ internal static class OrderDetector
 
     private static bool IsUnordered(IOperation operation) =>
         Unordered.Is(operation.Type)
-        || (operation is IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } && Unordered.Is(dictionary.Type));
+        || (operation is IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary }
+            && Unordered.Is(dictionary.Type));
 
     /// <summary>Returns true if the collection may have been built differently on each replica.</summary>
     public static bool IsFromState(IOperation operation, Code code) => operation switch
     {
-        IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } when Unordered.Is(dictionary.Type) => IsFromState(dictionary, code),
+        IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } when Unordered.Is(dictionary.Type) =>
+            IsFromState(dictionary, code),
         _ when IsHashOrdered(operation.Type) => true,
         IMemberReferenceOperation { Instance: { } owner } => !IsFromMessage(owner, code),
         IParameterReferenceOperation => true,
-        ILocalReferenceOperation { Local: { } local } => ValueFlow.InitializerOf(local, operation) is { } from && from.DescendantsAndSelf().Any(part => part is IMemberReferenceOperation && IsOrigin(part, code)),
+        ILocalReferenceOperation { Local: { } local } => ValueFlow.InitializerOf(local, operation) is { } from
+            && from.DescendantsAndSelf().Any(part => part is IMemberReferenceOperation && IsOrigin(part, code)),
         _ => false,
     };
 
@@ -89,7 +98,8 @@ internal static class OrderDetector
                 case ITupleOperation pair when pair.Elements[0] != at:
                 case IObjectCreationOperation or IInvocationOperation { Instance: null }:
                 case IArgumentOperation { Parent: IInvocationOperation copy } when Unordered.Is(copy.Type):
-                case IArgumentOperation { Parent: IObjectCreationOperation { Constructor: { } constructor } creation } when !HarmlessSinks.Contains(constructor) && (!creation.Type.IsIn("System.Collections") || Unordered.Is(creation.Type)):
+                case IArgumentOperation { Parent: IObjectCreationOperation { Constructor: { } constructor } creation }
+                    when !HarmlessSinks.Contains(constructor) && (!creation.Type.IsIn("System.Collections") || Unordered.Is(creation.Type)):
                 case IConditionalOperation choice when at != choice.Condition:
                 case ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation } assignment when at == assignment.Value:
                     continue;

@@ -87,18 +87,22 @@ internal static class OrderFlow
 
             case IInvocationOperation { TargetMethod: { } method } invocation:
                 var containingType = method.ContainingType;
-                if (containingType.Is("System.Linq.Enumerable") || containingType.Is("System.Collections.Immutable.ImmutableExtensions") || (containingType.IsIn("System.Collections") && containingType.IsStatic))
+                if (containingType.Is("System.Linq.Enumerable") || containingType.Is("System.Collections.Immutable.ImmutableExtensions")
+                    || (containingType.IsIn("System.Collections") && containingType.IsStatic))
                 {
                     if (Unordered.IsOrderIndependent(method.Name) || Unordered.Is(method.ReturnType))
                         return ValueSinks.None;
-                    return Unordered.IsPositional(method.Name) ? (IsLookup(invocation) ? ValueSinks.None : UsedUnlessLogged(invocation)) : null;
+                    return Unordered.IsPositional(method.Name)
+                        ? (IsLookup(invocation) ? ValueSinks.None : UsedUnlessLogged(invocation))
+                        : null;
                 }
 
                 if (containingType.SpecialType == SpecialType.System_String)
                     return UsedUnlessLogged(invocation);
 
                 // Methods that add the whole sequence to a list.
-                if (invocation.Instance is not { } list || !Unordered.IsList(list.Type) || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
+                if (invocation.Instance is not { } list || !Unordered.IsList(list.Type)
+                    || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
                     return ValueSinks.None;
                 return !method.ReturnsVoid && !list.Type.Is("System.Text.StringBuilder") ? null
                     : list is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen)
@@ -108,7 +112,9 @@ internal static class OrderFlow
                 return Unordered.IsList(creation.Type) ? null : ValueSinks.None;
 
             case IObjectCreationOperation creation:
-                return isEnumerated && creation.Constructor is { } constructor && !HarmlessSinks.Contains(constructor) ? ValueSinks.Used : ValueSinks.None;
+                return isEnumerated && creation.Constructor is { } constructor && !HarmlessSinks.Contains(constructor)
+                    ? ValueSinks.Used
+                    : ValueSinks.None;
 
             default:
                 return ValueSinks.None;
@@ -123,7 +129,8 @@ internal static class OrderFlow
         var uses = ValueFlow.UsesOf(list, inside).ToList();
         if (uses.Any(IsSorted))
             return ValueSinks.None;
-        return uses.Aggregate(ValueSinks.None, (sinks, use) => sinks | (IsIndexedByConstant(use) ? UsedUnlessLogged(use.Parent!) : Of(use, seen)));
+        return uses.Aggregate(
+            ValueSinks.None, (sinks, use) => sinks | (IsIndexedByConstant(use) ? UsedUnlessLogged(use.Parent!) : Of(use, seen)));
     }
 
     private static bool IsSorted(IOperation use) => use.Parent switch
@@ -144,10 +151,12 @@ internal static class OrderFlow
     /// <summary>
     /// Returns true if the call selects the first or last element that passes an equality test. Usually at most one element matches.
     /// </summary>
-    private static bool IsLookup(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
+    private static bool IsLookup(IInvocationOperation call) =>
+        call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
         && call.Arguments.Skip(1).Any(argument => argument.Descendants().Any(LoopFlow.IsEquality));
 
-    private static ValueSinks UsedUnlessLogged(IOperation value) => ValueFlow.Of(value) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used;
+    private static ValueSinks UsedUnlessLogged(IOperation value) =>
+        ValueFlow.Of(value) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used;
 
     /// <summary>Returns the LINQ call to which a lambda returns its sequence, or null.</summary>
     private static IOperation? LinqCallAround(IOperation returnOperation)

@@ -19,7 +19,8 @@ internal static class RandomDetector
         var isSource = operation switch
         {
             IObjectCreationOperation creation => creation.Arguments.Length == 0,
-            IPropertyReferenceOperation or IFieldReferenceOperation => operation.Parent is not IAssignmentOperation assignment || assignment.Target != operation,
+            IPropertyReferenceOperation or IFieldReferenceOperation =>
+                operation.Parent is not IAssignmentOperation assignment || assignment.Target != operation,
             _ => false,
         };
         return isSource && !IsOnlyStored(operation) ? new Finding(Catalogue.RandomNumbers, operation, FixOf(operation)) : null;
@@ -35,7 +36,8 @@ internal static class RandomDetector
     };
 
     /// <summary>Offers a fix for the most common methods, which the replicated generator also has.</summary>
-    private static Fix? FixOf(IOperation source) => source.Parent is IInvocationOperation call && call.Instance == source && (call.TargetMethod.Name, call.Arguments.Length) is
+    private static Fix? FixOf(IOperation source) => source.Parent is IInvocationOperation call && call.Instance == source
+        && (call.TargetMethod.Name, call.Arguments.Length) is
         ("Next", 1) or ("Next", 2) or ("NextInt64", 1) or ("NextDouble", 0) or ("NextBytes", 1)
             ? new Fix(FixKind.Replace, "Apply.Random")
             : null;

@@ -48,6 +48,8 @@ internal static class SerializedMembers
     /// <summary>A computed property cannot be deserialized, so it is not serialized.</summary>
     private static bool IsSerialized(IPropertySymbol property) =>
         property.SetMethod is not null
-        || property.ContainingType.GetMembers().Any(member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property))
-        || property.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Any(part => part.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
+        || property.ContainingType.GetMembers().Any(
+            member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property))
+        || property.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Any(
+            part => part.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
 }

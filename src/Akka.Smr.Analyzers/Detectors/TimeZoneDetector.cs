@@ -8,7 +8,8 @@ namespace Akka.Smr.Analyzers.Detectors;
 internal static class TimeZoneDetector
 {
     public static Finding? Of(IOperation operation) =>
-        operation is IFieldReferenceOperation { Field: { Name: "Local" } field, Parent: IArgumentOperation } && field.ContainingType.Is("System.DateTimeKind")
+        operation is IFieldReferenceOperation { Field: { Name: "Local" } field, Parent: IArgumentOperation }
+            && field.ContainingType.Is("System.DateTimeKind")
             ? new Finding(Catalogue.TimeZone, operation)
             : null;
 }

@@ -9,15 +9,19 @@ internal static class Types
 {
     /// <summary>Returns true if a type has this full metadata name.</summary>
     public static bool Is(this ITypeSymbol? type, string fullName) =>
-        type is INamedTypeSymbol named && fullName.EndsWith(named.MetadataName, StringComparison.Ordinal) && ApiTable.FullNameOf(named.OriginalDefinition) == fullName;
+        type is INamedTypeSymbol named && fullName.EndsWith(named.MetadataName, StringComparison.Ordinal)
+            && ApiTable.FullNameOf(named.OriginalDefinition) == fullName;
 
     /// <summary>Returns true if a type is in this namespace or in a nested one.</summary>
     public static bool IsIn(this ITypeSymbol? type, string space) =>
-        type?.ContainingNamespace?.ToDisplayString() is { } own && own.StartsWith(space, StringComparison.Ordinal) && (own.Length == space.Length || own[space.Length] == '.');
+        type?.ContainingNamespace?.ToDisplayString() is { } own && own.StartsWith(space, StringComparison.Ordinal)
+            && (own.Length == space.Length || own[space.Length] == '.');
 
     /// <summary>Returns the underlying type of a nullable value type, and otherwise the type itself.</summary>
     public static ITypeSymbol? WithoutNullable(this ITypeSymbol? type) =>
-        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable ? nullable.TypeArguments[0] : type;
+        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
+            ? nullable.TypeArguments[0]
+            : type;
 
     /// <summary>Strips implicit and explicit conversions from an operation.</summary>
     public static IOperation WithoutConversions(this IOperation operation)
@@ -28,7 +32,8 @@ internal static class Types
     }
 
     /// <summary>Returns true if a method has a parameter of this type.</summary>
-    public static bool HasParameter(this IMethodSymbol method, string fullName) => method.Parameters.Any(parameter => parameter.Type.Is(fullName));
+    public static bool HasParameter(this IMethodSymbol method, string fullName) =>
+        method.Parameters.Any(parameter => parameter.Type.Is(fullName));
 
     /// <summary>Returns true if the symbol is declared in source code.</summary>
     public static bool IsInSource(this ISymbol symbol) => symbol.DeclaringSyntaxReferences.Length > 0;
@@ -37,7 +42,8 @@ internal static class Types
     public static string DisplayName(this ISymbol member) => member switch
     {
         IMethodSymbol { MethodKind: MethodKind.Constructor } constructor => $"new {constructor.ContainingType.Name}()",
-        IMethodSymbol { MethodKind: MethodKind.PropertyGet or MethodKind.PropertySet, AssociatedSymbol: { } property } => property.DisplayName(),
+        IMethodSymbol { MethodKind: MethodKind.PropertyGet or MethodKind.PropertySet, AssociatedSymbol: { } property } =>
+            property.DisplayName(),
         IMethodSymbol { MethodKind: MethodKind.LocalFunction } local => local.Name + "()",
         IMethodSymbol { IsExtensionMethod: true, ReducedFrom: null } extension => $"{extension.Parameters[0].Type.Name}.{extension.Name}()",
         IMethodSymbol method => $"{method.ContainingType?.Name}.{method.Name}()",

@@ -10,7 +10,8 @@ internal static class Unordered
     private static readonly string[] Kinds =
     [
         "System.Collections.Generic.Dictionary`2",
-        "System.Collections.Generic.HashSet`1", "System.Collections.Generic.IDictionary`2", "System.Collections.Generic.IReadOnlyDictionary`2",
+        "System.Collections.Generic.HashSet`1", "System.Collections.Generic.IDictionary`2",
+        "System.Collections.Generic.IReadOnlyDictionary`2",
         "System.Collections.Generic.ISet`1", "System.Collections.Generic.IReadOnlySet`1", "System.Collections.Hashtable",
         "System.Collections.Concurrent.ConcurrentDictionary`2", "System.Collections.Concurrent.ConcurrentBag`1",
         "System.Collections.Immutable.ImmutableDictionary`2", "System.Collections.Immutable.ImmutableHashSet`1",
@@ -20,24 +21,32 @@ internal static class Unordered
 
     private static readonly string[] Lists =
     [
-        "System.Collections.Generic.List`1", "System.Collections.Generic.Queue`1", "System.Collections.Generic.Stack`1", "System.Collections.Generic.LinkedList`1",
+        "System.Collections.Generic.List`1", "System.Collections.Generic.Queue`1", "System.Collections.Generic.Stack`1",
+        "System.Collections.Generic.LinkedList`1",
         "System.Collections.Generic.IList`1", "System.Collections.Generic.ICollection`1", "System.Collections.Generic.IEnumerable`1",
-        "System.Collections.Generic.IReadOnlyList`1", "System.Collections.Generic.IReadOnlyCollection`1", "System.Collections.ObjectModel.Collection`1",
-        "System.Collections.ObjectModel.ReadOnlyCollection`1", "System.Collections.Immutable.ImmutableArray`1", "System.Collections.Immutable.ImmutableList`1",
-        "System.Collections.Immutable.ImmutableQueue`1", "System.Collections.Immutable.ImmutableStack`1", "System.Collections.Immutable.IImmutableList`1",
+        "System.Collections.Generic.IReadOnlyList`1", "System.Collections.Generic.IReadOnlyCollection`1",
+        "System.Collections.ObjectModel.Collection`1",
+        "System.Collections.ObjectModel.ReadOnlyCollection`1", "System.Collections.Immutable.ImmutableArray`1",
+        "System.Collections.Immutable.ImmutableList`1",
+        "System.Collections.Immutable.ImmutableQueue`1", "System.Collections.Immutable.ImmutableStack`1",
+        "System.Collections.Immutable.IImmutableList`1",
         "System.Text.StringBuilder",
     ];
 
     private static readonly HashSet<string> OrderIndependentMethods = new(StringComparer.Ordinal)
     {
-        "All", "Any", "Average", "Contains", "Count", "Except", "ExceptBy", "Intersect", "IntersectBy", "LongCount", "Max", "MaxBy", "Min", "MinBy", "Order", "OrderBy",
-        "OrderByDescending", "OrderDescending", "Single", "SingleOrDefault", "Sum", "ToDictionary", "ToFrozenDictionary", "ToFrozenSet", "ToHashSet",
-        "ToImmutableDictionary", "ToImmutableHashSet", "ToImmutableSortedDictionary", "ToImmutableSortedSet", "ToLookup", "TryGetNonEnumeratedCount",
+        "All", "Any", "Average", "Contains", "Count", "Except", "ExceptBy", "Intersect", "IntersectBy", "LongCount", "Max", "MaxBy", "Min",
+        "MinBy", "Order", "OrderBy",
+        "OrderByDescending", "OrderDescending", "Single", "SingleOrDefault", "Sum", "ToDictionary", "ToFrozenDictionary", "ToFrozenSet",
+        "ToHashSet",
+        "ToImmutableDictionary", "ToImmutableHashSet", "ToImmutableSortedDictionary", "ToImmutableSortedSet", "ToLookup",
+        "TryGetNonEnumeratedCount",
     };
 
     private static readonly HashSet<string> PositionalMethods = new(StringComparer.Ordinal)
     {
-        "Aggregate", "Chunk", "ElementAt", "ElementAtOrDefault", "First", "FirstOrDefault", "Index", "Last", "LastOrDefault", "SequenceEqual", "Skip", "SkipLast",
+        "Aggregate", "Chunk", "ElementAt", "ElementAtOrDefault", "First", "FirstOrDefault", "Index", "Last", "LastOrDefault",
+        "SequenceEqual", "Skip", "SkipLast",
         "SkipWhile", "Take", "TakeLast", "TakeWhile", "Zip",
     };
 
@@ -46,7 +55,8 @@ internal static class Unordered
 
     /// <summary>Returns true if a collection of this type preserves insertion order.</summary>
     public static bool IsList(ITypeSymbol? type) =>
-        type is IArrayTypeSymbol || Lists.Any(type.Is) || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } containingType } && Lists.Any(containingType.Is));
+        type is IArrayTypeSymbol || Lists.Any(type.Is)
+            || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } containingType } && Lists.Any(containingType.Is));
 
     /// <summary>Returns true if the result of this LINQ method does not depend on the input order.</summary>
     public static bool IsOrderIndependent(string linq) => OrderIndependentMethods.Contains(linq);
@@ -55,5 +65,6 @@ internal static class Unordered
     public static bool IsPositional(string linq) => PositionalMethods.Contains(linq);
 
     /// <summary>Returns true for the key or value collection of a dictionary.</summary>
-    private static bool IsDictionaryView(ITypeSymbol type) => type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
+    private static bool IsDictionaryView(ITypeSymbol type) =>
+        type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
 }

@@ -11,7 +11,8 @@ internal static class ValueFlow
 
     /// <summary>All uses of a local in its method.</summary>
     public static IEnumerable<IOperation> UsesOf(ILocalSymbol local, IOperation inside) =>
-        EnclosingMethod(inside).Descendants().Where(use => use is ILocalReferenceOperation reference && SymbolEqualityComparer.Default.Equals(reference.Local, local));
+        EnclosingMethod(inside).Descendants().Where(
+            use => use is ILocalReferenceOperation reference && SymbolEqualityComparer.Default.Equals(reference.Local, local));
 
     /// <summary>Returns the initializer of a local, or null.</summary>
     public static IOperation? InitializerOf(ILocalSymbol local, IOperation inside) => EnclosingMethod(inside).Descendants()
@@ -25,10 +26,13 @@ internal static class ValueFlow
         {
             switch (parent)
             {
-                case IConversionOperation or IUnaryOperation or IBinaryOperation or ICoalesceOperation or ITupleOperation or IInterpolationOperation
+                case IConversionOperation or IUnaryOperation or IBinaryOperation or ICoalesceOperation or ITupleOperation
+                    or IInterpolationOperation
                     or IInterpolatedStringOperation or IInterpolatedStringAdditionOperation or IInterpolatedStringAppendOperation
-                    or IInterpolatedStringHandlerCreationOperation or IArrayCreationOperation or IArrayInitializerOperation or ICollectionExpressionOperation
-                    or ISpreadOperation or IAnonymousObjectCreationOperation or IConditionalAccessOperation or IMemberReferenceOperation or IAwaitOperation
+                    or IInterpolatedStringHandlerCreationOperation or IArrayCreationOperation or IArrayInitializerOperation
+                    or ICollectionExpressionOperation
+                    or ISpreadOperation or IAnonymousObjectCreationOperation or IConditionalAccessOperation or IMemberReferenceOperation
+                    or IAwaitOperation
                     or IObjectOrCollectionInitializerOperation or IObjectCreationOperation or IWithOperation:
                 case IConditionalOperation choice when at != choice.Condition:
                 case ISwitchExpressionOperation @switch when at != @switch.Value:

@@ -42,21 +42,25 @@ internal static class ApiTable
         }
 
         // The enums and exceptions in these namespaces are harmless.
-        return member is IMethodSymbol && member.ContainingType is { TypeKind: TypeKind.Class } containingType && containingType.ContainingNamespace is { } space
+        return member is IMethodSymbol && member.ContainingType is { TypeKind: TypeKind.Class } containingType
+            && containingType.ContainingNamespace is { } space
             && Namespaces.TryGetValue(space.ToDisplayString(), out var any) && !containingType.IsOrDerivesFrom("System.Exception")
             ? any
             : null;
     }
 
     public static string FullNameOf(INamedTypeSymbol type) =>
-        type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() + "." + type.MetadataName : type.MetadataName;
+        type.ContainingNamespace is { IsGlobalNamespace: false } space
+            ? space.ToDisplayString() + "." + type.MetadataName
+            : type.MetadataName;
 
     /// <summary>Returns true if a class has this full name or derives from a class that has.</summary>
     public static bool IsOrDerivesFrom(this ITypeSymbol? type, string fullName)
     {
         for (; type is not null; type = type.BaseType)
         {
-            if (type is INamedTypeSymbol named && fullName.EndsWith(named.MetadataName, StringComparison.Ordinal) && FullNameOf(named.OriginalDefinition) == fullName)
+            if (type is INamedTypeSymbol named && fullName.EndsWith(named.MetadataName, StringComparison.Ordinal)
+                && FullNameOf(named.OriginalDefinition) == fullName)
                 return true;
         }
 
@@ -122,7 +126,16 @@ internal static class ApiTable
 
     private static void AddExternalIo()
     {
-        foreach (var type in new[] { "File", "Directory", "FileSystemInfo", "FileStream", "FileSystemWatcher", "DriveInfo", "RandomAccess" })
+        foreach (var type in new[]
+        {
+            "File",
+            "Directory",
+            "FileSystemInfo",
+            "FileStream",
+            "FileSystemWatcher",
+            "DriveInfo",
+            "RandomAccess"
+        })
             Add(Catalogue.ExternalIo, "System.IO." + type, All);
         Add(Catalogue.ExternalIo, "System.IO.Path", "GetTempFileName GetTempPath Exists");
         Add(Catalogue.ExternalIo, "System.IO.Compression.ZipFile", All);
@@ -133,7 +146,15 @@ internal static class ApiTable
         Add(Catalogue.ExternalIo, "System.Net.WebRequest", All);
         Add(Catalogue.ExternalIo, "System.Net.Mail.SmtpClient", All);
         Add(Catalogue.ExternalIo, "Grpc.Core.ClientBase", All);
-        foreach (var type in new[] { "Common.DbConnection", "Common.DbCommand", "Common.DbDataReader", "IDbConnection", "IDbCommand", "IDataReader" })
+        foreach (var type in new[]
+        {
+            "Common.DbConnection",
+            "Common.DbCommand",
+            "Common.DbDataReader",
+            "IDbConnection",
+            "IDbCommand",
+            "IDataReader"
+        })
             Add(Catalogue.ExternalIo, "System.Data." + type, All);
         Add(Catalogue.ExternalIo, "Microsoft.EntityFrameworkCore.DbContext", All);
         Add(Catalogue.ExternalIo, "Microsoft.EntityFrameworkCore.DbSet`1", All);
@@ -147,15 +168,18 @@ internal static class ApiTable
     {
         Add(
             Catalogue.Environment, "System.Environment",
-            "GetEnvironmentVariable GetEnvironmentVariables ExpandEnvironmentVariables MachineName ProcessorCount ProcessId ProcessPath CurrentDirectory "
-            + "UserName UserDomainName OSVersion Version WorkingSet CommandLine GetCommandLineArgs CurrentManagedThreadId StackTrace SystemDirectory "
+            "GetEnvironmentVariable GetEnvironmentVariables ExpandEnvironmentVariables MachineName ProcessorCount ProcessId ProcessPath "
+            + "CurrentDirectory "
+            + "UserName UserDomainName OSVersion Version WorkingSet CommandLine GetCommandLineArgs CurrentManagedThreadId StackTrace "
+            + "SystemDirectory "
             + "GetFolderPath GetLogicalDrives Is64BitProcess Is64BitOperatingSystem CpuUsage");
         Add(Catalogue.Environment, "System.Diagnostics.Process", All);
         Add(Catalogue.Environment, "System.Runtime.InteropServices.RuntimeInformation", All);
         Add(Catalogue.Environment, "System.OperatingSystem", All);
         Add(Catalogue.Environment, "System.AppContext", All);
         Add(Catalogue.Environment, "System.AppDomain", "CurrentDomain");
-        Add(Catalogue.Environment, "System.GC", "GetTotalMemory GetGCMemoryInfo GetTotalAllocatedBytes CollectionCount GetAllocatedBytesForCurrentThread");
+        Add(Catalogue.Environment, "System.GC",
+            "GetTotalMemory GetGCMemoryInfo GetTotalAllocatedBytes CollectionCount GetAllocatedBytesForCurrentThread");
         Add(Catalogue.Environment, "System.Configuration.ConfigurationManager", All);
         Add(Catalogue.Environment, "Microsoft.Extensions.Configuration.IConfiguration", All);
         Add(Catalogue.Environment, "Microsoft.Extensions.Configuration.ConfigurationBinder", All);
@@ -165,7 +189,8 @@ internal static class ApiTable
         Add(Catalogue.HashCode, "System.StringComparer", "GetHashCode");
         Add(Catalogue.HashCode, "System.Runtime.CompilerServices.RuntimeHelpers", "GetHashCode");
 
-        Add(Catalogue.Formatting, "System.Globalization.CultureInfo", "CurrentCulture CurrentUICulture InstalledUICulture", "System.Globalization.CultureInfo.InvariantCulture");
+        Add(Catalogue.Formatting, "System.Globalization.CultureInfo", "CurrentCulture CurrentUICulture InstalledUICulture",
+            "System.Globalization.CultureInfo.InvariantCulture");
         Add(Catalogue.Comparison, "System.StringComparer", "CurrentCulture", "System.StringComparer.Ordinal");
         Add(Catalogue.Comparison, "System.StringComparer", "CurrentCultureIgnoreCase", "System.StringComparer.OrdinalIgnoreCase");
         Add(Catalogue.Comparison, "System.StringComparison", "CurrentCulture", "System.StringComparison.Ordinal");

@@ -13,46 +13,63 @@ internal static class Catalogue
     private const string Category = "Akka.Smr";
 
     private static readonly DiagnosticDescriptor ClockDescriptor = new(
-        "SMR0001", "A state machine reads a clock", "'{0}' returns a different time on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0001", "A state machine reads a clock", "'{0}' returns a different time on each replica: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor RandomNumbersDescriptor = new(
-        "SMR0002", "A state machine generates random numbers", "'{0}' generates different numbers on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0002", "A state machine generates random numbers", "'{0}' generates different numbers on each replica: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor NewGuidDescriptor = new(
-        "SMR0003", "A state machine generates a GUID", "'{0}' returns a different GUID on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0003", "A state machine generates a GUID", "'{0}' returns a different GUID on each replica: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor ConcurrencyDescriptor = new(
-        "SMR0004", "A state machine uses tasks, threads or timers", "'{0}' blocks or runs asynchronously, and completes at a different time on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0004", "A state machine uses tasks, threads or timers",
+        "'{0}' blocks or runs asynchronously, and completes at a different time on each replica: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor ActorsDescriptor = new(
-        "SMR0005", "A state machine sends messages to other actors", "'{0}' runs on every replica, and again when the log is replayed: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0005", "A state machine sends messages to other actors",
+        "'{0}' runs on every replica, and again when the log is replayed: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor ExternalIoDescriptor = new(
-        "SMR0006", "A state machine uses files, the network or a database", "'{0}' may fail or return a different result on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0006", "A state machine uses files, the network or a database",
+        "'{0}' may fail or return a different result on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor EnvironmentDescriptor = new(
-        "SMR0007", "A state machine depends on its node's environment", "'{0}' differs between nodes: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0007", "A state machine depends on its node's environment", "'{0}' differs between nodes: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor StaticStateDescriptor = new(
-        "SMR0008", "A state machine uses mutable static state", "'{0}' is local to the process, and is neither replicated nor persisted: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0008", "A state machine uses mutable static state",
+        "'{0}' is local to the process, and is neither replicated nor persisted: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor HashCodeDescriptor = new(
-        "SMR0009", "A state machine uses a hash code", "'{0}' returns a different value in each process: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0009", "A state machine uses a hash code", "'{0}' returns a different value in each process: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor OrderDescriptor = new(
-        "SMR0010", "A state machine depends on the order of an unordered collection", "'{0}' is unordered, and may be enumerated in a different order on each replica: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0010", "A state machine depends on the order of an unordered collection",
+        "'{0}' is unordered, and may be enumerated in a different order on each replica: {1}{2}", Category, DiagnosticSeverity.Warning,
+        true);
 
     private static readonly DiagnosticDescriptor FormattingDescriptor = new(
-        "SMR0011", "A state machine formats or parses with the node's culture", "'{0}' depends on the culture of the node: {1}{2}", Category, DiagnosticSeverity.Info, true);
+        "SMR0011", "A state machine formats or parses with the node's culture", "'{0}' depends on the culture of the node: {1}{2}",
+        Category, DiagnosticSeverity.Info, true);
 
     private static readonly DiagnosticDescriptor ComparisonDescriptor = new(
-        "SMR0012", "A state machine compares strings with the node's culture", "'{0}' compares strings with the culture of the node: {1}{2}", Category, DiagnosticSeverity.Info, true);
+        "SMR0012", "A state machine compares strings with the node's culture",
+        "'{0}' compares strings with the culture of the node: {1}{2}", Category, DiagnosticSeverity.Info, true);
 
     private static readonly DiagnosticDescriptor TimeZoneDescriptor = new(
-        "SMR0013", "A state machine uses local time", "'{0}' depends on the time zone of the node: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0013", "A state machine uses local time", "'{0}' depends on the time zone of the node: {1}{2}", Category,
+        DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor CommandContextDescriptor = new(
-        "SMR0014", "An aggregate's upgrade uses the command context", "'{0}' is part of the command context, but each replica may run the upgrade in a different command, in a query or in a snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "SMR0014", "An aggregate's upgrade uses the command context",
+        "'{0}' is part of the command context, but each replica may run the upgrade in a different command, in a query or in a "
+        + "snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime for durations", HandlerKinds.All);
 
@@ -60,23 +77,32 @@ internal static class Catalogue
 
     public static readonly Rule NewGuid = new(NewGuidDescriptor, "use Apply.NewGuid() in a command", HandlerKinds.All);
 
-    public static readonly Rule Concurrency = new(ConcurrencyDescriptor, "use synchronous code, Timers for later work, or Effects.Run for external work", HandlerKinds.Handlers);
+    public static readonly Rule Concurrency = new(
+        ConcurrencyDescriptor, "use synchronous code, Timers for later work, or Effects.Run for external work", HandlerKinds.Handlers);
 
-    public static readonly Rule Actors = new(ActorsDescriptor, "use Effects.Tell, or Effects.Run if the message must arrive", HandlerKinds.Handlers);
+    public static readonly Rule Actors = new(
+        ActorsDescriptor, "use Effects.Tell, or Effects.Run if the message must arrive", HandlerKinds.Handlers);
 
-    public static readonly Rule ExternalIo = new(ExternalIoDescriptor, "use Effects.Run, or pass the data in the command", HandlerKinds.Handlers);
+    public static readonly Rule ExternalIo = new(
+        ExternalIoDescriptor, "use Effects.Run, or pass the data in the command", HandlerKinds.Handlers);
 
     public static readonly Rule Environment = new(EnvironmentDescriptor, "pass the value in the command", HandlerKinds.All);
 
-    public static readonly Rule StaticState = new(StaticStateDescriptor, "keep it in the state, or make it a constant", HandlerKinds.Handlers);
+    public static readonly Rule StaticState = new(
+        StaticStateDescriptor, "keep it in the state, or make it a constant", HandlerKinds.Handlers);
 
-    public static readonly Rule HashCode = new(HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", HandlerKinds.All);
+    public static readonly Rule HashCode = new(
+        HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", HandlerKinds.All);
 
-    public static readonly Rule Order = new(OrderDescriptor, "sort it first, or use a sorted collection or a list", HandlerKinds.Command | HandlerKinds.Query | HandlerKinds.Digest | HandlerKinds.Upgrade);
+    public static readonly Rule Order = new(
+        OrderDescriptor,
+        "sort it first, or use a sorted collection or a list",
+        HandlerKinds.Command | HandlerKinds.Query | HandlerKinds.Digest | HandlerKinds.Upgrade);
 
     public static readonly Rule Formatting = new(FormattingDescriptor, "pass CultureInfo.InvariantCulture", HandlerKinds.Handlers);
 
-    public static readonly Rule Comparison = new(ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", HandlerKinds.All);
+    public static readonly Rule Comparison = new(
+        ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", HandlerKinds.All);
 
     public static readonly Rule TimeZone = new(TimeZoneDescriptor, "use UTC", HandlerKinds.All);
 
@@ -84,7 +110,9 @@ internal static class Catalogue
 
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [
-        ClockDescriptor, RandomNumbersDescriptor, NewGuidDescriptor, ConcurrencyDescriptor, ActorsDescriptor, ExternalIoDescriptor, EnvironmentDescriptor,
-        StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor, CommandContextDescriptor,
+        ClockDescriptor, RandomNumbersDescriptor, NewGuidDescriptor, ConcurrencyDescriptor, ActorsDescriptor, ExternalIoDescriptor,
+        EnvironmentDescriptor,
+        StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
+        CommandContextDescriptor,
     ];
 }

@@ -21,11 +21,13 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         Intercept(context, () => continuation(request, context));
 
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
-        IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
+        IAsyncStreamReader<TRequest> requestStream, ServerCallContext context,
+        ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
         Intercept(context, () => continuation(requestStream, context));
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
-        TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
+        TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
+        ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
         Intercept(context, () => Finish(continuation(request, responseStream, context)));
 
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
@@ -71,7 +73,8 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         {
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
-                $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may read and change all keys."));
+                $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() "
+                + $"in the application, or .AllowAnonymous() if every client that can reach it may read and change all keys."));
         }
 
         if (context.Method != Authenticate)

@@ -7,7 +7,8 @@ internal static class UnimplementedMethods
     /// <param name="method">The gRPC method name, <c>/service/method</c>.</param>
     public static string Advice(string method) => method[(method.LastIndexOf('/') + 1)..] switch
     {
-        "MemberAdd" or "MemberRemove" or "MemberUpdate" or "MemberPromote" => "change the group's members with SmrClient or on the dashboard.",
+        "MemberAdd" or "MemberRemove" or "MemberUpdate" or "MemberPromote" =>
+            "change the group's members with SmrClient or on the dashboard.",
         "MoveLeader" => "transfer leadership with SmrClient.TransferLeadership or on the dashboard.",
         "Snapshot" => "SmrClient.Backup writes a backup of the group.",
         "Hash" or "HashKV" => "SmrClient.Digest returns a hash of the state that is equal on all replicas.",

@@ -64,12 +64,14 @@ internal sealed class Users : IDisposable
         if (string.IsNullOrEmpty(token))
             throw new RpcException(EtcdError.UserEmpty);
         var parts = token.Split('.');
-        if (parts.Length != 3 || !Base64Url.IsValid(parts[0]) || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var expiry)
+        if (parts.Length != 3 || !Base64Url.IsValid(parts[0])
+            || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var expiry)
             || expiry > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
             throw new RpcException(EtcdError.InvalidToken);
         var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
         if (!_keys.TryGetValue(name, out var key)
-            || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(expiry), key))))
+            || !CryptographicOperations.FixedTimeEquals(
+                Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(expiry), key))))
             throw new RpcException(EtcdError.InvalidToken);
         if (!TryRenew(token, expiry))
             throw new RpcException(EtcdError.InvalidToken);
@@ -100,10 +102,12 @@ internal sealed class Users : IDisposable
 
     private static string TokenOf(string name, DateTimeOffset expiry, byte[] key)
     {
-        var claim = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{expiry.ToUnixTimeSeconds()}");
+        var claim = string.Create(
+            CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{expiry.ToUnixTimeSeconds()}");
         return $"{claim}.{Base64Url.EncodeToString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(claim)))}";
     }
 
     private static byte[] KeyOf(string name, string password) =>
-        Rfc2898DeriveBytes.Pbkdf2(password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Pbkdf2Iterations, HashAlgorithmName.SHA256, 32);
+        Rfc2898DeriveBytes.Pbkdf2(
+            password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Pbkdf2Iterations, HashAlgorithmName.SHA256, 32);
 }

@@ -22,8 +22,10 @@ internal static class EtcdError
     public static readonly Status TimeToLiveTooLarge = new(StatusCode.OutOfRange, "etcdserver: too large lease TTL");
 
     public static readonly Status UserEmpty = new(StatusCode.InvalidArgument, "etcdserver: user name is empty");
-    public static readonly Status AuthenticationFailed = new(StatusCode.InvalidArgument, "etcdserver: authentication failed, invalid user ID or password");
-    public static readonly Status AuthenticationNotEnabled = new(StatusCode.FailedPrecondition, "etcdserver: authentication is not enabled");
+    public static readonly Status AuthenticationFailed = new(
+        StatusCode.InvalidArgument, "etcdserver: authentication failed, invalid user ID or password");
+    public static readonly Status AuthenticationNotEnabled = new(
+        StatusCode.FailedPrecondition, "etcdserver: authentication is not enabled");
     public static readonly Status InvalidToken = new(StatusCode.Unauthenticated, "etcdserver: invalid auth token");
 
     public static readonly Status NoLeader = new(StatusCode.Unavailable, "etcdserver: no leader");

@@ -16,7 +16,8 @@ internal static class Failures
         SmrRejectedException rejected => StatusOf(rejected),
 
         // Clients retry after a timeout, but the reply would be too large again.
-        SmrUnknownOutcomeException { Reason: UnknownReason.UnreadableReply } tooLarge => new Status(StatusCode.ResourceExhausted, tooLarge.Message),
+        SmrUnknownOutcomeException { Reason: UnknownReason.UnreadableReply } tooLarge =>
+            new Status(StatusCode.ResourceExhausted, tooLarge.Message),
         SmrUnknownOutcomeException => EtcdError.TimedOut,
         OperationCanceledException => new Status(StatusCode.Cancelled, "context canceled"),
         _ => new Status(StatusCode.Unknown, failure.Message),

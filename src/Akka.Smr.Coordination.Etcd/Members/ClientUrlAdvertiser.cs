@@ -29,7 +29,8 @@ internal sealed class ClientUrlAdvertiser(string url) : UntypedActor
             return null;
         try
         {
-            return await system.ActorSelection(new RootActorPath(address) / "system" / Name).Ask<string>(Request, AskTimeout, cancellationToken).ConfigureAwait(false);
+            return await system.ActorSelection(new RootActorPath(address) / "system" / Name)
+                .Ask<string>(Request, AskTimeout, cancellationToken).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {

@@ -47,7 +47,8 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     {
         if (Volatile.Read(ref _last) is null)
             await Refresh().ConfigureAwait(false);
-        else if (Environment.TickCount64 - Volatile.Read(ref _readAt) > RefreshInterval.TotalMilliseconds && Interlocked.Exchange(ref _isReading, 1) == 0)
+        else if (Environment.TickCount64 - Volatile.Read(ref _readAt) > RefreshInterval.TotalMilliseconds
+            && Interlocked.Exchange(ref _isReading, 1) == 0)
             _ = Refresh();
         header ??= new ResponseHeader();
         header.ClusterId = ClusterId;
@@ -57,7 +58,8 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     }
 
     /// <summary>Returns a member's etcd client URL; null if it has no server or does not reply.</summary>
-    public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) => ClientUrlAdvertiser.Read(group.System, member.Address, cancellationToken);
+    public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) =>
+        ClientUrlAdvertiser.Read(group.System, member.Address, cancellationToken);
 
     /// <summary>
     /// Throws once this node has known no leader for a few seconds, so that a client that requires a leader switches to another node.

@@ -51,7 +51,8 @@ internal sealed class Certificates
     }
 
     private DateTime WrittenAt() =>
-        new[] { _settings.Certificate, _settings.Key, _settings.ClientAuthorities }.Where(static file => file.Length > 0).Max(File.GetLastWriteTimeUtc);
+        new[] { _settings.Certificate, _settings.Key, _settings.ClientAuthorities }.Where(static file => file.Length > 0)
+            .Max(File.GetLastWriteTimeUtc);
 
     private SslServerAuthenticationOptions Read()
     {
@@ -65,7 +66,8 @@ internal sealed class Certificates
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own!, chain, offline: true),
             ClientCertificateRequired = _settings.RequiresClientCertificate,
-            RemoteCertificateValidationCallback = (_, presented, _, _) => !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, authorities),
+            RemoteCertificateValidationCallback = (_, presented, _, _) =>
+                !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, authorities),
         };
     }
 
@@ -88,7 +90,8 @@ internal sealed class Certificates
         {
             read();
         }
-        catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception unreadable)
+            when (unreadable is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new ConfigurationException($"{EtcdSettings.Path}.tls.{key} cannot be read: {unreadable.Message}", unreadable);
         }

@@ -23,7 +23,8 @@ internal sealed class EtcdWebServer
 
     private readonly Lazy<Task<Done>> _stopping;
 
-    private EtcdWebServer(WebApplication application, Uri address) => (_stopping, Address) = (new Lazy<Task<Done>>(() => Stop(application)), address);
+    private EtcdWebServer(WebApplication application, Uri address) =>
+        (_stopping, Address) = (new Lazy<Task<Done>>(() => Stop(application)), address);
 
     public Uri Address { get; }
 
@@ -43,7 +44,9 @@ internal sealed class EtcdWebServer
         }
         catch (Exception bindFailure) when (bindFailure is IOException or SocketException)
         {
-            throw new ConfigurationException($"{EtcdSettings.Path}.port = {settings.Port}: cannot listen on this port at {settings.Hostname}. {bindFailure.Message}", bindFailure);
+            throw new ConfigurationException(
+                $"{EtcdSettings.Path}.port = {settings.Port}: cannot listen on this port at {settings.Hostname}. {bindFailure.Message}",
+                bindFailure);
         }
 
         var address = new Uri(application.Urls.Single());

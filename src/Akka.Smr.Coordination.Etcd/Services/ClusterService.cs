@@ -11,7 +11,8 @@ internal sealed partial class ClusterService(EtcdServiceContext etcd) : Protos.C
     {
         var status = await etcd.Members.Read(context.CancellationToken).ConfigureAwait(false);
         var answer = new MemberListResponse { Header = await etcd.Members.CompleteHeader(null).ConfigureAwait(false) };
-        var urls = await Task.WhenAll(status.Members.Select(member => etcd.Members.ClientUrlOf(member, context.CancellationToken))).ConfigureAwait(false);
+        var urls = await Task.WhenAll(status.Members.Select(member => etcd.Members.ClientUrlOf(member, context.CancellationToken)))
+            .ConfigureAwait(false);
         foreach (var (member, url) in status.Members.Zip(urls))
         {
             answer.Members.Add(new Member

@@ -18,7 +18,8 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
 
     public override async Task<CampaignResponse> Campaign(CampaignRequest request, ServerCallContext context)
     {
-        var entry = await QueueWaiter.Wait(etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
+        var entry = await QueueWaiter.Wait(
+            etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
             ?? throw new RpcException(NotLeader);
         return new CampaignResponse
         {
@@ -30,7 +31,8 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
     public override async Task<ProclaimResponse> Proclaim(ProclaimRequest request, ServerCallContext context)
     {
         var (queue, entry) = EntryOf(request.Leader);
-        var proclaimed = await queue.ExecuteIfQueued(entry, QueueWaiter.PutOf(entry, request.Value), context.CancellationToken).ConfigureAwait(false);
+        var proclaimed = await queue.ExecuteIfQueued(entry, QueueWaiter.PutOf(entry, request.Value), context.CancellationToken)
+            .ConfigureAwait(false);
         return proclaimed.Succeeded
             ? new ProclaimResponse { Header = await etcd.Members.CompleteHeader(proclaimed.Header).ConfigureAwait(false) }
             : throw new RpcException(NotLeader);
@@ -39,7 +41,9 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
     {
         var first = await new LeaseQueue(etcd.Store, request.Name).First(context.CancellationToken).ConfigureAwait(false);
-        return first.Kvs.Count > 0 ? await CreateResponse(first.Header, first.Kvs[0]).ConfigureAwait(false) : throw new RpcException(NoLeader);
+        return first.Kvs.Count > 0
+            ? await CreateResponse(first.Header, first.Kvs[0]).ConfigureAwait(false)
+            : throw new RpcException(NoLeader);
     }
 
     public override async Task Observe(LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context)
@@ -82,7 +86,8 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
         async Task Send(ResponseHeader header, KeyValue leader)
         {
             sentRevision = leader.ModRevision;
-            await responseStream.WriteAsync(await CreateResponse(header, leader).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
+            await responseStream.WriteAsync(await CreateResponse(header, leader).ConfigureAwait(false), CancellationToken.None)
+                .ConfigureAwait(false);
         }
     }
 
@@ -97,5 +102,7 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
         new() { Header = await etcd.Members.CompleteHeader(header).ConfigureAwait(false), Kv = leader };
 
     private (LeaseQueue Queue, LeaseQueueEntry Entry) EntryOf(LeaderKey? leader) =>
-        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(etcd.Store, leader.Name), new LeaseQueueEntry(leader.Key, leader.Rev, leader.Lease));
+        leader is null
+            ? throw new RpcException(NoKey)
+            : (new LeaseQueue(etcd.Store, leader.Name), new LeaseQueueEntry(leader.Key, leader.Rev, leader.Lease));
 }

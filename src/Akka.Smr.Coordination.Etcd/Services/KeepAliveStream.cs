@@ -15,7 +15,8 @@ internal sealed class KeepAliveStream(EtcdServiceContext etcd, IServerStreamWrit
     /// <summary>The maximum batch size. Further requests stay in the connection, which applies backpressure to the client.</summary>
     private const int MaxBatchSize = 1024;
 
-    private readonly Channel<long> _waiting = Channel.CreateBounded<long>(new BoundedChannelOptions(MaxBatchSize) { SingleReader = true, SingleWriter = true });
+    private readonly Channel<long> _waiting = Channel.CreateBounded<long>(
+        new BoundedChannelOptions(MaxBatchSize) { SingleReader = true, SingleWriter = true });
 
     /// <summary>Runs until the client completes its stream, or an exception occurs.</summary>
     public async Task Run(IAsyncStreamReader<LeaseKeepAliveRequest> requests, CancellationToken cancellationToken)
@@ -58,7 +59,8 @@ internal sealed class KeepAliveStream(EtcdServiceContext etcd, IServerStreamWrit
             while (ids.Count < MaxBatchSize && _waiting.Reader.TryRead(out var id))
                 ids.Add(id);
 
-            var alive = await etcd.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken).ConfigureAwait(false);
+            var alive = await etcd.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken)
+                .ConfigureAwait(false);
             var header = await etcd.Members.CompleteHeader(alive.Header).ConfigureAwait(false);
             var timesToLive = alive.Sessions_.ToDictionary(static session => session.Id, static session => session.TimeToLiveMs / 1000);
             foreach (var id in ids)

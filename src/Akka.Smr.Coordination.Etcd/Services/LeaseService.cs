@@ -32,18 +32,25 @@ internal sealed class LeaseService(EtcdServiceContext etcd) : Lease.LeaseBase
 
     public override async Task<LeaseRevokeResponse> LeaseRevoke(LeaseRevokeRequest request, ServerCallContext context)
     {
-        var closed = await etcd.Store.Execute<SessionList>(new CloseSession { Id = request.Id }, context.CancellationToken).ConfigureAwait(false);
+        var closed = await etcd.Store.Execute<SessionList>(new CloseSession { Id = request.Id }, context.CancellationToken)
+            .ConfigureAwait(false);
         return new LeaseRevokeResponse { Header = await etcd.Members.CompleteHeader(closed.Header).ConfigureAwait(false) };
     }
 
     public override Task LeaseKeepAlive(
-        IAsyncStreamReader<LeaseKeepAliveRequest> requestStream, IServerStreamWriter<LeaseKeepAliveResponse> responseStream, ServerCallContext context) =>
+        IAsyncStreamReader<LeaseKeepAliveRequest> requestStream, IServerStreamWriter<LeaseKeepAliveResponse> responseStream,
+        ServerCallContext context) =>
         new KeepAliveStream(etcd, responseStream).Run(requestStream, context.CancellationToken);
 
     public override async Task<LeaseTimeToLiveResponse> LeaseTimeToLive(LeaseTimeToLiveRequest request, ServerCallContext context)
     {
         var found = await etcd.Store.Session(request.Id, request.Keys, context.CancellationToken).ConfigureAwait(false);
-        var answer = new LeaseTimeToLiveResponse { Header = await etcd.Members.CompleteHeader(found.Header).ConfigureAwait(false), Id = request.Id, Ttl = -1 };
+        var answer = new LeaseTimeToLiveResponse
+        {
+            Header = await etcd.Members.CompleteHeader(found.Header).ConfigureAwait(false),
+            Id = request.Id,
+            Ttl = -1
+        };
         if (found.Sessions_.FirstOrDefault(static session => session.LeftMs > 0) is not { } session)
             return answer;
         (answer.Ttl, answer.GrantedTtl) = (session.LeftMs / 1000, session.TimeToLiveMs / 1000);
@@ -57,7 +64,8 @@ internal sealed class LeaseService(EtcdServiceContext etcd) : Lease.LeaseBase
         return new LeaseLeasesResponse
         {
             Header = await etcd.Members.CompleteHeader(all.Header).ConfigureAwait(false),
-            Leases = { all.Sessions_.Where(static session => session.LeftMs > 0).Select(static session => new LeaseStatus { Id = session.Id }) },
+            Leases =
+                { all.Sessions_.Where(static session => session.LeftMs > 0).Select(static session => new LeaseStatus { Id = session.Id }) },
         };
     }
 }

@@ -13,7 +13,8 @@ internal sealed class MaintenanceService(EtcdServiceContext etcd) : Maintenance.
     public override async Task<StatusResponse> Status(StatusRequest request, ServerCallContext context)
     {
         var replica = await etcd.Members.Read(context.CancellationToken).ConfigureAwait(false);
-        var store = await etcd.Store.Query<StoreStatus>(new GetStoreStatus(), allowStale: true, context.CancellationToken).ConfigureAwait(false);
+        var store = await etcd.Store.Query<StoreStatus>(new GetStoreStatus(), allowStale: true, context.CancellationToken)
+            .ConfigureAwait(false);
         var answer = new StatusResponse
         {
             Header = await etcd.Members.CompleteHeader(store.Header).ConfigureAwait(false),

@@ -8,7 +8,8 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// <summary>etcd's Watch service.</summary>
 internal sealed class WatchService(EtcdServiceContext etcd) : Watch.WatchBase
 {
-    public override async Task Watch(IAsyncStreamReader<WatchRequest> requestStream, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
+    public override async Task Watch(
+        IAsyncStreamReader<WatchRequest> requestStream, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
         using var stream = new WatchStream(etcd, responseStream);
         await stream.Run(requestStream, AuthInterceptor.NeedsLeader(context), context.CancellationToken).ConfigureAwait(false);

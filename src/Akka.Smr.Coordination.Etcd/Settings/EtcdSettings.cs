@@ -45,7 +45,8 @@ internal sealed record EtcdSettings
             Hostname = reader.Text("hostname"),
             Port = reader.Count("port"),
             Tls = TlsSettings.Read(reader.Section("tls")),
-            Users = section.GetConfig("users").AsEnumerable().ToDictionary(static user => user.Key, static user => user.Value.GetString(), StringComparer.Ordinal),
+            Users = section.GetConfig("users").AsEnumerable().ToDictionary(
+                static user => user.Key, static user => user.Value.GetString(), StringComparer.Ordinal),
             TokenTimeToLive = reader.Time("token-time-to-live"),
             MaxRequestBytes = reader.Bytes("max-request-bytes"),
             MaxOperations = reader.Count("max-operations"),

@@ -17,11 +17,16 @@ internal static class ListenEndpoint
         if (!IPAddress.TryParse(settings.Hostname, out var address))
             throw Refuse(settings, "it must be an IP address of this node, or localhost.");
         if (!IPAddress.IsLoopback(address) && !settings.Tls.IsOn)
-            throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
+            throw Refuse(
+                settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
         if (!IPAddress.IsLoopback(address) && !settings.Tls.RequiresClientCertificate && settings.Users.Count == 0)
-            throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must be set to authenticate clients.");
+            throw Refuse(
+                settings,
+                $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must "
+                + $"be set to authenticate clients.");
         return address;
     }
 
-    private static ConfigurationException Refuse(EtcdSettings settings, string rule) => new($"{EtcdSettings.Path}.hostname = \"{settings.Hostname}\": {rule}");
+    private static ConfigurationException Refuse(EtcdSettings settings, string rule) =>
+        new($"{EtcdSettings.Path}.hostname = \"{settings.Hostname}\": {rule}");
 }

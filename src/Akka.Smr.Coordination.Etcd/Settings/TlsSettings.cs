@@ -16,6 +16,10 @@ internal sealed record TlsSettings(string Certificate, string Key, string Passwo
     public void Check(ValidationErrors errors)
     {
         errors.Require(IsOn || Key.Length == 0, "tls.key", Key, "a key requires a certificate, but tls.certificate is empty");
-        errors.Require(IsOn || !RequiresClientCertificate, "tls.client-authorities", ClientAuthorities, "client certificates require TLS, but tls.certificate is empty");
+        errors.Require(
+            IsOn || !RequiresClientCertificate,
+            "tls.client-authorities",
+            ClientAuthorities,
+            "client certificates require TLS, but tls.certificate is empty");
     }
 }

@@ -14,11 +14,13 @@ internal static class QueueWaiter
 
     /// <summary>Waits until a lease is first in the queue.</summary>
     /// <returns>The lease's entry; null if the lease ended during the wait.</returns>
-    public static async Task<LeaseQueueEntry?> Wait(EtcdServiceContext etcd, LeaseQueue queue, long lease, ByteString value, CancellationToken cancellationToken)
+    public static async Task<LeaseQueueEntry?> Wait(
+        EtcdServiceContext etcd, LeaseQueue queue, long lease, ByteString value, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
         if (lease == 0)
-            lease = (await etcd.Store.Execute<SessionList>(new OpenSession { TimeToLiveMs = TimeToLiveMs }, ended.Token).ConfigureAwait(false)).Sessions_[0].Id;
+            lease = (await etcd.Store.Execute<SessionList>(new OpenSession { TimeToLiveMs = TimeToLiveMs }, ended.Token)
+                .ConfigureAwait(false)).Sessions_[0].Id;
 
         var (entry, hasOtherValue) = await queue.Join(lease, value, ended.Token).ConfigureAwait(false);
         try

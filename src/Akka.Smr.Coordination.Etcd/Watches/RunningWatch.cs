@@ -27,7 +27,13 @@ internal sealed class RunningWatch : IDisposable
     /// <param name="request">The request that created the watch.</param>
     /// <param name="revision">The store's current revision.</param>
     /// <param name="cancellationToken">Cancelled when the stream ends.</param>
-    public RunningWatch(EtcdServiceContext etcd, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
+    public RunningWatch(
+        EtcdServiceContext etcd,
+        WatchStream stream,
+        long id,
+        WatchCreateRequest request,
+        long revision,
+        CancellationToken cancellationToken)
     {
         (_etcd, _stream, Id, _request) = (etcd, stream, id, request);
         _after = request.StartRevision > 0 ? request.StartRevision - 1 : revision;
@@ -123,13 +129,21 @@ internal sealed class RunningWatch : IDisposable
     }
 
     private bool IsWanted(Change change) =>
-        !_request.Filters.Contains(change.Type == Change.Types.EventType.Put ? WatchCreateRequest.Types.FilterType.Noput : WatchCreateRequest.Types.FilterType.Nodelete);
+        !_request.Filters.Contains(change.Type == Change.Types.EventType.Put
+            ? WatchCreateRequest.Types.FilterType.Noput
+            : WatchCreateRequest.Types.FilterType.Nodelete);
 
     private async Task<Exception?> SendCompacted(long firstRevision, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = new WatchResponse { Header = new ResponseHeader { Revision = firstRevision }, WatchId = Id, Canceled = true, CompactRevision = firstRevision };
+            var answer = new WatchResponse
+            {
+                Header = new ResponseHeader { Revision = firstRevision },
+                WatchId = Id,
+                Canceled = true,
+                CompactRevision = firstRevision
+            };
             await _stream.Send(answer, cancellationToken).ConfigureAwait(false);
             return null;
         }

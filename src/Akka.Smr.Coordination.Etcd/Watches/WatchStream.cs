@@ -27,7 +27,9 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
     public async Task Run(IAsyncStreamReader<WatchRequest> requests, bool needsLeader, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
-        Task[] work = [Receive(requests, ended.Token), SendPeriodicProgress(ended.Token), needsLeader ? etcd.Members.FailWhenLeaderless(ended.Token) : _broken.Task, _broken.Task];
+        Task[] work = [Receive(requests, ended.Token), SendPeriodicProgress(ended.Token), needsLeader
+            ? etcd.Members.FailWhenLeaderless(ended.Token)
+            : _broken.Task, _broken.Task];
         try
         {
             await (await Task.WhenAny(work).ConfigureAwait(false)).ConfigureAwait(false);
@@ -36,7 +38,8 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
         {
             await ended.CancelAsync().ConfigureAwait(false);
             _broken.TrySetCanceled(CancellationToken.None);
-            await Task.WhenAll([.. work, .. _watches.Values.Select(static watch => watch.Ended)]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll([.. work, .. _watches.Values.Select(static watch => watch.Ended)]).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -122,7 +125,9 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
             return;
         using var _ = watch;
         await watch.Stop().ConfigureAwait(false);
-        await Send(new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = id, Canceled = true }, cancellationToken).ConfigureAwait(false);
+        await Send(
+            new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = id, Canceled = true },
+            cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -146,7 +151,8 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
             foreach (var watch in _watches.Values.Where(static watch => watch.IsProgressDue()))
             {
                 await watch.RefreshProgress(cancellationToken).ConfigureAwait(false);
-                await Send(new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = watch.Id }, cancellationToken).ConfigureAwait(false);
+                await Send(new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = watch.Id },
+                    cancellationToken).ConfigureAwait(false);
             }
         }
     }

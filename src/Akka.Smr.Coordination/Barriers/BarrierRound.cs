@@ -8,7 +8,8 @@ public sealed class BarrierRound : IAsyncDisposable
     private readonly WaitQueueEntry _queueEntry;
     private readonly Func<CancellationToken, Task> _waitForOthers;
 
-    internal BarrierRound(WaitQueueEntry queueEntry, Func<CancellationToken, Task> waitForOthers) => (_queueEntry, _waitForOthers) = (queueEntry, waitForOthers);
+    internal BarrierRound(WaitQueueEntry queueEntry, Func<CancellationToken, Task> waitForOthers) =>
+        (_queueEntry, _waitForOthers) = (queueEntry, waitForOthers);
 
     /// <summary>
     /// Cancelled when the party leaves. If this node's session expires, it is cancelled before the other parties continue without this one,

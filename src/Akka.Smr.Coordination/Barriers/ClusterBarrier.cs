@@ -71,7 +71,9 @@ public sealed class ClusterBarrier
             var view = await Read(2 * Parties, [KeyOperation.Get(queueEntry.Key)], cancellationToken).ConfigureAwait(false);
             var present = view.Read[0].Entries;
             var open = view.Read[1].Entries is [var entry] ? entry : null;
-            var last = open is null ? 0 : long.TryParse(open.Text, CultureInfo.InvariantCulture, out var upTo) ? upTo : throw ForeignKeyError(open);
+            var last = open is null
+                ? 0
+                : long.TryParse(open.Text, CultureInfo.InvariantCulture, out var upTo) ? upTo : throw ForeignKeyError(open);
             if (!view.Read[2].Entries.Any(queueEntry.Matches))
                 return 0;
             if (queueEntry.Token <= last)
@@ -91,7 +93,8 @@ public sealed class ClusterBarrier
     /// <summary>
     /// Admits the round if all of its parties are still present. Otherwise a key has changed, and all parties read the state again.
     /// </summary>
-    private Task<TransactionResult> Open(WaitQueueEntry queueEntry, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.RetryingKeys.Retry(
+    private Task<TransactionResult> Open(WaitQueueEntry queueEntry, IEnumerable<KeyEntry> round, long openedAt,
+        CancellationToken cancellationToken) => _coordination.RetryingKeys.Retry(
         () => queueEntry.Transact(
             [KeyCondition.ModifiedAt(_open, openedAt), .. round.Select(entry => KeyCondition.CreatedAt(entry.Key, entry.CreateRevision))],
             [KeyOperation.Put(_open, queueEntry.Token.ToString(CultureInfo.InvariantCulture))],
@@ -101,7 +104,8 @@ public sealed class ClusterBarrier
 
     private async Task WaitUntilEmpty(long last, CancellationToken cancellationToken)
     {
-        while (await Read(1, [], cancellationToken).ConfigureAwait(false) is var view && view.Read[0].Entries is [var first] && first.CreateRevision <= last)
+        while (await Read(1, [], cancellationToken).ConfigureAwait(false) is var view && view.Read[0].Entries is [var first]
+            && first.CreateRevision <= last)
         {
             if (!Participant.Is(first))
                 throw ForeignKeyError(first);
@@ -120,6 +124,7 @@ public sealed class ClusterBarrier
         var first = new RangeRequest { Key = key, RangeEnd = end, Limit = limit };
         (first.SortTarget, first.SortOrder) = (RangeRequest.Types.SortTarget.Create, RangeRequest.Types.SortOrder.Ascend);
         return _coordination.RetryingKeys.Retry(
-            () => _coordination.Keys.Transact([], [KeyOperation.Read(first), KeyOperation.Get(_open), .. others], cancellationToken: cancellationToken), cancellationToken);
+            () => _coordination.Keys.Transact([], [KeyOperation.Read(first), KeyOperation.Get(_open), .. others],
+                cancellationToken: cancellationToken), cancellationToken);
     }
 }

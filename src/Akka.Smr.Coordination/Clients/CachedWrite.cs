@@ -20,7 +20,8 @@ internal static class CachedWrite
     /// <param name="write">Executes the command. Fails while the keys are cached.</param>
     /// <param name="refusal">The store's original refusal.</param>
     /// <param name="promise">The promise that the caller awaits.</param>
-    public static async Task Run<T>(StoreClient store, NodeTime time, IMessage command, Func<Task<T>> write, Exception refusal, Promise<T> promise)
+    public static async Task Run<T>(
+        StoreClient store, NodeTime time, IMessage command, Func<Task<T>> write, Exception refusal, Promise<T> promise)
     {
         var spans = WrittenBy(command).ToList();
         var giveUpAt = time.Now + MaxWait;
@@ -69,7 +70,8 @@ internal static class CachedWrite
             while (holders.Sessions.Count > 0 && time.Now - recalledAt < RecallAgainAfter)
             {
                 await store.WaitForIndexAfter(index, CancellationToken.None).ConfigureAwait(false);
-                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, StoreClient.Fresh).ConfigureAwait(false);
+                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, StoreClient.Fresh)
+                    .ConfigureAwait(false);
             }
 
             if (holders.Sessions.Count == 0)

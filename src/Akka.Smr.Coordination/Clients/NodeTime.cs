@@ -28,7 +28,8 @@ internal sealed class NodeTime
     public Task Delay(TimeSpan time, CancellationToken cancellationToken)
     {
         var waiting = Promise<bool>();
-        var timer = _scheduler.Advanced.ScheduleOnceCancelable(time > TimeSpan.Zero ? time : TimeSpan.Zero, () => waiting.TrySetResult(true));
+        var timer = _scheduler.Advanced.ScheduleOnceCancelable(
+            time > TimeSpan.Zero ? time : TimeSpan.Zero, () => waiting.TrySetResult(true));
         if (!cancellationToken.CanBeCanceled)
             return waiting.Task;
         return WithCancellation();

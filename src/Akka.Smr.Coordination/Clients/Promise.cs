@@ -10,7 +10,8 @@ internal sealed class Promise<T>
     public Promise(TaskCompletionSource<T> source, CancellationToken cancellation, CancellationToken termination)
     {
         _source = source;
-        _cancellation = cancellation.UnsafeRegister(static (source, token) => ((TaskCompletionSource<T>)source!).TrySetCanceled(token), source);
+        _cancellation = cancellation.UnsafeRegister(
+            static (source, token) => ((TaskCompletionSource<T>)source!).TrySetCanceled(token), source);
         _termination = termination.UnsafeRegister(
             static source => ((TaskCompletionSource<T>)source!).TrySetException(
                 new SmrUnknownOutcomeException(UnknownReason.TimedOut, "The actor system terminated before the reply arrived.")),

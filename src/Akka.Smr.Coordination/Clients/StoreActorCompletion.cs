@@ -9,5 +9,6 @@ internal sealed class StoreActorCompletion<TAnswer>(IActorRef replyTo, object co
 {
     public override Type Expected => typeof(TAnswer);
 
-    public override void Answer(in SmrResult<object?> result) => replyTo.Tell(new StoreRequestCompleted(correlation, Results.OfType(result, typeof(TAnswer))), ActorRefs.NoSender);
+    public override void Answer(in SmrResult<object?> result) =>
+        replyTo.Tell(new StoreRequestCompleted(correlation, Results.OfType(result, typeof(TAnswer))), ActorRefs.NoSender);
 }

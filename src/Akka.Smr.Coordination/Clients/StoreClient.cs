@@ -41,7 +41,8 @@ internal sealed class StoreClient
         (_proxy, _time, MaxReplyBytes) = (group.Proxy, time, answerBytes);
         var ended = new CancellationTokenSource();
         _termination = ended.Token;
-        _ = group.System.WhenTerminated.ContinueWith(_ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _ = group.System.WhenTerminated.ContinueWith(
+            _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
@@ -58,21 +59,26 @@ internal sealed class StoreClient
         where T : class, IMessage => Execute<T, T>(command, static answer => answer, cancellationToken);
 
     /// <summary>Executes a command exactly once and returns its converted reply.</summary>
-    public Task<TResult> Execute<TAnswer, TResult>(IMessage command, Func<TAnswer, TResult> read, CancellationToken cancellationToken = default)
-        where TAnswer : class, IMessage => Ask<TAnswer, TResult>(command, MessageKind.Command, (answer, _) => read(answer), cancellationToken);
+    public Task<TResult> Execute<TAnswer, TResult>(
+        IMessage command, Func<TAnswer, TResult> read, CancellationToken cancellationToken = default)
+        where TAnswer : class, IMessage =>
+            Ask<TAnswer, TResult>(command, MessageKind.Command, (answer, _) => read(answer), cancellationToken);
 
     /// <summary>Runs a query at the given consistency level.</summary>
-    public Task<T> Query<T>(IMessage query, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
+    public Task<T> Query<T>(
+        IMessage query, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
         where T : class, IMessage => Query<T, T>(query, static answer => answer, consistency, cancellationToken);
 
     /// <summary>Runs a query at the given consistency level and returns its converted reply.</summary>
     public Task<TResult> Query<TAnswer, TResult>(
-        IMessage query, Func<TAnswer, TResult> read, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
+        IMessage query, Func<TAnswer, TResult> read, ReadConsistency consistency = ReadConsistency.Linearizable,
+        CancellationToken cancellationToken = default)
         where TAnswer : class, IMessage =>
         Ask<TAnswer, TResult>(new SmrQuery(query, consistency), MessageKind.Query, (answer, _) => read(answer), cancellationToken);
 
     /// <summary>Reads any number of keys at a single revision.</summary>
-    public Task<RangeResponse> Range(RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
+    public Task<RangeResponse> Range(
+        RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
         RangePages.Read(this, request, page => Query<RangeResponse>(page, consistency, cancellationToken), cancellationToken);
 
     /// <summary>Runs a transaction, however large its reply is within <see cref="TransactionReplyBytes"/>.</summary>
@@ -110,7 +116,9 @@ internal sealed class StoreClient
     /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
     public void Query<T>(IMessage query, ReadBound bound, IActorRef replyTo, object correlation)
         where T : class, IMessage =>
-        _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
+        _proxy.Tell(
+            new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation)),
+            ActorRefs.NoSender);
 
     /// <summary>
     /// Long-polls until the nearest replica has applied an entry after the given index, or the poll times out. Fails with
@@ -123,13 +131,19 @@ internal sealed class StoreClient
         return promise.Task;
     }
 
-    /// <summary>Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
+    /// <summary>
+    /// Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.
+    /// </summary>
     public void WaitForIndexAfter(long index, IActorRef replyTo, object correlation) =>
         _proxy.Tell(new IndexRequest(index, new StoreActorCompletion<IndexKnown>(replyTo, correlation)), ActorRefs.NoSender);
 
-    /// <summary>Executes a command exactly once. The actor receives exactly one <see cref="StoreRequestCompleted"/>, unless its node stops.</summary>
+    /// <summary>
+    /// Executes a command exactly once. The actor receives exactly one <see cref="StoreRequestCompleted"/>, unless its node stops.
+    /// </summary>
     public void Execute<T>(IMessage command, IActorRef replyTo, object correlation)
-        where T : class, IMessage => _proxy.Tell(new ClientRequest(command, MessageKind.Command, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
+        where T : class, IMessage =>
+            _proxy.Tell(
+                new ClientRequest(command, MessageKind.Command, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
 
     /// <summary>
     /// Reads the store's current revision. Commands that are submitted on this node after the call are held until the revision is known, so
@@ -138,20 +152,23 @@ internal sealed class StoreClient
     public Task<long> Revision(CancellationToken cancellationToken = default)
     {
         var revision = Query<RangeResponse, long>(
-            new RangeRequest { Key = KeyBytes.Zero, CountOnly = true }, static read => read.Header.Revision, cancellationToken: cancellationToken);
+            new RangeRequest { Key = KeyBytes.Zero, CountOnly = true }, static read =>
+                read.Header.Revision, cancellationToken: cancellationToken);
         Task before;
         do
         {
             before = Volatile.Read(ref _pendingRevisionReads);
         }
-        while (Interlocked.CompareExchange(ref _pendingRevisionReads, before.IsCompleted ? revision : Task.WhenAll(before, revision), before) != before);
+        while (Interlocked.CompareExchange(
+            ref _pendingRevisionReads, before.IsCompleted ? revision : Task.WhenAll(before, revision), before) != before);
         return revision;
     }
 
     /// <summary>Creates a promise that completes at the latest when the actor system terminates.</summary>
     public Promise<T> Promise<T>(CancellationToken cancellationToken) => new(_time.Promise<T>(), cancellationToken, _termination);
 
-    private Task<TResult> Ask<TAnswer, TResult>(object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
+    private Task<TResult> Ask<TAnswer, TResult>(
+        object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
         where TAnswer : class
     {
         if (cancellationToken.IsCancellationRequested)
@@ -160,7 +177,9 @@ internal sealed class StoreClient
         if (isCommand && EntrySize.Largest((IMessage)message) is var size && size > MaxEntryBytes)
         {
             return Task.FromException<TResult>(new SmrRejectedException(
-                SmrRejection.TooLarge, $"Cannot write a key and value of {size} bytes: at most {MaxEntryBytes} bytes can be read back. Use a smaller value or raise max-command-bytes."));
+                SmrRejection.TooLarge,
+                $"Cannot write a key and value of {size} bytes: at most {MaxEntryBytes} bytes can be read back. "
+                + $"Use a smaller value or raise max-command-bytes."));
         }
 
         var promise = Promise<TResult>(cancellationToken);
@@ -170,7 +189,11 @@ internal sealed class StoreClient
         if (!isCommand || before.IsCompleted)
             _proxy.Tell(request, ActorRefs.NoSender);
         else
-            _ = before.ContinueWith(_ => _proxy.Tell(request, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            _ = before.ContinueWith(
+                _ => _proxy.Tell(request, ActorRefs.NoSender),
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
         return promise.Task;
 
         void Recall(Exception refusal) => _ = CachedWrite.Run(this, _time, (IMessage)message, Retry, refusal, promise);

@@ -13,7 +13,8 @@ public sealed class Election
     private readonly Coordination _coordination;
     private readonly SessionQueue _queue;
 
-    internal Election(Coordination coordination, string name, SessionQueue queue) => (_coordination, Name, _queue) = (coordination, name, queue);
+    internal Election(Coordination coordination, string name, SessionQueue queue) =>
+        (_coordination, Name, _queue) = (coordination, name, queue);
 
     /// <summary>The name of the election.</summary>
     public string Name { get; }
@@ -28,7 +29,9 @@ public sealed class Election
     public async Task<Leadership> Campaign(string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return new Leadership(Name, await _queue.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
+        return new Leadership(
+            Name,
+            await _queue.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Returns the current leader, or null if there is none.</summary>
@@ -45,7 +48,8 @@ public sealed class Election
     {
         ElectedLeader? last = null;
         var isFirst = true;
-        await foreach (var list in _coordination.RetryingKeys.Follow(KeyRange.Prefix(Name + "/"), _queue.First, cancellationToken).ConfigureAwait(false))
+        await foreach (var list in _coordination.RetryingKeys.Follow(KeyRange.Prefix(Name + "/"), _queue.First, cancellationToken)
+            .ConfigureAwait(false))
         {
             var leader = Of(list);
             if (leader == last && !isFirst)
@@ -55,5 +59,6 @@ public sealed class Election
         }
     }
 
-    private static ElectedLeader? Of(KeyList first) => first.Entries is [var leader] ? new ElectedLeader(leader.Text, leader.CreateRevision) : null;
+    private static ElectedLeader? Of(KeyList first) =>
+        first.Entries is [var leader] ? new ElectedLeader(leader.Text, leader.CreateRevision) : null;
 }

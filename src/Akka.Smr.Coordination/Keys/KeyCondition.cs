@@ -27,7 +27,13 @@ public sealed class KeyCondition
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
     public static KeyCondition HasValue(string key, ReadOnlyMemory<byte> value) =>
-        new(new Protos.Compare { Key = KeyBytes.Of(key), Target = Target.Value, Result = Result.Equal, Value = ByteString.CopyFrom(value.Span) });
+        new(new Protos.Compare
+        {
+            Key = KeyBytes.Of(key),
+            Target = Target.Value,
+            Result = Result.Equal,
+            Value = ByteString.CopyFrom(value.Span)
+        });
 
     /// <summary>Holds if the key has the given text value.</summary>
     /// <param name="key">The key.</param>

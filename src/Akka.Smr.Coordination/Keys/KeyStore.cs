@@ -25,7 +25,8 @@ public sealed class KeyStore
     private readonly Func<KeyStore, KeyRange, KeyCache> _cache;
     private readonly ConcurrentDictionary<KeyRange, KeyCache> _caches = new();
 
-    internal KeyStore(StoreClient store, ChangeReader changes, Func<KeyStore, KeyRange, KeyCache> cache) => (_store, _changes, _cache) = (store, changes, cache);
+    internal KeyStore(StoreClient store, ChangeReader changes, Func<KeyStore, KeyRange, KeyCache> cache) =>
+        (_store, _changes, _cache) = (store, changes, cache);
 
     /// <summary>Reads a key, or returns null if it does not exist.</summary>
     /// <param name="key">The key.</param>
@@ -53,7 +54,8 @@ public sealed class KeyStore
     /// <param name="session">The session that owns the key, which is deleted when the session ends; null for none.</param>
     /// <param name="cancellationToken">Cancels the wait. The write may still be applied.</param>
     public Task<long> Put(string key, ReadOnlyMemory<byte> value, Session? session = null, CancellationToken cancellationToken = default) =>
-        _store.Execute<PutResponse, long>(KeyOperation.Put(key, value, session).Request.RequestPut, static put => put.Header.Revision, cancellationToken);
+        _store.Execute<PutResponse, long>(
+            KeyOperation.Put(key, value, session).Request.RequestPut, static put => put.Header.Revision, cancellationToken);
 
     /// <summary>Puts a text value and returns the new revision.</summary>
     /// <param name="key">The key.</param>
@@ -68,9 +70,15 @@ public sealed class KeyStore
     /// <param name="value">The value.</param>
     /// <param name="session">The session that owns the key, which is deleted when the session ends; null for none.</param>
     /// <param name="cancellationToken">Cancels the wait. The write may still be applied.</param>
-    public Task<KeyEntry> PutNext(string prefix, ReadOnlyMemory<byte> value, Session? session = null, CancellationToken cancellationToken = default) =>
+    public Task<KeyEntry> PutNext(
+        string prefix, ReadOnlyMemory<byte> value, Session? session = null, CancellationToken cancellationToken = default) =>
         _store.Execute<CreatedKey, KeyEntry>(
-            new PutNext { Prefix = prefix.Length > 0 ? KeyBytes.Of(prefix) : ByteString.Empty, Value = ByteString.CopyFrom(value.Span), Lease = session?.Id ?? 0 },
+            new PutNext
+            {
+                Prefix = prefix.Length > 0 ? KeyBytes.Of(prefix) : ByteString.Empty,
+                Value = ByteString.CopyFrom(value.Span),
+                Lease = session?.Id ?? 0
+            },
             static created => KeyEntry.Of(created.Kv),
             cancellationToken);
 
@@ -80,7 +88,8 @@ public sealed class KeyStore
     public Task<long> Delete(KeyRange keys, CancellationToken cancellationToken = default)
     {
         var (key, end) = KeyBytes.Of(keys);
-        return _store.Execute<DeleteRangeResponse, long>(new DeleteRangeRequest { Key = key, RangeEnd = end }, static done => done.Deleted, cancellationToken);
+        return _store.Execute<DeleteRangeResponse, long>(
+            new DeleteRangeRequest { Key = key, RangeEnd = end }, static done => done.Deleted, cancellationToken);
     }
 
     /// <summary>Atomically evaluates the conditions and runs one of two lists of operations.</summary>
@@ -142,7 +151,8 @@ public sealed class KeyStore
     {
         try
         {
-            await _store.Execute<CompactionResponse>(new CompactionRequest { Revision = revision }, cancellationToken).ConfigureAwait(false);
+            await _store.Execute<CompactionResponse>(new CompactionRequest { Revision = revision }, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
         {
@@ -155,7 +165,8 @@ public sealed class KeyStore
         ArgumentOutOfRangeException.ThrowIfNegative(options.Revision, nameof(options));
         ArgumentOutOfRangeException.ThrowIfNegative(options.Limit, nameof(options));
         var (key, end) = KeyBytes.Of(keys);
-        var request = new RangeRequest { Key = key, RangeEnd = end, Revision = options.Revision, Limit = options.Limit, KeysOnly = options.KeysOnly };
+        var request =
+            new RangeRequest { Key = key, RangeEnd = end, Revision = options.Revision, Limit = options.Limit, KeysOnly = options.KeysOnly };
         var consistency = options.Consistency ?? ReadConsistency.Linearizable;
         return end.IsEmpty && options.Revision == 0 ? _store.Query(request, read, consistency, cancellationToken) : ReadMany();
 
@@ -167,13 +178,15 @@ public sealed class KeyStore
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
             {
-                var status = await _store.Query<StoreStatus>(new GetStoreStatus(), cancellationToken: cancellationToken).ConfigureAwait(false);
+                var status = await _store.Query<StoreStatus>(new GetStoreStatus(), cancellationToken: cancellationToken)
+                    .ConfigureAwait(false);
                 throw new RevisionCompactedException(status.CompactRevision);
             }
         }
     }
 
-    private async IAsyncEnumerable<KeyChange> StreamChanges(Watch watch, Task<long> after, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<KeyChange> StreamChanges(
+        Watch watch, Task<long> after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var page in _changes.Read(watch, await after.ConfigureAwait(false), cancellationToken).ConfigureAwait(false))
         {

@@ -9,5 +9,6 @@ public sealed record TransactionResult(bool Succeeded, long Revision, IReadOnlyL
     internal static TransactionResult Of(Protos.TxnResponse done) => new(
         done.Succeeded,
         done.Header.Revision,
-        [.. done.Responses.Where(response => response.ResponseRange is not null).Select(response => KeyList.Of(response.ResponseRange, done.Header.Revision))]);
+        [.. done.Responses.Where(response => response.ResponseRange is not null).Select(
+            response => KeyList.Of(response.ResponseRange, done.Header.Revision))]);
 }

@@ -20,14 +20,17 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
     public async Task<LeaseOwner?> Read(string lease, CancellationToken cancellationToken)
     {
         var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
-        var entry = await service.Keys.Get(Prefix + lease, new ReadOptions { Consistency = ReadConsistency.Linearizable }, cancellationToken).ConfigureAwait(false);
+        var entry = await service.Keys.Get(
+            Prefix + lease, new ReadOptions { Consistency = ReadConsistency.Linearizable }, cancellationToken).ConfigureAwait(false);
         return entry is null ? null : new LeaseOwner(entry.Text, entry.ModRevision);
     }
 
     public async Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken cancellationToken)
     {
         var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
-        return new LeaseSession(await service.OpenSession(new SessionOptions { TimeToLive = timeToLive, LockDelay = timeToStop }, cancellationToken).ConfigureAwait(false));
+        return new LeaseSession(
+            await service.OpenSession(new SessionOptions { TimeToLive = timeToLive, LockDelay = timeToStop }, cancellationToken)
+                .ConfigureAwait(false));
     }
 
     public async Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken)
@@ -35,7 +38,8 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
         var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
         var key = Prefix + lease;
         var claimed = await service.Keys.Transact(
-            [KeyCondition.ModifiedAt(key, readAt)], [KeyOperation.Put(key, owner, ((LeaseSession)session).Session)], cancellationToken: cancellationToken).ConfigureAwait(false);
+            [KeyCondition.ModifiedAt(key, readAt)], [KeyOperation.Put(key, owner, ((LeaseSession)session).Session)],
+            cancellationToken: cancellationToken).ConfigureAwait(false);
         return claimed.Succeeded ? claimed.Revision : null;
     }
 

@@ -49,7 +49,8 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         catch (Exception fault) when (fault is not LeaseException && cancellation.IsCancellationRequested)
         {
             throw new LeaseTimeoutException(
-                $"Could not determine within {times.Acquire.TotalSeconds} s whether {owner} can acquire the lease \"{lease}\". {attempts.Last?.Message ?? "No answer came."}",
+                $"Could not determine within {times.Acquire.TotalSeconds} s whether {owner} can acquire the lease \"{lease}\". "
+                + $"{attempts.Last?.Message ?? "No answer came."}",
                 attempts.Last ?? fault);
         }
     }
@@ -68,7 +69,8 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         catch (Exception fault)
         {
             throw new LeaseException(
-                $"{owner} has released the lease \"{lease}\", but the group has not confirmed it. Other owners can acquire it after {(times.TimeToLive + times.TimeToStop).TotalSeconds} s at the latest. {fault.Message}",
+                $"{owner} has released the lease \"{lease}\", but the group has not confirmed it. Other owners can acquire it after "
+                + $"{(times.TimeToLive + times.TimeToStop).TotalSeconds} s at the latest. {fault.Message}",
                 fault);
         }
     }
@@ -141,7 +143,10 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
 
         session.Ended.UnsafeRegister(
-            _ => MarkLost(held, $"the group has not acknowledged its keep-alives in time. No other owner can acquire it for {times.TimeToStop.TotalSeconds} s."), null);
+            _ => MarkLost(
+                held,
+                $"the group has not acknowledged its keep-alives in time. "
+                + $"No other owner can acquire it for {times.TimeToStop.TotalSeconds} s."), null);
         _ = Watch(held);
         return true;
     }

@@ -39,7 +39,8 @@ internal sealed class LeaseRegistry : IExtension
         {
             if (_leases.TryGetValue($"{_system.Name}-singleton-{at}", out var lease))
                 return lease;
-            if (at.Depth > 1 && _leases.TryGetValue($"{_system.Name}-shard-{Uri.UnescapeDataString(at.Parent.Name)}-{Uri.UnescapeDataString(at.Name)}", out lease))
+            if (at.Depth > 1 && _leases.TryGetValue(
+                $"{_system.Name}-shard-{Uri.UnescapeDataString(at.Parent.Name)}-{Uri.UnescapeDataString(at.Name)}", out lease))
                 return lease;
         }
 

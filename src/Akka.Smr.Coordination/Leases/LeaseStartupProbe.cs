@@ -36,7 +36,10 @@ internal sealed class LeaseStartupProbe(ILeaseStore store, LeaseTimes times, ILo
             }
             catch (ConfigurationException invalid)
             {
-                log.Error(invalid, "No lease can be acquired on this node, so a split brain resolver that needs one would down the node: {0}", invalid.Message);
+                log.Error(
+                    invalid,
+                    "No lease can be acquired on this node, so a split brain resolver that needs one would down the node: {0}",
+                    invalid.Message);
                 return;
             }
             catch (Exception fault)
@@ -47,7 +50,8 @@ internal sealed class LeaseStartupProbe(ILeaseStore store, LeaseTimes times, ILo
             if (clock.GetElapsedTime(started) >= due)
             {
                 log.Warning(
-                    "No lease could be acquired for {0} s since this node started. A split brain resolver that needs one would down the node. Check that the members of the group are up and that their addresses are correct. {1}",
+                    "No lease could be acquired for {0} s since this node started. A split brain resolver that needs one would down the "
+                    + "node. Check that the members of the group are up and that their addresses are correct. {1}",
                     (long)clock.GetElapsedTime(started).TotalSeconds,
                     reason.Message);
                 due += WarningInterval;

@@ -27,12 +27,14 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
     public static LeaseTimes Create(LeaseSettings settings, Config config, string system)
     {
         var heartbeatTimeout = settings.TimeoutSettings.HeartbeatTimeout;
-        var stop = new SettingsReader(settings.LeaseConfig.WithFallback(SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath)), SmrLease.ConfigPath).Time("time-to-stop");
+        var stop = new SettingsReader(settings.LeaseConfig.WithFallback(SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath)),
+            SmrLease.ConfigPath).Time("time-to-stop");
         var acquire = settings.TimeoutSettings.OperationTimeout;
         if (heartbeatTimeout < 2 * MinTimeToLive)
             throw new ConfigurationException($"{SmrLease.ConfigPath}.heartbeat-timeout = {heartbeatTimeout}: it must be at least 2 s.");
         if (stop > heartbeatTimeout / 2)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.time-to-stop = {stop}: it must be at most half of heartbeat-timeout, which is {heartbeatTimeout}.");
+            throw new ConfigurationException(
+                $"{SmrLease.ConfigPath}.time-to-stop = {stop}: it must be at most half of heartbeat-timeout, which is {heartbeatTimeout}.");
         if (acquire <= TimeSpan.Zero)
             throw new ConfigurationException($"{SmrLease.ConfigPath}.lease-operation-timeout = {acquire}: it must be greater than zero.");
 

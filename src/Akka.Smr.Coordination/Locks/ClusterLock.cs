@@ -30,5 +30,7 @@ public sealed class ClusterLock
     /// <summary>Acquires the lock if it is free and has no waiters; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default) =>
-        await _queue.TryEnter(new AcquireOptions(), cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
+        await _queue.TryEnter(new AcquireOptions(), cancellationToken).ConfigureAwait(false) is { } queueEntry
+            ? new HeldLock(queueEntry)
+            : null;
 }

@@ -39,7 +39,8 @@ public sealed class ClusterSemaphore
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="InvalidOperationException">The semaphore is in use with a different number of permits.</exception>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
-        new(await _queue.Enter(_acquireOptions with { AcquireResource = (queueEntry, ended) => WaitForPermit(queueEntry, ended) }, cancellationToken).ConfigureAwait(false));
+        new(await _queue.Enter(_acquireOptions with { AcquireResource = (queueEntry, ended) => WaitForPermit(queueEntry, ended) },
+            cancellationToken).ConfigureAwait(false));
 
     /// <summary>Takes a permit if more are free than earlier callers need; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
@@ -49,7 +50,9 @@ public sealed class ClusterSemaphore
         if (!(await CheckFreePermit(_all, long.MaxValue, cancellationToken).ConfigureAwait(false)).IsFree)
             return null;
         var acquireOptions = _acquireOptions with { MayOvertake = true, AcquireResource = TryTakePermit };
-        return await _queue.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
+        return await _queue.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry
+            ? new HeldLock(queueEntry)
+            : null;
     }
 
     /// <returns>True if the head of the queue has become a holder.</returns>
@@ -58,7 +61,8 @@ public sealed class ClusterSemaphore
         var keys = _coordination.RetryingKeys;
         for (; ; )
         {
-            var permit = await keys.Retry(() => CheckFreePermit(_held, queueEntry.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+            var permit = await keys.Retry(() => CheckFreePermit(_held, queueEntry.Token, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
             if (permit.IsFree)
                 return await BecomeHolder(queueEntry, cancellationToken).ConfigureAwait(false);
             await keys.WaitForChange(KeyRange.Prefix(_held), permit.Revision, null, cancellationToken).ConfigureAwait(false);
@@ -68,12 +72,14 @@ public sealed class ClusterSemaphore
     private async Task<bool> TryTakePermit(WaitQueueEntry queueEntry, CancellationToken cancellationToken)
     {
         var keys = _coordination.RetryingKeys;
-        var permit = await keys.Retry(() => CheckFreePermit(_all, queueEntry.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+        var permit = await keys.Retry(() => CheckFreePermit(_all, queueEntry.Token, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         return permit.IsFree && await BecomeHolder(queueEntry, cancellationToken).ConfigureAwait(false);
     }
 
     private Task<bool> BecomeHolder(WaitQueueEntry queueEntry, CancellationToken cancellationToken) =>
-        _coordination.RetryingKeys.Retry(() => queueEntry.Move(queueEntry.KeyIn(_held), _capacityCheck.Value, [], cancellationToken), cancellationToken);
+        _coordination.RetryingKeys.Retry(
+            () => queueEntry.Move(queueEntry.KeyIn(_held), _capacityCheck.Value, [], cancellationToken), cancellationToken);
 
     /// <summary>Checks at one revision that the holders and the earlier waiters under a prefix leave a permit free.</summary>
     private async Task<(bool IsFree, long Revision)> CheckFreePermit(string prefix, long token, CancellationToken cancellationToken)

@@ -13,7 +13,8 @@ internal sealed record CoordinationSettings
 
     /// <summary>The embedded reference configuration, with the serializer bindings of the store's messages.</summary>
     public static Config Reference { get; } =
-        ConfigurationFactory.FromResource<CoordinationSettings>("Akka.Smr.Coordination.reference.conf").WithFallback(StoreSerializer.Bindings);
+        ConfigurationFactory.FromResource<CoordinationSettings>("Akka.Smr.Coordination.reference.conf")
+            .WithFallback(StoreSerializer.Bindings);
 
     public required string Group { get; init; }
 

@@ -7,5 +7,6 @@ namespace Akka.Smr.Coordination.Keys;
 public sealed record KeyChange(KeyEntry Entry, bool IsDeletion, KeyEntry? Previous)
 {
     internal static KeyChange Of(Protos.Event change) => new(
-        KeyEntry.Of(change.Kv), change.Type == Protos.Event.Types.EventType.Delete, change.PrevKv is { } previous ? KeyEntry.Of(previous) : null);
+        KeyEntry.Of(change.Kv), change.Type == Protos.Event.Types.EventType.Delete,
+        change.PrevKv is { } previous ? KeyEntry.Of(previous) : null);
 }

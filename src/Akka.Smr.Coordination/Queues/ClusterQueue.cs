@@ -40,7 +40,8 @@ public sealed class ClusterQueue
     /// <param name="priority">From 0, delivered first, to <see cref="LastPriority"/>.</param>
     /// <param name="cancellationToken">Cancels the wait. The item may still be added.</param>
     /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the item was added. A retry may add a duplicate.</exception>
-    public Task Add(string value, int priority = 5, CancellationToken cancellationToken = default) => Add(Encoding.UTF8.GetBytes(value), priority, cancellationToken);
+    public Task Add(string value, int priority = 5, CancellationToken cancellationToken = default) =>
+        Add(Encoding.UTF8.GetBytes(value), priority, cancellationToken);
 
     /// <summary>Adds an item.</summary>
     /// <param name="value">The item.</param>
@@ -51,7 +52,8 @@ public sealed class ClusterQueue
     {
         ArgumentOutOfRangeException.ThrowIfNegative(priority);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(priority, LastPriority);
-        return _coordination.Keys.PutNext(string.Create(CultureInfo.InvariantCulture, $"{_waiting}{priority}/"), value, cancellationToken: cancellationToken);
+        return _coordination.Keys.PutNext(
+            string.Create(CultureInfo.InvariantCulture, $"{_waiting}{priority}/"), value, cancellationToken: cancellationToken);
     }
 
     /// <summary>
@@ -62,7 +64,12 @@ public sealed class ClusterQueue
     public async Task<QueueItem> Take(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var acquireOptions = new AcquireOptions { AcquireResource = async (queueEntry, ended) => (item = await Take(queueEntry, waits: true, ended).ConfigureAwait(false)) is not null };
+        var acquireOptions =
+            new AcquireOptions
+            {
+                AcquireResource = async (queueEntry, ended) =>
+                    (item = await Take(queueEntry, waits: true, ended).ConfigureAwait(false)) is not null
+            };
         var queueEntry = await _consumers.Enter(acquireOptions, cancellationToken).ConfigureAwait(false);
         return new QueueItem(Name, item!, queueEntry);
     }
@@ -75,15 +82,19 @@ public sealed class ClusterQueue
         var acquireOptions = new AcquireOptions
         {
             MayOvertake = true,
-            AcquireResource = async (queueEntry, ended) => (item = await Take(queueEntry, waits: false, ended).ConfigureAwait(false)) is not null,
+            AcquireResource = async (queueEntry, ended) =>
+                (item = await Take(queueEntry, waits: false, ended).ConfigureAwait(false)) is not null,
         };
-        return await _consumers.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new QueueItem(Name, item!, queueEntry) : null;
+        return await _consumers.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry
+            ? new QueueItem(Name, item!, queueEntry)
+            : null;
     }
 
     /// <summary>Returns the number of uncompleted items, including those that are currently taken.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<long> Count(CancellationToken cancellationToken = default) =>
-        (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false)).Count;
+        (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken)
+            .ConfigureAwait(false)).Count;
 
     /// <returns>The item that was taken; null if there is none, or if the caller's queue entry was lost.</returns>
     private async Task<KeyEntry?> Take(WaitQueueEntry queueEntry, bool waits, CancellationToken cancellationToken)
@@ -91,7 +102,8 @@ public sealed class ClusterQueue
         var keys = _coordination.RetryingKeys;
         for (var hasCollided = false; ;)
         {
-            var taken = await keys.List(KeyRange.Prefix(_taken), new ReadOptions { KeysOnly = true }, cancellationToken).ConfigureAwait(false);
+            var taken = await keys.List(KeyRange.Prefix(_taken), new ReadOptions { KeysOnly = true }, cancellationToken)
+                .ConfigureAwait(false);
             var predecessors = waits ? 0 : await _consumers.CountPredecessors(queueEntry, cancellationToken).ConfigureAwait(false);
             var readOptions = new ReadOptions { Limit = taken.Entries.Count + predecessors + 1, KeysOnly = true };
             var waiting = await keys.List(KeyRange.Prefix(_waiting), readOptions, cancellationToken).ConfigureAwait(false);
@@ -122,7 +134,8 @@ public sealed class ClusterQueue
         var item = await _coordination.RetryingKeys.Retry(
             () => _coordination.Keys.Get(key, cancellationToken: cancellationToken), cancellationToken).ConfigureAwait(false);
         var isTaken = await _coordination.RetryingKeys.Retry(
-            () => queueEntry.Move(_taken + key[_waiting.Length..], default, [KeyCondition.Exists(key)], cancellationToken), cancellationToken).ConfigureAwait(false);
+            () => queueEntry.Move(_taken + key[_waiting.Length..], default, [KeyCondition.Exists(key)], cancellationToken),
+            cancellationToken).ConfigureAwait(false);
         return isTaken ? item : null;
     }
 }

@@ -70,12 +70,16 @@ public sealed class QueueItem : IAsyncDisposable
     private async Task Delete(CancellationToken cancellationToken)
     {
         var result = await _queueEntry.Transact(
-            [_queueEntry.StillHeld], [KeyOperation.Delete(_item.Key), KeyOperation.Delete(_queueEntry.Key)], [KeyOperation.Get(_item.Key)], cancellationToken).ConfigureAwait(false);
+            [_queueEntry.StillHeld], [KeyOperation.Delete(_item.Key), KeyOperation.Delete(_queueEntry.Key)], [KeyOperation.Get(_item.Key)],
+            cancellationToken).ConfigureAwait(false);
 
         // No other consumer can complete a held item. So if it is gone, an earlier attempt succeeded and its reply was lost.
         var isGone = result.Succeeded || result.Read[0].Count == 0;
         if (isGone && !result.Succeeded && !_queueEntry.IsAlive)
-            throw new SmrUnknownOutcomeException(UnknownReason.TimedOut, $"An item of {_queue} was completed, but it is unknown whether by this consumer or by another one after this consumer lost the item.");
+            throw new SmrUnknownOutcomeException(
+                UnknownReason.TimedOut,
+                $"An item of {_queue} was completed, but it is unknown whether by this consumer or by another one after this consumer "
+                + $"lost the item.");
         if (!isGone)
             throw new NoLongerHeldException($"An item of {_queue}");
     }

@@ -48,10 +48,12 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         Register("z", StorePart.Parser),
     ];
 
-    private static readonly FrozenDictionary<Type, string> Manifests = Registrations.ToFrozenDictionary(registration => registration.Type, registration => registration.Manifest);
+    private static readonly FrozenDictionary<Type, string> Manifests = Registrations.ToFrozenDictionary(
+        registration => registration.Type, registration => registration.Manifest);
 
     private static readonly FrozenDictionary<string, MessageParser> Parsers =
-        Registrations.ToFrozenDictionary(registration => registration.Manifest, registration => registration.Parser, StringComparer.Ordinal);
+        Registrations.ToFrozenDictionary(
+            registration => registration.Manifest, registration => registration.Parser, StringComparer.Ordinal);
 
     /// <summary>
     /// Binds each message by its concrete type. Akka.Remote has a serializer for all protobuf messages, and Akka's choice between two
@@ -70,7 +72,8 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
     public override int Identifier => 4120;
 
     /// <inheritdoc />
-    public override string Manifest(object o) => o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw Unknown(o);
+    public override string Manifest(object o) =>
+        o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw Unknown(o);
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj) => obj is IStoreMessage message ? message.ToByteArray() : throw Unknown(obj);
@@ -79,14 +82,16 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!Parsers.TryGetValue(manifest, out var parser))
-            throw new SerializationException($"Unknown manifest '{manifest}' for a coordination store message: a newer version may have written it.");
+            throw new SerializationException(
+                $"Unknown manifest '{manifest}' for a coordination store message: a newer version may have written it.");
         try
         {
             return parser.ParseFrom(bytes);
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
-            throw new SerializationException($"Cannot parse the coordination store message with manifest '{manifest}': {failure.Message}", failure);
+            throw new SerializationException(
+                $"Cannot parse the coordination store message with manifest '{manifest}': {failure.Message}", failure);
         }
     }
 
@@ -95,5 +100,6 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
 
     private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
 
-    private static SerializationException Unknown(object? message) => new($"{message?.GetType().ToString() ?? "null"} is not a coordination store message.");
+    private static SerializationException Unknown(object? message) =>
+        new($"{message?.GetType().ToString() ?? "null"} is not a coordination store message.");
 }

@@ -6,7 +6,8 @@ namespace Akka.Smr.Coordination.Services;
 internal sealed class LocalityOrder(string node, string zone)
 {
     public IEnumerable<T> Order<T>(IEnumerable<T> found, Func<T, ServiceInstance> instanceOf) =>
-        found.OrderBy(one => Distance(instanceOf(one))).ThenBy(one => TieBreakHash(instanceOf(one).Id)).ThenBy(one => instanceOf(one).Id, StringComparer.Ordinal);
+        found.OrderBy(one => Distance(instanceOf(one))).ThenBy(one => TieBreakHash(instanceOf(one).Id)).ThenBy(
+            one => instanceOf(one).Id, StringComparer.Ordinal);
 
     private int Distance(ServiceInstance instance) => instance switch
     {

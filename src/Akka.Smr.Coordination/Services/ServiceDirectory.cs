@@ -37,14 +37,17 @@ public sealed class ServiceDirectory
     /// Cancels the wait with an <see cref="OperationCanceledException"/>. The instance is then not registered.
     /// </param>
     /// <exception cref="SmrRejectedException">The group is unreachable. Nothing was registered.</exception>
-    public async Task<ServiceRegistration> Register(ServiceInstance instance, ServiceOptions? options = null, CancellationToken cancellationToken = default)
+    public async Task<ServiceRegistration> Register(
+        ServiceInstance instance, ServiceOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(instance);
         var placed = instance with { Node = _node, Zone = instance.Zone.Length > 0 ? instance.Zone : _zone };
-        var registration = await ServiceRegistration.Start(_coordination, placed, options ?? new ServiceOptions(), cancellationToken).ConfigureAwait(false);
+        var registration = await ServiceRegistration.Start(_coordination, placed, options ?? new ServiceOptions(), cancellationToken)
+            .ConfigureAwait(false);
         _registered.TryAdd(registration, true);
         _ = registration.Ended.ContinueWith(
-            _ => _registered.TryRemove(registration, out var _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            _ => _registered.TryRemove(registration, out var _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
         return registration;
     }
 
@@ -75,14 +78,18 @@ public sealed class ServiceDirectory
         var timeout = _coordination.Time.Delay(patience, stopWaiting.Token);
         for (; ; )
         {
-            var now = Select(service, query, await _coordination.RetryingKeys.Retry(() => List(service, cancellationToken), cancellationToken).ConfigureAwait(false));
+            var now = Select(
+                service,
+                query,
+                await _coordination.RetryingKeys.Retry(() => List(service, cancellationToken), cancellationToken).ConfigureAwait(false));
             if (old is null || timeout.IsCompleted || !now.ModRevisions.SequenceEqual(old.ModRevisions))
             {
                 stopWaiting.Cancel();
                 return now;
             }
 
-            await Task.WhenAny(timeout, _coordination.RetryingKeys.WaitForChange(range, now.Revision, null, stopWaiting.Token)).ConfigureAwait(false);
+            await Task.WhenAny(timeout, _coordination.RetryingKeys.WaitForChange(range, now.Revision, null, stopWaiting.Token))
+                .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -99,7 +106,8 @@ public sealed class ServiceDirectory
     {
         ServiceList? last = null;
         var range = KeyRange.Prefix(ServiceRecord.PrefixOf(service));
-        await foreach (var list in _coordination.RetryingKeys.Follow(range, token => List(service, token), cancellationToken).ConfigureAwait(false))
+        await foreach (var list in _coordination.RetryingKeys.Follow(range, token => List(service, token), cancellationToken)
+            .ConfigureAwait(false))
         {
             var now = Select(service, query, list);
             if (last is not null && now.ModRevisions.SequenceEqual(last.ModRevisions))
@@ -113,7 +121,8 @@ public sealed class ServiceDirectory
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<IReadOnlyList<string>> Names(CancellationToken cancellationToken = default)
     {
-        var all = await _coordination.Keys.List(ServiceRecord.All, new ReadOptions { KeysOnly = true }, cancellationToken).ConfigureAwait(false);
+        var all = await _coordination.Keys.List(ServiceRecord.All, new ReadOptions { KeysOnly = true }, cancellationToken)
+            .ConfigureAwait(false);
         return [.. all.Entries.Select(entry => ServiceRecord.ServiceIn(entry.Key)).Distinct()];
     }
 
@@ -124,7 +133,8 @@ public sealed class ServiceDirectory
     {
         try
         {
-            return await _coordination.RetryingKeys.List(range, new ReadOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
+            return await _coordination.RetryingKeys.List(range, new ReadOptions { Revision = revision }, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (Exception gone) when (gone is RevisionCompactedException or StoreRefusedException)
         {
@@ -137,8 +147,11 @@ public sealed class ServiceDirectory
     {
         var found = list.Entries
             .Select(entry => (Instance: ServiceRecord.Read(service, entry)!, Revision: entry.ModRevision))
-            .Where(one => one.Instance is { } instance && (query is null || (instance.Health <= query.Worst && (query.Tag is null || instance.Tags.Contains(query.Tag)))));
+            .Where(one => one.Instance is { } instance
+                && (query is null || (instance.Health <= query.Worst && (query.Tag is null || instance.Tags.Contains(query.Tag)))));
         var ordered = _localityOrder.Order(found, one => one.Instance).ToList();
-        return new ServiceList([.. ordered.Select(one => one.Instance)], list.Revision) { ModRevisions = [.. ordered.Select(one => one.Revision)] };
+        return new ServiceList(
+            [.. ordered.Select(one => one.Instance)], list.Revision)
+        { ModRevisions = [.. ordered.Select(one => one.Revision)] };
     }
 }

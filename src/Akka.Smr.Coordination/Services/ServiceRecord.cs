@@ -9,7 +9,8 @@ namespace Akka.Smr.Coordination.Services;
 /// key.
 /// </summary>
 internal sealed record ServiceRecord(
-    string Address, IReadOnlyList<string>? Tags, string? Zone, IReadOnlyDictionary<string, string>? Metadata, ServiceHealth Health, string? Note, string? Node)
+    string Address, IReadOnlyList<string>? Tags, string? Zone, IReadOnlyDictionary<string, string>? Metadata, ServiceHealth Health,
+    string? Note, string? Node)
 {
     private const string Root = "services/";
 
@@ -31,7 +32,8 @@ internal sealed record ServiceRecord(
     public static string ServiceIn(string key) => key[Root.Length..].Split('/')[0];
 
     public static ReadOnlyMemory<byte> Write(ServiceInstance instance) => JsonSerializer.SerializeToUtf8Bytes(
-        new ServiceRecord(instance.Address, instance.Tags, instance.Zone, instance.Metadata, instance.Health, instance.Note, instance.Node), Json);
+        new ServiceRecord(instance.Address, instance.Tags, instance.Zone, instance.Metadata, instance.Health, instance.Note, instance.Node),
+        Json);
 
     /// <summary>Parses an entry. Returns null if another writer has stored a value that is not a service record.</summary>
     public static ServiceInstance? Read(string service, KeyEntry entry)
@@ -62,6 +64,8 @@ internal sealed record ServiceRecord(
     private static string Checked(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return name.Contains('/') ? throw new ArgumentException($"Service names and instance ids must not contain a slash, but \"{name}\" does.", nameof(name)) : name;
+        return name.Contains('/')
+            ? throw new ArgumentException($"Service names and instance ids must not contain a slash, but \"{name}\" does.", nameof(name))
+            : name;
     }
 }

@@ -80,8 +80,10 @@ public sealed class ServiceRegistration : IAsyncDisposable
         Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
         new(coordination, instance, options, await Claim(coordination, instance, options, cancellationToken).ConfigureAwait(false));
 
-    private static Task<WaitQueueEntry> Claim(Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
-        WaitQueueEntry.Claim(coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
+    private static Task<WaitQueueEntry> Claim(
+        Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
+        WaitQueueEntry.Claim(
+            coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
 
     /// <summary>Publishes the instance's reports until it is deregistered or replaced.</summary>
     private async Task PublishLoop(WaitQueueEntry queueEntry, ServiceInstance known)
@@ -97,14 +99,16 @@ public sealed class ServiceRegistration : IAsyncDisposable
                 try
                 {
                     var isEntryLost = watch.EntryLost.IsCancellationRequested;
-                    if (await Publish(queueEntry, step.Instance, isNew: isEntryLost || step.Instance != known).ConfigureAwait(false) is not { } now)
+                    if (await Publish(queueEntry, step.Instance, isNew: isEntryLost || step.Instance != known)
+                        .ConfigureAwait(false) is not { } now)
                         break;
                     if (isEntryLost || now != queueEntry)
                         watch.Restart(now);
                     (queueEntry, known) = (now, step.Instance);
                     step.Published?.TrySetResult(true);
                 }
-                catch (Exception refused) when (refused is SmrRejectedException or StoreRefusedException && !_disposed.IsCancellationRequested)
+                catch (Exception refused)
+                    when (refused is SmrRejectedException or StoreRefusedException && !_disposed.IsCancellationRequested)
                 {
                     // The group rejected the report, for example because the note is too long. The next report may succeed.
                     step.Published?.TrySetException(refused);
@@ -163,7 +167,11 @@ public sealed class ServiceRegistration : IAsyncDisposable
             var delay = _reportDue - _coordination.Time.Now;
             return delay > TimeSpan.Zero
                 ? new PublishStep(_instance, published, delay < MaxDelay ? delay : MaxDelay, _reported.Token)
-                : new PublishStep(_instance with { Health = ServiceHealth.Critical, Note = $"It has not reported within {_options.ReportWithin}." }, published, MaxDelay, _reported.Token);
+                : new PublishStep(
+                    _instance with { Health = ServiceHealth.Critical, Note = $"It has not reported within {_options.ReportWithin}." },
+                    published,
+                    MaxDelay,
+                    _reported.Token);
         }
     }
 
@@ -172,5 +180,6 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private TimeSpan NextReport() => _options.ReportWithin is { } within ? _coordination.Time.Now + within : TimeSpan.MaxValue;
 
     /// <summary>One iteration of the publishing loop: the state to publish, the waiting callers, and when to run again.</summary>
-    private sealed record PublishStep(ServiceInstance Instance, TaskCompletionSource<bool>? Published, TimeSpan Delay, CancellationToken Reported);
+    private sealed record PublishStep(
+        ServiceInstance Instance, TaskCompletionSource<bool>? Published, TimeSpan Delay, CancellationToken Reported);
 }

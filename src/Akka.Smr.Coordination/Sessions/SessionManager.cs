@@ -28,9 +28,11 @@ internal sealed class SessionManager : UntypedActor
     private TimeSpan _dueNext = TimeSpan.MaxValue;
     private TimeSpan _wakesAt = TimeSpan.MaxValue;
 
-    public SessionManager(StoreClient store, NodeTime time, SessionLimits limits) => (_store, _time, _margin) = (store, time, limits.Margin);
+    public SessionManager(StoreClient store, NodeTime time, SessionLimits limits) =>
+        (_store, _time, _margin) = (store, time, limits.Margin);
 
-    public static Props Props(StoreClient store, NodeTime time, SessionLimits limits) => Actor.Props.Create(() => new SessionManager(store, time, limits));
+    public static Props Props(StoreClient store, NodeTime time, SessionLimits limits) =>
+        Actor.Props.Create(() => new SessionManager(store, time, limits));
 
     protected override bool AroundReceive(Receive receive, object message)
     {
@@ -94,7 +96,10 @@ internal sealed class SessionManager : UntypedActor
             return;
         foreach (var tracked in _sessions.Values.Where(tracked => tracked.Session.EndsAt <= now).ToList())
         {
-            _log.Warning("Session {0} has ended: the group has not acknowledged a keep-alive for {1}.", tracked.Session.Id, tracked.Session.TimeToLive);
+            _log.Warning(
+                "Session {0} has ended: the group has not acknowledged a keep-alive for {1}.",
+                tracked.Session.Id,
+                tracked.Session.TimeToLive);
             End(tracked);
         }
 
@@ -153,11 +158,13 @@ internal sealed class SessionManager : UntypedActor
             return;
         if (_sessions.Values.Any(tracked => tracked.DueAt <= now))
         {
-            foreach (var batch in _sessions.Values.Where(tracked => tracked.DueAt - now <= tracked.Interval / 2).Chunk(MaxSessionsPerKeepAlive))
+            foreach (var batch in _sessions.Values.Where(tracked => tracked.DueAt - now <= tracked.Interval / 2)
+                .Chunk(MaxSessionsPerKeepAlive))
             {
                 foreach (var tracked in batch)
                     tracked.DueAt = now + tracked.Interval;
-                _store.Execute<Protos.Sessions>(new Protos.KeepAlive { Ids = { batch.Select(tracked => tracked.Session.Id) } }, Self, new PendingKeepAlive(batch, now));
+                _store.Execute<Protos.Sessions>(
+                    new Protos.KeepAlive { Ids = { batch.Select(tracked => tracked.Session.Id) } }, Self, new PendingKeepAlive(batch, now));
             }
         }
 
@@ -167,7 +174,9 @@ internal sealed class SessionManager : UntypedActor
     private void OnKeepAliveResult(PendingKeepAlive keepAlive, in SmrResult<object?> result)
     {
         var now = _time.Now;
-        var alive = result.IsDone ? ((Protos.Sessions)result.Value!).Sessions_.Where(state => state.LeftMs > 0).Select(state => state.Id).ToHashSet() : null;
+        var alive = result.IsDone
+            ? ((Protos.Sessions)result.Value!).Sessions_.Where(state => state.LeftMs > 0).Select(state => state.Id).ToHashSet()
+            : null;
         foreach (var tracked in keepAlive.Batch.Where(tracked => _sessions.ContainsKey(tracked.Session.Id)))
         {
             if (alive is null)
@@ -201,10 +210,12 @@ internal sealed class SessionManager : UntypedActor
 
         _sessions.Clear();
         _ = Task.WhenAll(closings).ContinueWith(
-            _ => replyTo.Tell(Done.Instance, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            _ => replyTo.Tell(Done.Instance, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
     }
 
-    private void Close(SessionClosing closing) => _store.Execute<Protos.Sessions>(new Protos.CloseSession { Id = closing.Session.Id }, Self, closing);
+    private void Close(SessionClosing closing) =>
+        _store.Execute<Protos.Sessions>(new Protos.CloseSession { Id = closing.Session.Id }, Self, closing);
 
     /// <summary>
     /// Retries the close while the session may be alive. A refusal counts as success, because the group does not have the session. A

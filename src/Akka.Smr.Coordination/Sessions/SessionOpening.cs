@@ -15,10 +15,14 @@ internal sealed record SessionOpening(TimeSpan TimeToLive, TimeSpan LockDelay, P
     {
         var timeToLive = asked.TimeToLive ?? configured.TimeToLive;
         if (timeToLive < SessionOptions.MinTimeToLive || timeToLive > SessionOptions.MaxTimeToLive)
-            throw new ArgumentException($"The session's TimeToLive (how long it survives without a keep-alive) must be between 1 second and 1 day, but was {timeToLive}.", nameof(asked));
+            throw new ArgumentException(
+                $"The session's TimeToLive (how long it survives without a keep-alive) must be between 1 second and 1 day, but was "
+                + $"{timeToLive}.", nameof(asked));
         var lockDelay = asked.LockDelay ?? configured.LockDelay;
         if (lockDelay < TimeSpan.Zero || lockDelay > SessionOptions.MaxLockDelay)
-            throw new ArgumentException($"The session's LockDelay (how long its keys remain after it expires) must be between zero and 1 hour, but was {lockDelay}.", nameof(asked));
+            throw new ArgumentException(
+                $"The session's LockDelay (how long its keys remain after it expires) must be between zero and 1 hour, but was "
+                + $"{lockDelay}.", nameof(asked));
         return new SessionOpening(timeToLive, lockDelay, opened);
     }
 }

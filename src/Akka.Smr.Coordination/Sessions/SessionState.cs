@@ -7,7 +7,9 @@ internal sealed class SessionState
 
     /// <summary>Starts tracking a session that the group has opened.</summary>
     /// <param name="session">The holder's handle.</param>
-    /// <param name="requestedAt">The time at which the session was requested. The group cannot have started its time to live earlier.</param>
+    /// <param name="requestedAt">
+    /// The time at which the session was requested. The group cannot have started its time to live earlier.
+    /// </param>
     /// <param name="margin">The fraction of the time to live by which the session ends earlier for its holder.</param>
     public SessionState(Session session, TimeSpan requestedAt, double margin)
     {

@@ -88,7 +88,8 @@ internal static class CacheCommands
             foreach (var holder in state.Caches.HoldersOf(change.Kv.Key))
             {
                 if (state.Sessions.IsAlive(holder, now.Ticks))
-                    return new StoreError(StoreError.Cached, $"Session {holder} has cached a key that this request would change. Recall the key first.");
+                    return new StoreError(
+                        StoreError.Cached, $"Session {holder} has cached a key that this request would change. Recall the key first.");
             }
         }
 

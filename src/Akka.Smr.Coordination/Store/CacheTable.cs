@@ -22,9 +22,12 @@ internal sealed record CacheTable
     private static readonly Comparer<KeyBounds> BoundsOrder = Comparer<KeyBounds>.Create(KeyBounds.Compare);
     private static readonly ImmutableSortedSet<KeyBounds> NoSpans = ImmutableSortedSet.Create<KeyBounds>(BoundsOrder);
 
-    private ImmutableSortedDictionary<ByteString, ImmutableSortedSet<long>> _keys = ImmutableSortedDictionary.Create<ByteString, ImmutableSortedSet<long>>(Order);
-    private ImmutableSortedDictionary<KeyBounds, ImmutableSortedSet<long>> _ranges = ImmutableSortedDictionary.Create<KeyBounds, ImmutableSortedSet<long>>(BoundsOrder);
-    private ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>> _bySession = ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>>.Empty;
+    private ImmutableSortedDictionary<ByteString, ImmutableSortedSet<long>> _keys =
+        ImmutableSortedDictionary.Create<ByteString, ImmutableSortedSet<long>>(Order);
+    private ImmutableSortedDictionary<KeyBounds, ImmutableSortedSet<long>> _ranges =
+        ImmutableSortedDictionary.Create<KeyBounds, ImmutableSortedSet<long>>(BoundsOrder);
+    private ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>> _bySession =
+        ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>>.Empty;
 
     private CacheTable()
     {
@@ -43,7 +46,8 @@ internal sealed record CacheTable
     public bool IsFullOfRecalls => Recalls.Count >= MaxRecalls;
 
     /// <summary>All cached spans, ordered by session and span.</summary>
-    public IEnumerable<(long Session, KeyBounds Bounds)> All => _bySession.SelectMany(session => session.Value.Select(bounds => (session.Key, bounds)));
+    public IEnumerable<(long Session, KeyBounds Bounds)> All =>
+        _bySession.SelectMany(session => session.Value.Select(bounds => (session.Key, bounds)));
 
     /// <summary>Returns the spans that a session has cached.</summary>
     public ImmutableSortedSet<KeyBounds> Of(long session) => _bySession.GetValueOrDefault(session) ?? NoSpans;
@@ -59,7 +63,8 @@ internal sealed record CacheTable
             : _bySession.Where(session => session.Value.Any(cached => cached.Intersects(bounds))).Select(session => session.Key);
 
     /// <summary>Returns true if any key in a span is recalled.</summary>
-    public bool IsRecalled(KeyBounds bounds, long ticks) => Recalls.Exists(recall => recall.Until > ticks && recall.Bounds.Intersects(bounds));
+    public bool IsRecalled(KeyBounds bounds, long ticks) =>
+        Recalls.Exists(recall => recall.Until > ticks && recall.Bounds.Intersects(bounds));
 
     /// <summary>Returns true if a session can cache another span.</summary>
     public bool HasRoomFor(long session, KeyBounds bounds) =>
@@ -97,16 +102,21 @@ internal sealed record CacheTable
     public CacheTable ReturnAll(long session) => Of(session).Aggregate(this, (caches, bounds) => caches.Return(session, bounds));
 
     /// <summary>Recalls a span until the given time.</summary>
-    public CacheTable Recall(KeyBounds bounds, long until) => this with { Recalls = Recalls.RemoveAll(recall => recall.Bounds == bounds).Add((bounds, until)) };
+    public CacheTable Recall(KeyBounds bounds, long until) =>
+        this with { Recalls = Recalls.RemoveAll(recall => recall.Bounds == bounds).Add((bounds, until)) };
 
     /// <summary>Removes the expired recalls.</summary>
-    public CacheTable WithoutExpiredRecalls(long ticks) => Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => recall.Until <= ticks) };
+    public CacheTable WithoutExpiredRecalls(long ticks) =>
+        Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => recall.Until <= ticks) };
 
     /// <summary>Removes the recalls that cover keys that have now been written.</summary>
     public CacheTable Written(IReadOnlyList<Protos.Event> changes) =>
-        Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => changes.Any(change => recall.Bounds.Contains(change.Kv.Key))) };
+        Recalls.IsEmpty
+            ? this
+            : this with { Recalls = Recalls.RemoveAll(recall => changes.Any(change => recall.Bounds.Contains(change.Kv.Key))) };
 
-    private static ImmutableSortedDictionary<T, ImmutableSortedSet<long>> Without<T>(ImmutableSortedDictionary<T, ImmutableSortedSet<long>> holders, T what, long session)
+    private static ImmutableSortedDictionary<T, ImmutableSortedSet<long>> Without<T>(
+        ImmutableSortedDictionary<T, ImmutableSortedSet<long>> holders, T what, long session)
         where T : notnull
     {
         var rest = holders[what].Remove(session);

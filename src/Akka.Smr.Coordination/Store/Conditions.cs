@@ -38,7 +38,8 @@ internal static class Conditions
     }
 
     // A missing key has no value, not even an empty one. Its numeric fields are 0.
-    private static bool HoldsWithoutKey(Compare condition) => condition.Target != Compare.Types.CompareTarget.Value && Holds(Missing, condition);
+    private static bool HoldsWithoutKey(Compare condition) =>
+        condition.Target != Compare.Types.CompareTarget.Value && Holds(Missing, condition);
 
     // If the operand in the message does not match the compare target, it counts as 0.
     private static bool Holds(KeyValue entry, Compare condition)
@@ -47,7 +48,8 @@ internal static class Conditions
         {
             Compare.Types.CompareTarget.Value => KeyBounds.Compare(entry.Value, condition.HasValue ? condition.Value : ByteString.Empty),
             Compare.Types.CompareTarget.Version => entry.Version.CompareTo(condition.HasVersion ? condition.Version : 0),
-            Compare.Types.CompareTarget.Create => entry.CreateRevision.CompareTo(condition.HasCreateRevision ? condition.CreateRevision : 0),
+            Compare.Types.CompareTarget.Create =>
+                entry.CreateRevision.CompareTo(condition.HasCreateRevision ? condition.CreateRevision : 0),
             Compare.Types.CompareTarget.Mod => entry.ModRevision.CompareTo(condition.HasModRevision ? condition.ModRevision : 0),
             _ => entry.Lease.CompareTo(condition.HasLease ? condition.Lease : 0),
         };

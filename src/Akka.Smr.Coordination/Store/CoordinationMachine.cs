@@ -63,7 +63,9 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     });
 
     private void Read<T>(QueryHandler<T> query)
-        where T : IStoreMessage => Query<T>((state, message) => query(state, message, Now) is var reply && reply is StoreError error ? Fail(error.ToString()) : reply);
+        where T : IStoreMessage =>
+            Query<T>(
+                (state, message) => query(state, message, Now) is var reply && reply is StoreError error ? Fail(error.ToString()) : reply);
 
     // Keep-alives postpone expiry without moving the timer. When it fires early, it finds nothing to expire and is set again.
     private StoreState WithTimer(StoreState state)

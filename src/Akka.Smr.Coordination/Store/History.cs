@@ -22,7 +22,8 @@ internal sealed class History
     private readonly ImmutableList<KeyTree> _checkpoints;
 
     private History(
-        long begin, long first, ImmutableList<ImmutableArray<Protos.Event[]>> chunks, ImmutableArray<Protos.Event[]> newest, ImmutableList<KeyTree> checkpoints, long bytes) =>
+        long begin, long first, ImmutableList<ImmutableArray<Protos.Event[]>> chunks, ImmutableArray<Protos.Event[]> newest,
+        ImmutableList<KeyTree> checkpoints, long bytes) =>
         (_begin, First, _chunks, _newest, _checkpoints, Bytes) = (begin, first, chunks, newest, checkpoints, bytes);
 
     /// <summary>The oldest retained revision, or the next revision if the history is empty.</summary>
@@ -69,7 +70,13 @@ internal sealed class History
         var bytes = Bytes + SizeOf(changes);
         Protos.Event[] all = [.. this[Last], .. changes];
         return _newest.IsEmpty
-            ? new History(_begin, First, _chunks.SetItem(_chunks.Count - 1, _chunks[^1].SetItem(ChunkRevisions - 1, all)), _newest, checkpoints, bytes)
+            ? new History(
+                _begin,
+                First,
+                _chunks.SetItem(_chunks.Count - 1, _chunks[^1].SetItem(ChunkRevisions - 1, all)),
+                _newest,
+                checkpoints,
+                bytes)
             : new History(_begin, First, _chunks, _newest.SetItem(_newest.Length - 1, all), checkpoints, bytes);
     }
 
@@ -122,7 +129,8 @@ internal sealed class History
         (int)Math.Min(_checkpoints.Count, Math.Max(0, ((revision + CheckpointInterval - 1) / CheckpointInterval) - FirstCheckpoint));
 
     // Keeps empty slots for the dropped revisions, so that a revision's offset in the chunk stays valid.
-    private static ImmutableArray<Protos.Event[]> ClearFirst(ImmutableArray<Protos.Event[]> chunk, int count) => [.. Enumerable.Repeat(Array.Empty<Protos.Event>(), count), .. chunk.AsSpan()[count..]];
+    private static ImmutableArray<Protos.Event[]> ClearFirst(ImmutableArray<Protos.Event[]> chunk, int count) =>
+        [.. Enumerable.Repeat(Array.Empty<Protos.Event>(), count), .. chunk.AsSpan()[count..]];
 
     private static long SizeOf(ReadOnlySpan<Protos.Event> changes)
     {

@@ -46,7 +46,8 @@ internal static class HistoryReader
             {
                 if (!IsIn(spans, change) || skipped++ < known)
                     continue;
-                var returned = ForReply(change, withPrevious: request.WithPrevious && (request.Established || revision > state.Compacted), maxBytes);
+                var returned = ForReply(
+                    change, withPrevious: request.WithPrevious && (request.Established || revision > state.Compacted), maxBytes);
                 left -= returned.CalculateSize() + EventOverheadBytes;
                 if (left < 0 && reply.Events.Count > 0)
                     return Truncate(reply, revision, revisionStart, known);
@@ -87,5 +88,7 @@ internal static class HistoryReader
 
     // The previous values of the oldest retained revision are compacted.
     private static Protos.Event ForReply(Protos.Event change, bool withPrevious, int maxBytes) =>
-        change.PrevKv is null || (withPrevious && change.CalculateSize() <= maxBytes) ? change : new Protos.Event { Type = change.Type, Kv = change.Kv };
+        change.PrevKv is null || (withPrevious && change.CalculateSize() <= maxBytes)
+            ? change
+            : new Protos.Event { Type = change.Type, Kv = change.Kv };
 }

@@ -63,7 +63,8 @@ internal static class KeyCommands
         var number = (state.Revision + 1).ToString("D20", CultureInfo.InvariantCulture);
         var key = ByteString.CopyFrom([.. request.Prefix.Span, .. Encoding.ASCII.GetBytes(number)]);
         if (state.Keys.Find(key) is not null)
-            return (state, new StoreError(StoreError.DuplicateKey, $"Cannot create the sequential key {number}: a key with that name was already written directly."));
+            return (state, new StoreError(
+                StoreError.DuplicateKey, $"Cannot create the sequential key {number}: a key with that name was already written directly."));
 
         var batch = new WriteBatch(state);
         var entry = batch.Put(key, request.Value, request.Lease, before: null);

@@ -188,25 +188,36 @@ internal readonly struct KeyTree
         {
             return right.Left is not { } inner || WeightOf(inner) < SingleRotationRatio * WeightOf(right.Right)
                 ? new Node(right.Key, right.Entry, new Node(key, entry, left, right.Left), right.Right)
-                : new Node(inner.Key, inner.Entry, new Node(key, entry, left, inner.Left), new Node(right.Key, right.Entry, inner.Right, right.Right));
+                : new Node(
+                    inner.Key,
+                    inner.Entry,
+                    new Node(key, entry, left, inner.Left),
+                    new Node(right.Key, right.Entry, inner.Right, right.Right));
         }
 
         if (IsTooHeavy(left, right))
         {
             return left.Right is not { } inner || WeightOf(inner) < SingleRotationRatio * WeightOf(left.Left)
                 ? new Node(left.Key, left.Entry, left.Left, new Node(key, entry, left.Right, right))
-                : new Node(inner.Key, inner.Entry, new Node(left.Key, left.Entry, left.Left, inner.Left), new Node(key, entry, inner.Right, right));
+                : new Node(
+                    inner.Key,
+                    inner.Entry,
+                    new Node(left.Key, left.Entry, left.Left, inner.Left),
+                    new Node(key, entry, inner.Right, right));
         }
 
         return new Node(key, entry, left, right);
     }
 
-    private static bool IsTooHeavy([NotNullWhen(true)] Node? side, Node? other) => side is not null && WeightOf(side) > MaxWeightRatio * WeightOf(other);
+    private static bool IsTooHeavy([NotNullWhen(true)] Node? side, Node? other) =>
+        side is not null && WeightOf(side) > MaxWeightRatio * WeightOf(other);
 
     private static int WeightOf(Node? node) => CountOf(node) + 1;
 
     private static byte[] BytesOf(ByteString key) =>
-        MemoryMarshal.TryGetArray(key.Memory, out var segment) && segment.Offset == 0 && segment.Count == segment.Array!.Length ? segment.Array : key.ToByteArray();
+        MemoryMarshal.TryGetArray(key.Memory, out var segment) && segment.Offset == 0 && segment.Count == segment.Array!.Length
+            ? segment.Array
+            : key.ToByteArray();
 
     /// <summary>A tree node. It references the key's bytes directly, which saves two memory indirections per comparison.</summary>
     private sealed class Node
@@ -221,6 +232,7 @@ internal readonly struct KeyTree
             (Key, Entry, Left, Right, Count) = (key, entry, left, right, CountOf(left) + CountOf(right) + 1);
 
         /// <summary>Creates a replacement for a node with the same key count, so its children need not be visited.</summary>
-        public Node(Node other, KeyValue entry, Node? left, Node? right) => (Key, Entry, Left, Right, Count) = (other.Key, entry, left, right, other.Count);
+        public Node(Node other, KeyValue entry, Node? left, Node? right) =>
+            (Key, Entry, Left, Right, Count) = (other.Key, entry, left, right, other.Count);
     }
 }

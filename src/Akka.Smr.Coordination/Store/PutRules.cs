@@ -9,14 +9,17 @@ internal static class PutRules
     /// <summary>Validates the request independently of the store's state. Returns null if it is valid.</summary>
     public static StoreError? Check(PutRequest put) =>
         put.Key.IsEmpty ? StoreError.OfEmptyKey
-            : put.IgnoreValue && !put.Value.IsEmpty ? new StoreError(StoreError.ValueProvided, "A put that keeps the existing value must not supply a value.")
-            : put.IgnoreLease && put.Lease != 0 ? new StoreError(StoreError.LeaseProvided, "A put that keeps the existing session must not specify a session.")
+            : put.IgnoreValue && !put.Value.IsEmpty
+                ? new StoreError(StoreError.ValueProvided, "A put that keeps the existing value must not supply a value.")
+            : put.IgnoreLease && put.Lease != 0
+                ? new StoreError(StoreError.LeaseProvided, "A put that keeps the existing session must not specify a session.")
             : null;
 
     /// <summary>Validates the request against the current state. Returns null if it can be applied.</summary>
     public static StoreError? Check(StoreState state, PutRequest put, in CommandContext now) =>
         CheckSession(state, put.Lease, now) is { } error ? error
-            : (put.IgnoreValue || put.IgnoreLease) && state.Keys.Find(put.Key) is null ? new StoreError(StoreError.KeyNotFound, "The put cannot keep the existing value or session: the key does not exist.")
+            : (put.IgnoreValue || put.IgnoreLease) && state.Keys.Find(put.Key) is null
+                ? new StoreError(StoreError.KeyNotFound, "The put cannot keep the existing value or session: the key does not exist.")
             : null;
 
     /// <summary>Returns an error unless the session is alive or is 0 (no session).</summary>

@@ -12,7 +12,8 @@ internal static class RangeReader
     /// <summary>Validates the request independently of the store's state. Returns null if it is valid.</summary>
     public static StoreError? Check(RangeRequest request) =>
         request.Key.IsEmpty ? StoreError.OfEmptyKey
-            : !Enum.IsDefined(request.SortOrder) || !Enum.IsDefined(request.SortTarget) ? new StoreError(StoreError.Invalid, "The sort order or sort target is not supported.")
+            : !Enum.IsDefined(request.SortOrder) || !Enum.IsDefined(request.SortTarget)
+                ? new StoreError(StoreError.Invalid, "The sort order or sort target is not supported.")
             : null;
 
     /// <summary>Runs a request that has passed <see cref="Check"/> and <see cref="StoreState.Check"/>.</summary>

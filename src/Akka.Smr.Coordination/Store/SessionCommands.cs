@@ -28,7 +28,8 @@ internal static class SessionCommands
     public static (StoreState Next, object Reply) Open(StoreState state, OpenSession request, in CommandContext now)
     {
         if (request.TimeToLiveMs > MaxTimeToLiveMs || request.LockDelayMs > MaxTimeToLiveMs)
-            return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"The time to live and the lock delay must not exceed {MaxTimeToLiveMs} ms."));
+            return (state, new StoreError(
+                StoreError.TimeToLiveTooLarge, $"The time to live and the lock delay must not exceed {MaxTimeToLiveMs} ms."));
 
         // The log index is unique, even across a restore, so a generated id is never reused.
         var id = request.Id != 0 ? request.Id : GeneratedIdBit + now.Index;

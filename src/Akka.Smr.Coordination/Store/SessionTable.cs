@@ -9,7 +9,8 @@ internal sealed class SessionTable
     private readonly ImmutableSortedDictionary<long, StoreSession> _byId;
     private readonly ImmutableSortedSet<(long EndsAt, long Id)> _byEnd;
 
-    private SessionTable(ImmutableSortedDictionary<long, StoreSession> byId, ImmutableSortedSet<(long EndsAt, long Id)> byEnd) => (_byId, _byEnd) = (byId, byEnd);
+    private SessionTable(ImmutableSortedDictionary<long, StoreSession> byId, ImmutableSortedSet<(long EndsAt, long Id)> byEnd) =>
+        (_byId, _byEnd) = (byId, byEnd);
 
     /// <summary>No sessions.</summary>
     public static SessionTable Empty { get; } = new(ImmutableSortedDictionary<long, StoreSession>.Empty, []);

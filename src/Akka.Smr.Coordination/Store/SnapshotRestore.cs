@@ -14,7 +14,8 @@ internal sealed class SnapshotRestore(StoreState state)
 
     /// <summary>Adds a session, without its keys.</summary>
     public void Add(StoredSession session) =>
-        _sessions = _sessions.Set(new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
+        _sessions = _sessions.Set(
+            new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
 
     /// <summary>Adds a span that a session has cached.</summary>
     public void Add(StoredCache cache) => _caches = _caches.Add(cache.Session, KeyBounds.Of(cache.Span));
@@ -81,7 +82,9 @@ internal sealed class SnapshotRestore(StoreState state)
 
     private void AppendToHistory(List<Protos.Event> revisionChanges)
     {
-        _history = revisionChanges[0].Kv.ModRevision == _history.Last ? _history.AddToLast([.. revisionChanges], _keys) : _history.Add([.. revisionChanges], _keys);
+        _history = revisionChanges[0].Kv.ModRevision == _history.Last
+            ? _history.AddToLast([.. revisionChanges], _keys)
+            : _history.Add([.. revisionChanges], _keys);
         revisionChanges.Clear();
     }
 }

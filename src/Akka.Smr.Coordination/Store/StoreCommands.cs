@@ -12,7 +12,8 @@ internal static class StoreCommands
         if (request.MaxRevisions < 0 || request.MaxBytes < 0)
             return (state, new StoreError(StoreError.Invalid, "A history limit must not be negative."));
         var limits = new HistoryLimits(
-            request.MaxRevisions > 0 ? request.MaxRevisions : state.Limits.Revisions, request.MaxBytes > 0 ? request.MaxBytes : state.Limits.Bytes);
+            request.MaxRevisions > 0 ? request.MaxRevisions : state.Limits.Revisions,
+            request.MaxBytes > 0 ? request.MaxBytes : state.Limits.Bytes);
         var next = (state with { Limits = limits }).Trim();
         return (next, Describe(next, now));
     }

@@ -10,10 +10,12 @@ namespace Akka.Smr.Coordination.Store;
 /// <param name="ExpiresAt">The time at which the session expires.</param>
 /// <param name="EndsAt">The time at which its keys are deleted.</param>
 /// <param name="Keys">The keys that it owns, in order.</param>
-internal sealed record StoreSession(long Id, long TimeToLiveMs, long LockDelayMs, long ExpiresAt, long EndsAt, ImmutableSortedSet<ByteString> Keys)
+internal sealed record StoreSession(
+    long Id, long TimeToLiveMs, long LockDelayMs, long ExpiresAt, long EndsAt, ImmutableSortedSet<ByteString> Keys)
 {
     /// <summary>No keys.</summary>
-    public static ImmutableSortedSet<ByteString> NoKeys { get; } = ImmutableSortedSet.Create<ByteString>(Comparer<ByteString>.Create(KeyBounds.Compare));
+    public static ImmutableSortedSet<ByteString> NoKeys { get; } = ImmutableSortedSet.Create<ByteString>(
+        Comparer<ByteString>.Create(KeyBounds.Compare));
 
     /// <summary>Returns true if the session has not expired at the given time.</summary>
     public bool IsAliveAt(long ticks) => ticks < ExpiresAt;

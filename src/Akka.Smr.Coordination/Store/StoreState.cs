@@ -40,8 +40,10 @@ internal sealed record StoreState
 
     /// <summary>Returns an error if a revision cannot be read; otherwise null.</summary>
     public StoreError? Check(long revision) =>
-        revision > Revision ? new StoreError(StoreError.FutureRevision, $"Revision {revision} does not exist yet: the latest revision is {Revision}.")
-            : revision > 0 && revision < Compacted ? new StoreError(StoreError.Compacted, $"Revision {revision} is compacted: the oldest available revision is {Compacted}.")
+        revision > Revision
+            ? new StoreError(StoreError.FutureRevision, $"Revision {revision} does not exist yet: the latest revision is {Revision}.")
+            : revision > 0 && revision < Compacted
+                ? new StoreError(StoreError.Compacted, $"Revision {revision} is compacted: the oldest available revision is {Compacted}.")
             : null;
 
     /// <summary>Returns the keys within bounds as of a readable revision. Keys outside the bounds may reflect a later revision.</summary>

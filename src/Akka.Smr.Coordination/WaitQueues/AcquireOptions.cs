@@ -18,7 +18,8 @@ internal sealed record AcquireOptions
     public Action<KeyEntry>? Verify { get; init; }
 
     /// <summary>
-    /// Lets a non-waiting attempt run its <see cref="AcquireResource"/> despite predecessors. The callback must leave enough for all of them.
+    /// Lets a non-waiting attempt run its <see cref="AcquireResource"/> despite predecessors. The callback must leave enough for all of
+    /// them.
     /// </summary>
     public bool MayOvertake { get; init; }
 

@@ -21,6 +21,8 @@ internal sealed class CapacityCheck(string description, int number)
     public void Verify(KeyEntry entry)
     {
         if (entry.Text != _text)
-            throw new InvalidOperationException($"{description} is in use with a count of {entry.Text}, but this caller specified {_text}. All concurrent users must specify the same count.");
+            throw new InvalidOperationException(
+                $"{description} is in use with a count of {entry.Text}, but this caller specified {_text}. "
+                + $"All concurrent users must specify the same count.");
     }
 }

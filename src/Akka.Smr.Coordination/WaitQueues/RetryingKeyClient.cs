@@ -25,7 +25,8 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     {
         try
         {
-            await foreach (var change in coordination.Keys.Watch(range, new WatchOptions { FromRevision = afterRevision + 1 }, cancellationToken).ConfigureAwait(false))
+            await foreach (var change in coordination.Keys.Watch(
+                range, new WatchOptions { FromRevision = afterRevision + 1 }, cancellationToken).ConfigureAwait(false))
             {
                 if (filter is null || filter(change))
                     return;
@@ -105,7 +106,9 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     {
         // Timers do not fire in a terminated actor system.
         var systemEnds = coordination.Store.Promise<bool>(cancellationToken);
-        var delay = coordination.Time.Delay(failure is SmrRejectedException { RetryAfter: var wait } && wait > MinRetryDelay ? wait : MinRetryDelay, CancellationToken.None);
+        var delay = coordination.Time.Delay(
+            failure is SmrRejectedException { RetryAfter: var wait } && wait > MinRetryDelay ? wait : MinRetryDelay,
+            CancellationToken.None);
         if (await Task.WhenAny(systemEnds.Task, delay).ConfigureAwait(false) == delay)
             systemEnds.TrySetResult(true);
         await systemEnds.Task.ConfigureAwait(false);

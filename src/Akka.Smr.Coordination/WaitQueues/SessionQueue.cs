@@ -23,7 +23,8 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
     {
         var queueEntry = await Join(acquireOptions, cancellationToken).ConfigureAwait(false);
         while (!await queueEntry.RunAcquisition(ended => Wait(queueEntry, acquireOptions, ended), cancellationToken).ConfigureAwait(false))
-            queueEntry = await coordination.RetryingKeys.Retry(() => Join(acquireOptions, cancellationToken), cancellationToken).ConfigureAwait(false);
+            queueEntry = await coordination.RetryingKeys.Retry(() => Join(acquireOptions, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         return queueEntry;
     }
 
@@ -68,8 +69,10 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
     private async Task<bool> Wait(WaitQueueEntry queueEntry, AcquireOptions acquireOptions, CancellationToken ended)
     {
         var isUnblocked = acquireOptions.BlockingKind is null ||
-            await Queue.WaitForPredecessors(acquireOptions.BlockingKind, queueEntry.Token, acquireOptions.Verify, () => queueEntry.Exists(ended), ended)
+            await Queue.WaitForPredecessors(acquireOptions.BlockingKind, queueEntry.Token, acquireOptions.Verify, () =>
+                queueEntry.Exists(ended), ended)
                 .ConfigureAwait(false);
-        return isUnblocked && (acquireOptions.AcquireResource is null || await acquireOptions.AcquireResource(queueEntry, ended).ConfigureAwait(false));
+        return isUnblocked
+            && (acquireOptions.AcquireResource is null || await acquireOptions.AcquireResource(queueEntry, ended).ConfigureAwait(false));
     }
 }

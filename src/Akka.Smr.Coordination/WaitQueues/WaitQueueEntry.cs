@@ -52,7 +52,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
 
     /// <summary>Creates a new key under a prefix, named the way etcd's clients name theirs.</summary>
     public static Task<WaitQueueEntry> Join(
-        Coordination coordination, string prefix, ReadOnlyMemory<byte> value, SessionOptions? options, CancellationToken cancellationToken) =>
+        Coordination coordination, string prefix, ReadOnlyMemory<byte> value, SessionOptions? options,
+        CancellationToken cancellationToken) =>
         Create(coordination, options, queueEntry => queueEntry.Join(prefix, value, cancellationToken), cancellationToken);
 
     /// <summary>
@@ -106,7 +107,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
 
     /// <summary>Atomically replaces this entry's key with another one, if that key does not exist and the conditions hold.</summary>
     /// <returns>True if the entry now has the new key. If false, it may also have lost its old key.</returns>
-    public async Task<bool> Move(string key, ReadOnlyMemory<byte> value, IReadOnlyList<KeyCondition> conditions, CancellationToken cancellationToken)
+    public async Task<bool> Move(
+        string key, ReadOnlyMemory<byte> value, IReadOnlyList<KeyCondition> conditions, CancellationToken cancellationToken)
     {
         var result = await Transact(
             [StillHeld, KeyCondition.Missing(key), .. conditions],
@@ -115,7 +117,9 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             cancellationToken).ConfigureAwait(false);
 
         // The move has already happened if an earlier attempt with an unknown outcome was applied.
-        var token = result.Succeeded ? result.Revision : result.Read[0].Entries.FirstOrDefault(entry => entry.Session == _session.Id)?.CreateRevision;
+        var token = result.Succeeded
+            ? result.Revision
+            : result.Read[0].Entries.FirstOrDefault(entry => entry.Session == _session.Id)?.CreateRevision;
         if (token is null)
         {
             // The target may be an ordinary key that has the name of this session, which must then not be reused.
@@ -150,7 +154,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     /// fail once it has been applied.
     /// </summary>
     public async Task<TransactionResult> Transact(
-        IReadOnlyList<KeyCondition> conditions, IReadOnlyList<KeyOperation> then, IReadOnlyList<KeyOperation> otherwise, CancellationToken cancellationToken)
+        IReadOnlyList<KeyCondition> conditions, IReadOnlyList<KeyOperation> then, IReadOnlyList<KeyOperation> otherwise,
+        CancellationToken cancellationToken)
     {
         for (; ; )
         {
@@ -203,7 +208,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     {
         for (; ; )
         {
-            var queueEntry = new WaitQueueEntry(coordination, options, await coordination.SessionPool.Rent(options, cancellationToken).ConfigureAwait(false));
+            var queueEntry = new WaitQueueEntry(
+                coordination, options, await coordination.SessionPool.Rent(options, cancellationToken).ConfigureAwait(false));
             try
             {
                 if (await begin(queueEntry).ConfigureAwait(false))
@@ -232,7 +238,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
 
         // A retry after an unknown outcome finds the key that the first attempt created.
         var result = await Transact(
-            [KeyCondition.Missing(key)], [KeyOperation.Put(key, value, _session)], [KeyOperation.Get(key)], cancellationToken).ConfigureAwait(false);
+            [KeyCondition.Missing(key)], [KeyOperation.Put(key, value, _session)], [KeyOperation.Get(key)],
+            cancellationToken).ConfigureAwait(false);
 
         // An ordinary key may have the name of this session.
         if (!result.Succeeded && result.Read[0].Entries[0].Session != _session.Id)
@@ -248,7 +255,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             // A write from an earlier, cancelled call may be applied at any time. The condition makes it fail once a later write has been
             // applied.
             var result = await Transact(
-                [KeyCondition.ModifiedAt(Key, _changedAt)], [KeyOperation.Put(Key, value, _session)], [KeyOperation.Get(Key)], cancellationToken).ConfigureAwait(false);
+                [KeyCondition.ModifiedAt(Key, _changedAt)], [KeyOperation.Put(Key, value, _session)], [KeyOperation.Get(Key)],
+                cancellationToken).ConfigureAwait(false);
             if (result.Succeeded)
             {
                 (Token, _changedAt) = (_changedAt == 0 ? result.Revision : Token, result.Revision);
@@ -276,7 +284,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         var get = KeyOperation.Get(key);
         for (var last = 0L; ;)
         {
-            var result = await Transact([KeyCondition.ModifiedAt(key, last)], [KeyOperation.Put(key, value, _session), get], [get], cancellationToken).ConfigureAwait(false);
+            var result = await Transact([KeyCondition.ModifiedAt(key, last)], [KeyOperation.Put(key, value, _session), get], [get],
+                cancellationToken).ConfigureAwait(false);
             var entry = result.Read[0].Entries is [var found] ? found : null;
             last = entry?.ModRevision ?? 0;
             if (entry?.Session != _session.Id)

@@ -18,7 +18,8 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
     /// <summary>
     /// Reads the store's current revision, retrying until a replica answers. Writes by this node after the call get a greater revision.
     /// </summary>
-    public Task<long> CurrentRevision(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
+    public Task<long> CurrentRevision(CancellationToken cancellationToken) =>
+        Retry(() => store.Revision(cancellationToken), cancellationToken);
 
     /// <summary>
     /// Yields each change exactly once and in order, in consecutive pages. A page without changes only reports progress. At most one page

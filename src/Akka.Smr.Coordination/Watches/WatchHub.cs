@@ -36,7 +36,8 @@ internal sealed class WatchHub : UntypedActor
 
     public static Props Props(StoreClient store, long windowBytes) => Actor.Props.Create(() => new WatchHub(store, windowBytes));
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {

@@ -29,17 +29,20 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
             return Json.Failed(
                 StatusCodes.Status403Forbidden,
                 "closed",
-                $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may administer its groups."
+                $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() in the application, or "
+                + $".AllowAnonymous() if every client that can reach it may administer its groups."
                 + " AllowAnonymous on an outer route group does not count.");
         }
 
         var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
-        return !isChange || metadata!.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false } || await HasToken(http).ConfigureAwait(false)
+        return !isChange || metadata!.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false }
+            || await HasToken(http).ConfigureAwait(false)
             ? null
             : Json.Failed(
                 StatusCodes.Status400BadRequest,
                 "token_missing",
-                "A change needs a token: GET token (a sibling route of admin/) returns the header name and value to send. Also send the cookie that it sets.");
+                "A change needs a token: GET token (a sibling route of admin/) returns the header name and value to send. "
+                + "Also send the cookie that it sets.");
     }
 
     /// <summary>Issues the header name and token that a change request must send.</summary>

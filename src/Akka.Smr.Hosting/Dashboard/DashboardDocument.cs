@@ -11,7 +11,10 @@ internal static class DashboardDocument
 
     private static readonly string Template = Text("page.html")
         .Replace("/*style*/", Text("page.css"), StringComparison.Ordinal)
-        .Replace("/*script*/", string.Concat(new[] { "elements.js", "words.js", "group.js", "members.js", "changes.js", "page.js" }.Select(Text)), StringComparison.Ordinal);
+        .Replace(
+            "/*script*/",
+            string.Concat(new[] { "elements.js", "words.js", "group.js", "members.js", "changes.js", "page.js" }.Select(Text)),
+            StringComparison.Ordinal);
 
     /// <summary>Returns the document for one request. Its styles and scripts carry a fresh Content-Security-Policy nonce.</summary>
     public static IResult For(HttpContext http)
@@ -19,7 +22,8 @@ internal static class DashboardDocument
         var nonce = Convert.ToBase64String(RandomNumberGenerator.GetBytes(18));
         var headers = http.Response.Headers;
         headers.ContentSecurityPolicy =
-            $"default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+            $"default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; img-src data:; connect-src 'self'; base-uri "
+            + $"'none'; form-action 'none'; frame-ancestors 'none'";
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         return Results.Text(Template.Replace("{nonce}", nonce, StringComparison.Ordinal), "text/html; charset=utf-8");
@@ -27,7 +31,8 @@ internal static class DashboardDocument
 
     private static string Text(string name)
     {
-        using var resource = Assembly.GetExecutingAssembly().GetManifestResourceStream(Folder + name) ?? throw new InvalidOperationException($"{name} is missing in the assembly.");
+        using var resource = Assembly.GetExecutingAssembly().GetManifestResourceStream(Folder + name)
+            ?? throw new InvalidOperationException($"{name} is missing in the assembly.");
         using var reader = new StreamReader(resource);
         return reader.ReadToEnd();
     }

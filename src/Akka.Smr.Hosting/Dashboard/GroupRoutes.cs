@@ -21,7 +21,8 @@ internal static class GroupRoutes
     public static void Map(IEndpointRouteBuilder routes, JsonResponder responder, Func<HttpContext, string> groupOf)
     {
         routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet("/members", responder.Handle(async http => Json.Of(await responder.Node.Group(groupOf(http)).Poll().ConfigureAwait(false))));
+        routes.MapGet(
+            "/members", responder.Handle(async http => Json.Of(await responder.Node.Group(groupOf(http)).Poll().ConfigureAwait(false))));
         routes.MapGet("/status", With(Status));
         routes.MapGet("/digest", With(Digest));
         routes.MapGet("/log", With(Log));
@@ -47,9 +48,13 @@ internal static class GroupRoutes
     private static async Task<IResult> Log(SmrClient client, HttpContext http)
     {
         var first = Math.Max(Index(http, "from") ?? 1, 1);
-        var last = Math.Min(Index(http, "to") ?? long.MaxValue, first > long.MaxValue - MaxEntries ? long.MaxValue : first + MaxEntries - 1);
+        var last = Math.Min(
+            Index(http, "to") ?? long.MaxValue, first > long.MaxValue - MaxEntries ? long.MaxValue : first + MaxEntries - 1);
         var lines = await client.Log(first, last, http.RequestAborted).ConfigureAwait(false);
-        return Json.Of(new LogView([.. lines.Select(line => new EntryView(line.Index, line.Term, line.Kind, line.Checksum.ToString("x16", CultureInfo.InvariantCulture)))]));
+        return Json.Of(
+            new LogView(
+                [.. lines.Select(line =>
+                    new EntryView(line.Index, line.Term, line.Kind, line.Checksum.ToString("x16", CultureInfo.InvariantCulture)))]));
     }
 
     private static async Task<IResult> Transfer(SmrClient client, HttpContext http)
@@ -64,7 +69,8 @@ internal static class GroupRoutes
             return Json.Of(await client.TakeSnapshot(http.RequestAborted).ConfigureAwait(false));
         var members = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Members;
         var member = members.FirstOrDefault(member => member.Name == name)
-            ?? throw new BadRequestException($"No member is called {name}: choose one of {string.Join(", ", members.Select(member => member.Name))}.");
+            ?? throw new BadRequestException(
+                $"No member is called {name}: choose one of {string.Join(", ", members.Select(member => member.Name))}.");
         return Json.Of(await client.TakeSnapshotOn(member, http.RequestAborted).ConfigureAwait(false));
     }
 
@@ -79,7 +85,8 @@ internal static class GroupRoutes
             { Promote: { } promote } => client.PromoteMember(Required(promote.Name, "name"), deadline),
             { Remove: { } remove } => client.RemoveMember(Required(remove.Name, "name"), force, deadline),
             { Prioritize: { } member } => client.ChangePriority(
-                Required(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"), deadline),
+                Required(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"),
+                deadline),
             _ => throw new BadRequestException("the body must have add, promote, prioritize or remove"),
         }).ConfigureAwait(false);
         return result.Detail?.Contains(AdministrationDone.NoLiveMajority, StringComparison.Ordinal) == true
@@ -109,7 +116,9 @@ internal static class GroupRoutes
     private static async Task<IResult> ChangeLease(SmrClient client, HttpContext http)
     {
         var request = await Json.Read(http, DashboardJson.Default.LeaseRequest).ConfigureAwait(false);
-        var lease = Time(request.DurationMs, "duration_ms") is { } duration ? new LeaseTerms(duration, Time(request.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero) : null;
+        var lease = Time(request.DurationMs, "duration_ms") is { } duration
+            ? new LeaseTerms(duration, Time(request.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero)
+            : null;
         return Json.Of(await client.ChangeLease(lease, http.RequestAborted).ConfigureAwait(false));
     }
 
@@ -132,7 +141,8 @@ internal static class GroupRoutes
         return Json.Of(await client.ChangeSessions(limits, http.RequestAborted).ConfigureAwait(false));
     }
 
-    private static string Required(string? text, string name) => text is { Length: > 0 } ? text : throw new BadRequestException($"{name} is missing");
+    private static string Required(string? text, string name) =>
+        text is { Length: > 0 } ? text : throw new BadRequestException($"{name} is missing");
 
     private static int? Count(long? number, string name) => (int?)Within(number, int.MaxValue, name);
 

@@ -11,7 +11,8 @@ internal static class Json
     private const string NotAnObject = "the body must be a JSON object";
 
     /// <summary>Creates a response with a body.</summary>
-    public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, DashboardJson.Default, statusCode: status);
+    public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) =>
+        Results.Json(body, DashboardJson.Default, statusCode: status);
 
     /// <summary>Creates the response to an admin request.</summary>
     public static IResult Of(in SmrResult<bool> result) => result.IsDone ? Of(new OperatorDone()) : NotDone(result);
@@ -28,7 +29,8 @@ internal static class Json
         _ => Failed(StatusCodes.Status504GatewayTimeout, "unknown", result.Detail, result.Leader),
     };
 
-    public static IResult Failed(int status, string error, string? detail = null, string? leader = null) => Of(new Failure(error, leader, detail), status);
+    public static IResult Failed(int status, string error, string? detail = null, string? leader = null) =>
+        Of(new Failure(error, leader, detail), status);
 
     /// <summary>Reads a request body. Throws <see cref="BadRequestException"/> if it is invalid.</summary>
     public static async Task<T> Read<T>(HttpContext http, JsonTypeInfo<T> type)
@@ -60,12 +62,14 @@ internal static class Json
     {
         { InnerException: JsonException syntax } => $"the body is not JSON: {syntax.Message}",
         { Path: null or "$" } => NotAnObject,
-        { Path: var path, Message: var message } => $"{path[2..]} {(message.StartsWith(Expected.Prefix, StringComparison.Ordinal) ? message : $"{Expected.Prefix}a JSON object")}",
+        { Path: var path, Message: var message } =>
+            $"{path[2..]} {(message.StartsWith(Expected.Prefix, StringComparison.Ordinal) ? message : $"{Expected.Prefix}a JSON object")}",
     };
 }
 
 /// <summary>The JSON serialization context for the dashboard's requests and responses.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
 [JsonSerializable(typeof(TransferRequest))]
 [JsonSerializable(typeof(MembersRequest))]
 [JsonSerializable(typeof(NamedMember))]

@@ -44,7 +44,10 @@ internal sealed class NodeMonitor
         return groups.FirstOrDefault(group => group.Name == name) is { } found
             ? Of(found)
             : throw new BadRequestException(
-                groups.Count == 0 ? "No group was started on this node yet." : $"No group called {name} was started on this node: choose one of {string.Join(", ", groups.Select(group => group.Name))}.",
+                groups.Count == 0
+                    ? "No group was started on this node yet."
+                    : $"No group called {name} was started on this node: choose one of "
+                        + $"{string.Join(", ", groups.Select(group => group.Name))}.",
                 StatusCodes.Status404NotFound);
     }
 
@@ -63,5 +66,10 @@ internal sealed class NodeMonitor
     }
 
     private GroupMonitor Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
-        new GroupMonitor(group, Smr.Get(System).Client(group.Name), _watched.Value.Traffic.Of(group.Name, group.Node), _watched.Value.Events, TimeProvider.System));
+        new GroupMonitor(
+            group,
+            Smr.Get(System).Client(group.Name),
+            _watched.Value.Traffic.Of(group.Name, group.Node),
+            _watched.Value.Events,
+            TimeProvider.System));
 }

@@ -22,15 +22,19 @@ internal sealed record NamedMember(string? Name);
 
 internal sealed record LeaseRequest(long? DurationMs, long? MaxDriftMs);
 
-internal sealed record SessionsRequest(long? MaxSessions, long? WindowCommands, long? MaxReplyBytes, long? ExpireAfterMs, long? MaxNameBytes, long? MaxExpiredNames);
+internal sealed record SessionsRequest(
+    long? MaxSessions, long? WindowCommands, long? MaxReplyBytes, long? ExpireAfterMs, long? MaxNameBytes, long? MaxExpiredNames);
 
 /// <summary>Reads a member by its name: <c>{"name":"n4"}</c>, or <c>"n4"</c>.</summary>
 internal sealed class NamedMemberConverter : JsonConverter<NamedMember>
 {
     public override NamedMember? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.String ? new NamedMember(reader.GetString()) : JsonSerializer.Deserialize(ref reader, DashboardJson.Default.NamedMember);
+        reader.TokenType == JsonTokenType.String
+            ? new NamedMember(reader.GetString())
+            : JsonSerializer.Deserialize(ref reader, DashboardJson.Default.NamedMember);
 
-    public override void Write(Utf8JsonWriter writer, NamedMember value, JsonSerializerOptions options) => writer.WriteStringValue(value.Name);
+    public override void Write(Utf8JsonWriter writer, NamedMember value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Name);
 }
 
 /// <summary>Reads strings. A number is read as its text, because a member may be named 4.</summary>
@@ -62,7 +66,9 @@ internal sealed class TextConverter : JsonConverter<string>
 internal sealed class NumberConverter : JsonConverter<long>
 {
     public override long Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number) ? number : throw new JsonException(Expected.Prefix + "a whole number");
+        reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number)
+            ? number
+            : throw new JsonException(Expected.Prefix + "a whole number");
 
     public override void Write(Utf8JsonWriter writer, long value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
 }

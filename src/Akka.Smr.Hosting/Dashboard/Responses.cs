@@ -66,21 +66,25 @@ internal sealed record StatusView(
 internal sealed record MemberView(string Name, string Address, string Kind, int Priority)
 {
     public static MemberView[] Of(IReadOnlyList<GroupMember> members) =>
-        [.. members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => new MemberView(member.Name, NodeAddress.Shorten(member.Address), member.Kind, member.Priority))];
+        [.. members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(
+            member => new MemberView(member.Name, NodeAddress.Shorten(member.Address), member.Kind, member.Priority))];
 }
 
 /// <summary>The parameters of lease reads.</summary>
 internal sealed record LeaseView(long DurationMs, long MaxDriftMs)
 {
-    public static LeaseView? Of(LeaseTerms? lease) => lease is null ? null : new((long)lease.Duration.TotalMilliseconds, (long)lease.MaxDrift.TotalMilliseconds);
+    public static LeaseView? Of(LeaseTerms? lease) =>
+        lease is null ? null : new((long)lease.Duration.TotalMilliseconds, (long)lease.MaxDrift.TotalMilliseconds);
 }
 
 /// <summary>The session limits.</summary>
-internal sealed record SessionsView(int MaxSessions, int WindowCommands, int MaxReplyBytes, long ExpireAfterMs, int MaxNameBytes, int MaxExpiredNames)
+internal sealed record SessionsView(
+    int MaxSessions, int WindowCommands, int MaxReplyBytes, long ExpireAfterMs, int MaxNameBytes, int MaxExpiredNames)
 {
     public static SessionsView? Of(SessionOptions? limits) => limits is null
         ? null
-        : new(limits.MaxSessions, limits.WindowCommands, limits.MaxReplyBytes, (long)limits.ExpireAfter.TotalMilliseconds, limits.MaxNameBytes, limits.MaxExpiredNames);
+        : new(limits.MaxSessions, limits.WindowCommands, limits.MaxReplyBytes, (long)limits.ExpireAfter.TotalMilliseconds,
+            limits.MaxNameBytes, limits.MaxExpiredNames);
 }
 
 /// <summary>The digest of the whole replicated state at an index. It is equal on all replicas.</summary>
@@ -144,7 +148,8 @@ internal sealed record MemberReport(
 
 /// <summary>The status that a member reports for its replica.</summary>
 internal sealed record ReplicaView(
-    string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes, bool Healthy, string? Fault, string? SnapshotFault,
+    string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes,
+    bool Healthy, string? Fault, string? SnapshotFault,
     long? MissingEvents)
 {
     public static ReplicaView Of(GroupStatus status) => new(
@@ -173,7 +178,8 @@ internal sealed record ReplicaView(
 /// <param name="Commands">The latencies of the commands sent through this node in the last minute.</param>
 /// <param name="Queries">The latencies of the queries sent through this node in the last minute.</param>
 /// <param name="Writes">The latencies of this node's journal writes in the last minute.</param>
-internal sealed record TrafficView(IReadOnlyList<double> CommitsPerSecond, DurationsView? Commands, DurationsView? Queries, DurationsView? Writes);
+internal sealed record TrafficView(
+    IReadOnlyList<double> CommitsPerSecond, DurationsView? Commands, DurationsView? Queries, DurationsView? Writes);
 
 /// <summary>The latency statistics of the operations completed in the last minute.</summary>
 internal sealed record DurationsView(long Count, double MedianMs, double P99Ms);

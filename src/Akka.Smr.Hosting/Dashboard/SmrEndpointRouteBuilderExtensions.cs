@@ -60,16 +60,22 @@ public static class SmrEndpointRouteBuilderExtensions
         return routes;
     }
 
-    internal static (RouteGroupBuilder Routes, JsonResponder Responder) CreateRouteGroup(IEndpointRouteBuilder endpoints, string pattern, string mapMethod)
+    internal static (RouteGroupBuilder Routes, JsonResponder Responder) CreateRouteGroup(
+        IEndpointRouteBuilder endpoints, string pattern, string mapMethod)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
         var services = endpoints.ServiceProvider;
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
-            throw new InvalidOperationException($"{mapMethod} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
+            throw new InvalidOperationException(
+                $"{mapMethod} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
         var antiforgery = services.GetService<IAntiforgery>();
-        var header = antiforgery is null ? AccessFilter.FallbackHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
-            ?? throw new InvalidOperationException($"{mapMethod} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. Set it to a header name.");
+        var header = antiforgery is null
+            ? AccessFilter.FallbackHeader
+            : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
+            ?? throw new InvalidOperationException(
+                $"{mapMethod} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. "
+                + $"Set it to a header name.");
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
         return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), NodeMonitor.In(services)));

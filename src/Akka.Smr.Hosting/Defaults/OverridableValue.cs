@@ -13,7 +13,8 @@ internal sealed class OverridableValue(AkkaConfigurationBuilder builder, string[
         // A configuration stores appended layers as a chain of fallbacks.
         for (var layer = builder.Configuration.GetOrElse(null!); layer is not null; layer = layer.Fallback)
         {
-            if (path.Aggregate(layer.Root, static (value, key) => value?.GetChildObject(key)!) is { } set && set.IsString() && !set.Values.Exists(IsOverridable))
+            if (path.Aggregate(layer.Root, static (value, key) => value?.GetChildObject(key)!) is { } set && set.IsString()
+                && !set.Values.Exists(IsOverridable))
                 return set.GetString();
         }
 

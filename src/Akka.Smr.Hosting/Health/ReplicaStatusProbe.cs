@@ -15,7 +15,8 @@ internal static class ReplicaStatusProbe
     {
         try
         {
-            var report = await system.ActorSelection(GroupPaths.ReplicaAt(node, group)).Ask<StatusReport>(GetStatus.Instance, ProbeTimeout, cancellationToken).ConfigureAwait(false);
+            var report = await system.ActorSelection(GroupPaths.ReplicaAt(node, group))
+                .Ask<StatusReport>(GetStatus.Instance, ProbeTimeout, cancellationToken).ConfigureAwait(false);
             return report.Status;
         }
         catch (AskTimeoutException)

@@ -43,7 +43,8 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
             if (isLate)
             {
                 throw new ConfigurationException(
-                    $"The replicated actor \"{group}\": Akka.Discovery found no endpoints for \"{options.ServiceName}\" within {_timeout.TotalSeconds} s. " +
+                    $"The replicated actor \"{group}\": Akka.Discovery found no endpoints for \"{options.ServiceName}\" within "
+                    + $"{_timeout.TotalSeconds} s. " +
                     "Check akka.discovery.method and its settings, or list the addresses of the members.");
             }
 
@@ -85,12 +86,15 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         if (_names.Length == 0 || _names.Any(name => name.Contains("://", StringComparison.Ordinal)))
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{group}\": with ServiceName = \"{options.ServiceName}\" the Members must be names without addresses, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.");
+                $"The replicated actor \"{group}\": with ServiceName = \"{options.ServiceName}\" the Members must be names without "
+                + $"addresses, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.");
         }
     }
 
-    private Address AddressOf(ResolvedTarget target) => new(_own.Protocol, _own.System, target.Host.ToLowerInvariant(), target.Port ?? _own.Port);
+    private Address AddressOf(ResolvedTarget target) =>
+        new(_own.Protocol, _own.System, target.Host.ToLowerInvariant(), target.Port ?? _own.Port);
 
     private static bool HostMatches(string name, Address address) =>
-        address.Host is { } host && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
+        address.Host is { } host
+            && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
 }

@@ -27,7 +27,12 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         if (options is ReplicatedActorOptions { NodeName: { } name })
             settings = settings with { NodeName = name };
         if (options.ServiceName is not null)
-            settings = settings with { Members = await new DiscoveredMembers(system, group, options).Find(settings.NodeName, stateMachine is not null).ConfigureAwait(false) };
+            settings =
+                settings with
+                {
+                    Members = await new DiscoveredMembers(system, group, options).Find(settings.NodeName, stateMachine is not null)
+                        .ConfigureAwait(false)
+                };
 
         if (stateMachine is not null && IsMember(system, settings))
         {
@@ -48,7 +53,8 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     public static bool IsMember(ExtendedActorSystem system, GroupSettings settings)
     {
         if (settings.BootstrapExpect > 0)
-            return settings.Role.Length == 0 || !BootstrapValidator.IsInCluster(system) || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
+            return settings.Role.Length == 0 || !BootstrapValidator.IsInCluster(system)
+                || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
         var own = system.Provider.DefaultAddress.ToString();
         return settings.NodeName.Length > 0 || settings.Bootstrap == BootstrapMode.Join || settings.Members.Count == 0
             || settings.Members.Any(member => NodeAddress.Normalize(member.Address) == own);
@@ -57,8 +63,10 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     /// <summary>Explains why this node runs no replica, and what to change if it should.</summary>
     private string DescribeWhyProxy(ExtendedActorSystem system, GroupSettings settings) => settings.BootstrapExpect > 0
         ? $"The replicated actor \"{group}\" runs only as a proxy on this node: the node does not have the role {settings.Role}."
-        : $"The replicated actor \"{group}\" runs only as a proxy on this node: its address, {system.Provider.DefaultAddress}, is not among the members, " +
-          $"{string.Join(", ", settings.Members.Select(member => member.Address))}. If it should be one of them, correct the list, or the host and port of this node.";
+        : $"The replicated actor \"{group}\" runs only as a proxy on this node: its address, {system.Provider.DefaultAddress}, is not "
+            + $"among the members, " +
+          $"{string.Join(", ", settings.Members.Select(member => member.Address))}. "
+          + $"If it should be one of them, correct the list, or the host and port of this node.";
 
     // Akka.Remote sends its own address with every message, and other nodes cannot reply to 0.0.0.0.
     private void CheckOwnAddress(Address own)
@@ -66,7 +74,8 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         if (own.Host is "0.0.0.0" or "::" or "[::]")
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{group}\": this node advertises the address {own}, which other nodes cannot reach. Set a reachable public host name, as in WithRemoting(\"0.0.0.0\", {own.Port}, publicHostname: \"10.0.0.1\").");
+                $"The replicated actor \"{group}\": this node advertises the address {own}, which other nodes cannot reach. "
+                + $"Set a reachable public host name, as in WithRemoting(\"0.0.0.0\", {own.Port}, publicHostname: \"10.0.0.1\").");
         }
     }
 }

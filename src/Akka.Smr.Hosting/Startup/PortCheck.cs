@@ -26,7 +26,9 @@ internal static class PortCheck
         }
         catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            throw new ConfigurationException($"Another process listens on {address}:{port}: stop it, or give this node another port, as in WithRemoting(\"{address}\", {port + 1}), and in the list of members.", refused);
+            throw new ConfigurationException(
+                $"Another process listens on {address}:{port}: stop it, or give this node another port, as in WithRemoting(\"{address}\", "
+                + $"{port + 1}), and in the list of members.", refused);
         }
     }
 

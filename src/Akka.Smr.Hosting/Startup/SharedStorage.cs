@@ -33,7 +33,8 @@ internal static class SharedStorage
         {
             // A folder set by one of these keys has always held the data, so it takes precedence: an existing node must find its data
             // again.
-            var key = new[] { $"{instance}.folder", CommonFolder }.FirstOrDefault(key => !string.IsNullOrWhiteSpace(system.Settings.Config.GetString(key, "")));
+            var key = new[] { $"{instance}.folder", CommonFolder }.FirstOrDefault(
+                key => !string.IsNullOrWhiteSpace(system.Settings.Config.GetString(key, "")));
             if (key is null)
             {
                 var section = new HoconSection(instance);
@@ -43,7 +44,8 @@ internal static class SharedStorage
             else if (system.Settings.Config.GetString(key) is var other && Normalize(other) != Normalize(dataFolder))
             {
                 system.Log.Warning(
-                    "The DataFolder of \"{0}\", {1}, is not used: its storage-name, {2}, is kept in {3}, as set by {4} or by the DataFolder of another group that shares the storage. "
+                    "The DataFolder of \"{0}\", {1}, is not used: its storage-name, {2}, is kept in {3}, as set by {4} or by the "
+                    + "DataFolder of another group that shares the storage. "
                     + "If its data is in the DataFolder, stop the node and set {5}.folder to that folder.",
                     settings.Name, dataFolder, settings.StorageName, other, key, instance);
             }

@@ -14,10 +14,12 @@ internal static class StorageCheck
     /// </summary>
     public static void Check(ExtendedActorSystem system, GroupSettings settings, ReplicatedActorOptions options)
     {
-        if (settings.JournalPluginId.Length == 0 && !settings.AllowVolatileJournal && system.Settings.Config.GetString(Journal, "") is null or "" or "akka.persistence.journal.inmem")
+        if (settings.JournalPluginId.Length == 0 && !settings.AllowVolatileJournal
+            && system.Settings.Config.GetString(Journal, "") is null or "" or "akka.persistence.journal.inmem")
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{settings.Name}\" has no persistent storage. Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
+                $"The replicated actor \"{settings.Name}\" has no persistent storage. "
+                + $"Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
                 $"or a journal, with {Journal} or options.JournalPluginId. In tests, set options.InMemory = true.");
         }
 

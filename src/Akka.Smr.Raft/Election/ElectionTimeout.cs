@@ -18,7 +18,8 @@ internal static class ElectionTimeout
     public static TimeSpan Of(RaftOptions options, CampaignOrder order, MemberId member, Term term, int attempt, LeaseTerms? lease)
     {
         var spread = options.ElectionTimeoutMax - options.ElectionTimeoutMin;
-        return VoteRule.StickyFor(options, lease) + DrawInSlot(spread, order, options.Seed, member, term, attempt) + (order.PrioritySteps * options.PriorityDelay);
+        return VoteRule.StickyFor(options, lease) + DrawInSlot(
+            spread, order, options.Seed, member, term, attempt) + (order.PrioritySteps * options.PriorityDelay);
     }
 
     /// <summary>

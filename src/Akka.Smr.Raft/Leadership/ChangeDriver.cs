@@ -69,7 +69,8 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
 
     /// <summary>True if the leader has removed itself from the voters and that change is complete (§4.2.2).</summary>
     public bool HasRemovedLeader() =>
-        state.Configurations.LatestIndex <= state.Commit && state.Configurations.Latest is { IsJoint: false } && state.Own is not { IsVoter: true };
+        state.Configurations.LatestIndex <= state.Commit && state.Configurations.Latest is { IsJoint: false }
+            && state.Own is not { IsVoter: true };
 
     public void OnLeadershipLost() => Complete(ChangeOutcome.Unknown, RefusalReason.NotLeader);
 

@@ -79,9 +79,11 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     }
 
     /// <summary>Returns the send time of a round, or null if the round is too old to matter.</summary>
-    public TimeSpan? SentAt(long round) => round > 0 && round <= Current && round > Current - RetainedRounds ? _sentAt[round % RetainedRounds] : null;
+    public TimeSpan? SentAt(long round) =>
+        round > 0 && round <= Current && round > Current - RetainedRounds ? _sentAt[round % RetainedRounds] : null;
 
-    private bool NeedsCommitNotification(Progress follower) => !follower.IsSelf && LogIndex.Min(state.Commit, follower.Match) > follower.CommitSent;
+    private bool NeedsCommitNotification(Progress follower) =>
+        !follower.IsSelf && LogIndex.Min(state.Commit, follower.Match) > follower.CommitSent;
 
     public HeartbeatRounds Clone(RaftState into, Followers table, ClusterClock time)
     {

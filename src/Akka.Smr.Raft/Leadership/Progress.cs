@@ -201,7 +201,9 @@ internal sealed class Progress
     public void Encode(IStateWriter writer, TimeSpan now, RaftOptions options, long round)
     {
         writer.BeginRecord(Identity);
-        writer.Write((long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0) + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0));
+        writer.Write(
+            (long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0)
+                + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0));
         writer.Write(Session);
         writer.Write(Match.Value);
         writer.Write(Next.Value);
@@ -214,7 +216,9 @@ internal sealed class Progress
         writer.Write(_probed.Last.Value);
         writer.Write(IsPaused ? round - _probedAfter : -1);
         writer.Write(TransferSentAt is { } sent ? sent + options.ElectionTimeoutMin <= now ? 2 : 1 : 0);
-        writer.Write(StuckSince is { } stuck ? 1 + (stuck + options.HeartbeatInterval <= now ? 1 : 0) + (stuck + options.ElectionTimeoutMin <= now ? 1 : 0) : 0);
+        writer.Write(StuckSince is { } stuck
+            ? 1 + (stuck + options.HeartbeatInterval <= now ? 1 : 0) + (stuck + options.ElectionTimeoutMin <= now ? 1 : 0)
+            : 0);
         writer.Write(Member.IsVoter || CatchUp.IsDone ? -1 : CatchUp.Target.Value);
         writer.Write(Member.IsVoter || CatchUp.IsDone || now - CatchUp.Since > options.ElectionTimeoutMin ? 0 : 1);
         writer.EndRecord();

@@ -35,7 +35,8 @@ internal static class QuiescenceRule
     /// for it.
     /// </summary>
     private static bool IsDownVoter(RaftState state, Progress follower) =>
-        follower.Member.IsVoter && follower.Transfer is null && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
+        follower.Member.IsVoter && follower.Transfer is null
+            && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
 
     private static bool IsIdle(RaftState state, Progress follower, long round) =>
         follower.MayQuiesce

@@ -27,7 +27,14 @@ internal sealed class ReadIndex(RaftState state, Followers followers, HeartbeatR
 
     public void Add(Identity from, ReadIndexRequest request)
     {
-        var read = new PendingRead { From = from, Incarnation = request.Incarnation, Context = request.Context, Count = 1, Since = state.Now.Monotonic };
+        var read = new PendingRead
+        {
+            From = from,
+            Incarnation = request.Incarnation,
+            Context = request.Context,
+            Count = 1,
+            Since = state.Now.Monotonic
+        };
         if (_count + 1 > state.Options.MaxPendingReads)
             Fail(read, RefusalReason.Overloaded);
         else

@@ -40,7 +40,8 @@ internal sealed class Replication(RaftState state, Followers followers)
 
         follower.OnRoundAnswered(message.Round, message.Verified, state.Now.Monotonic);
         var interval = state.Options.HeartbeatInterval;
-        if (follower.State == ProgressState.Replicate && message.Verified > follower.Match && follower.StuckSince + interval <= state.Now.Monotonic)
+        if (follower.State == ProgressState.Replicate && message.Verified > follower.Match
+            && follower.StuckSince + interval <= state.Now.Monotonic)
             RequestAcknowledgement(follower, message.Verified);
     }
 
@@ -153,7 +154,8 @@ internal sealed class Replication(RaftState state, Followers followers)
             PinLog();
         }
 
-        follower.CatchUp = follower.CatchUp.Reached(follower.Match, state.Log.Last.Index, state.Now.Monotonic, state.Options.ElectionTimeoutMin);
+        follower.CatchUp = follower.CatchUp.Reached(
+            follower.Match, state.Log.Last.Index, state.Now.Monotonic, state.Options.ElectionTimeoutMin);
     }
 
     private void OnRejected(Progress follower, AppendResponse message)
@@ -225,7 +227,8 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     private void SendAppend(Progress follower, LogIndex previous, ReadOnlyMemory<Entry> entries)
     {
-        var term = state.Log.TermAt(previous) ?? throw new InvariantException($"Cannot send an append: the preceding entry {previous} is not in the log.");
+        var term = state.Log.TermAt(previous)
+            ?? throw new InvariantException($"Cannot send an append: the preceding entry {previous} is not in the log.");
         state.Send(follower.Identity, new AppendEntries(follower.Session, new EntryId(previous, term), state.Commit, entries));
     }
 

@@ -36,7 +36,8 @@ internal static class VersionRule
     public static bool Allows(EntryKind kind, RaftState state, Followers followers)
     {
         var version = EntryCodec.VersionOf(kind);
-        return version == 1 || CommonVersion(state, followers) >= version || (version == EntryCodec.WorldVersion && IsSupportedByLiveMembers(version, state, followers));
+        return version == 1 || CommonVersion(state, followers) >= version
+            || (version == EntryCodec.WorldVersion && IsSupportedByLiveMembers(version, state, followers));
     }
 
     /// <summary>
@@ -60,5 +61,6 @@ internal static class VersionRule
     /// A configuration with session limits needs entry version 3. If limits are already active, all members can read that version.
     /// </summary>
     public static bool Allows(MembershipIntent intent, RaftState state, Followers followers) =>
-        intent.Sessions is null || state.Configurations.Latest is { Sessions: not null } || CommonVersion(state, followers) >= EntryCodec.SessionLimitsVersion;
+        intent.Sessions is null || state.Configurations.Latest is { Sessions: not null }
+            || CommonVersion(state, followers) >= EntryCodec.SessionLimitsVersion;
 }

@@ -8,11 +8,19 @@ public sealed class Entry
 {
     /// <summary>Creates an entry and computes its hash.</summary>
     public Entry(EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload)
-        : this(id, kind, clusterTimeTicks, utcTicks, payload, EntryHash.Of(id, kind, clusterTimeTicks, utcTicks, payload.Span), isStripped: false)
+        : this(
+            id,
+            kind,
+            clusterTimeTicks,
+            utcTicks,
+            payload,
+            EntryHash.Of(id, kind, clusterTimeTicks, utcTicks, payload.Span),
+            isStripped: false)
     {
     }
 
-    private Entry(EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload, ulong hash, bool isStripped)
+    private Entry(
+        EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload, ulong hash, bool isStripped)
     {
         Id = id;
         Kind = kind;
@@ -67,7 +75,8 @@ public sealed class Entry
             : new Entry(Id, Kind, ClusterTimeTicks, UtcTicks, ReadOnlyMemory<byte>.Empty, Hash, isStripped: true);
 
     /// <summary>Recreates an entry that was read from storage or the network, with its recorded hash.</summary>
-    internal static Entry Restored(EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload, ulong hash, bool isStripped) =>
+    internal static Entry Restored(
+        EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload, ulong hash, bool isStripped) =>
         new(id, kind, clusterTimeTicks, utcTicks, payload, hash, isStripped);
 
     /// <inheritdoc />

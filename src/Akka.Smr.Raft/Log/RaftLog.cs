@@ -167,7 +167,9 @@ internal sealed class RaftLog
         return Gather(from, end, maxBytes);
     }
 
-    /// <summary>The greatest index up to <paramref name="upTo"/> whose term does not exceed <paramref name="term"/>, with its term (§3.5).</summary>
+    /// <summary>
+    /// The greatest index up to <paramref name="upTo"/> whose term does not exceed <paramref name="term"/>, with its term (§3.5).
+    /// </summary>
     public EntryId LastWithTermAtMost(Term term, LogIndex upTo)
     {
         upTo = LogIndex.Min(upTo, Last.Index);

@@ -53,7 +53,8 @@ public sealed class Configuration
     /// <summary>
     /// Creates a configuration. Throws <see cref="ArgumentException"/> if a member is listed twice or there are too many members.
     /// </summary>
-    public static Configuration Create(IEnumerable<Member> members, LeaseTerms? lease = null, MembershipIntent? intent = null, SessionOptions? sessions = null)
+    public static Configuration Create(
+        IEnumerable<Member> members, LeaseTerms? lease = null, MembershipIntent? intent = null, SessionOptions? sessions = null)
     {
         ArgumentNullException.ThrowIfNull(members);
         var sorted = new List<Member>(members);

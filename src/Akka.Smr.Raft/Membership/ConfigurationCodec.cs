@@ -48,7 +48,9 @@ public static class ConfigurationCodec
         var sessions = version == WithSessions ? reader.Sessions() : null;
         MembershipIntent? intent = null;
         if (reader.Byte() == 1)
-            intent = new MembershipIntent(reader.Members(), reader.Lease()) { Sessions = version == WithSessions ? reader.Sessions() : null };
+            intent = new MembershipIntent(
+                reader.Members(), reader.Lease())
+            { Sessions = version == WithSessions ? reader.Sessions() : null };
         if (sessions is { AreValid: false } || intent?.Sessions is { AreValid: false })
             return null;
         if (reader.Failed || !reader.AtEnd || members.Count > Configuration.MaxMembers)

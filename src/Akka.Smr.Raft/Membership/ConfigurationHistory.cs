@@ -29,7 +29,8 @@ internal sealed class ConfigurationHistory
     public int Count => _history.Count;
 
     /// <summary>The quorum of the active configuration, or null if there is none.</summary>
-    public Quorum? Quorum => Latest is null ? null : ReferenceEquals(_quorum?.Configuration, Latest) ? _quorum : _quorum = new Quorum(Latest);
+    public Quorum? Quorum =>
+        Latest is null ? null : ReferenceEquals(_quorum?.Configuration, Latest) ? _quorum : _quorum = new Quorum(Latest);
 
     public void Append(LogIndex index, Configuration configuration)
     {

@@ -23,13 +23,16 @@ public sealed class Founding
         sessions?.Validate();
         _sessions = sessions;
         if (lease is { AreValid: false })
-            throw new ArgumentException($"The lease parameters {lease} are invalid: the duration must be positive and at most {LeaseTerms.MaxDuration}, and the drift must be non-negative and less than the duration.", nameof(lease));
+            throw new ArgumentException(
+                $"The lease parameters {lease} are invalid: the duration must be positive and at most {LeaseTerms.MaxDuration}, and the "
+                + $"drift must be non-negative and less than the duration.", nameof(lease));
         _lease = lease;
         ArgumentNullException.ThrowIfNull(expected);
         foreach (var member in expected)
             _expected[member] = null;
         if (_expected.Count is 0 or > Configuration.MaxVoters)
-            throw new ArgumentException($"A group must be bootstrapped with 1 to {Configuration.MaxVoters} members, but got {_expected.Count}.", nameof(expected));
+            throw new ArgumentException(
+                $"A group must be bootstrapped with 1 to {Configuration.MaxVoters} members, but got {_expected.Count}.", nameof(expected));
     }
 
     /// <summary>The member that builds the initial configuration. Only its configuration is used.</summary>
@@ -48,7 +51,8 @@ public sealed class Founding
         ArgumentNullException.ThrowIfNull(member);
         if (Configuration is not null)
             return Configuration.Find(member.Identity) is not null;
-        if (!_expected.ContainsKey(member.Id) || member.Priority > Member.MaxPriority || (member.IsWitness && !HasRoomForWitness(member.Id)))
+        if (!_expected.ContainsKey(member.Id) || member.Priority > Member.MaxPriority
+            || (member.IsWitness && !HasRoomForWitness(member.Id)))
             return false;
 
         _expected[member.Id] = member with { Role = MemberRole.Voter };

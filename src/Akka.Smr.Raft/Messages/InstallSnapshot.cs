@@ -26,5 +26,6 @@ public sealed record InstallSnapshot(long Session, SnapshotMeta Meta) : Message
 public sealed record InstallSnapshotResponse(long Session, TransferId Transfer, bool Installed, LogIndex Index) : Message
 {
     /// <inheritdoc />
-    public override string ToString() => Installed ? $"SnapshotInstalled(s{Session} {Index})" : $"SnapshotAwaited(s{Session} {Transfer.Id})";
+    public override string ToString() =>
+        Installed ? $"SnapshotInstalled(s{Session} {Index})" : $"SnapshotAwaited(s{Session} {Transfer.Id})";
 }

@@ -20,5 +20,6 @@ public sealed record ReadIndexRequest(long Incarnation, long Context, bool Lease
 public sealed record ReadIndexResponse(long Incarnation, long Context, bool Confirmed, LogIndex Index) : Message
 {
     /// <inheritdoc />
-    public override string ToString() => Confirmed ? $"ReadIndexOk({Incarnation}:{Context} {Index})" : $"ReadIndexFailed({Incarnation}:{Context})";
+    public override string ToString() =>
+        Confirmed ? $"ReadIndexOk({Incarnation}:{Context} {Index})" : $"ReadIndexFailed({Incarnation}:{Context})";
 }

@@ -188,7 +188,8 @@ internal sealed class Follower : Role
         if (message.Commit > State.Log.Last.Index)
         {
             throw new CorruptDataException(
-                $"The leader of term {State.Term} reports that this replica has acknowledged all entries up to {message.Commit}, but the local log ends at {State.Log.Last}: acknowledged entries are missing.");
+                $"The leader of term {State.Term} reports that this replica has acknowledged all entries up to {message.Commit}, but the "
+                + $"local log ends at {State.Log.Last}: acknowledged entries are missing.");
         }
 
         State.CommitTo(LogIndex.Min(message.Commit, Verified));
@@ -227,13 +228,17 @@ internal sealed class Follower : Role
             if (!LogMatching.ContainsRetained(State.Log, entries.Span[..known]))
                 throw new InvariantException($"A committed entry after {previous} differs from that of the leader of term {State.Term}.");
             entries = entries[known..];
-            previous = new EntryId(State.Commit, State.Log.TermAt(State.Commit) ?? throw new InvariantException($"Commit index {State.Commit} is not in the log."));
+            previous = new EntryId(
+                State.Commit,
+                State.Log.TermAt(State.Commit) ?? throw new InvariantException($"Commit index {State.Commit} is not in the log."));
         }
 
         if (!State.Log.Contains(previous))
         {
             if (!IsFull)
-                State.Send(from, new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous)));
+                State.Send(
+                    from,
+                    new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous)));
             else
                 State.FreeLogSpace();
             return this;
@@ -265,7 +270,9 @@ internal sealed class Follower : Role
                 State.Send(from, new InstallSnapshotResponse(message.Session, message.Meta.Transfer, false, Acknowledgeable));
                 break;
             case SnapshotInstallation.OfferResult.Covered:
-                State.Send(from, new InstallSnapshotResponse(message.Session, message.Meta.Transfer, Acknowledgeable >= message.Meta.Id.Index, Acknowledgeable));
+                State.Send(
+                    from, new InstallSnapshotResponse(
+                        message.Session, message.Meta.Transfer, Acknowledgeable >= message.Meta.Id.Index, Acknowledgeable));
                 break;
             default:
                 throw new InvariantException("The result of a snapshot offer has no handler.");
@@ -307,7 +314,8 @@ internal sealed class Follower : Role
     {
         var held = LogMatching.CountContained(State.Log, entries, out var isCorrupt);
         if (isCorrupt)
-            throw new InvariantException($"Entry {entries[held].Id} from the leader differs from the local entry with the same index and term.");
+            throw new InvariantException(
+                $"Entry {entries[held].Id} from the leader differs from the local entry with the same index and term.");
 
         var fresh = entries[held..];
         if (!fresh.IsEmpty && fresh[0].Index <= State.Log.Last.Index)

@@ -35,7 +35,8 @@ internal sealed partial class Leader
     /// <summary>Quiesces instead of sending another round, if the group has been idle long enough and nothing is in progress.</summary>
     private bool TryQuiesce()
     {
-        if (!_isReady || !IsIdleLongEnough || _transfer.IsInProgress || !_reads.IsIdle || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
+        if (!_isReady || !IsIdleLongEnough || _transfer.IsInProgress || !_reads.IsIdle
+            || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
             return false;
         _quiescedSince = State.Now.Monotonic;
         _rounds.AnnounceQuiescence();

@@ -75,7 +75,8 @@ internal sealed partial class Leader : Role
 
     public override RoleKind Kind => RoleKind.Leader;
 
-    public override TimeSpan Deadline => IsQuiesced ? TimeSpan.MaxValue : _commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick;
+    public override TimeSpan Deadline =>
+        IsQuiesced ? TimeSpan.MaxValue : _commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick;
 
     /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
     public override bool IsSticky => QuorumCheck.IsInContact(State, _followers) || base.IsSticky;
@@ -185,7 +186,9 @@ internal sealed partial class Leader : Role
         if (HasLostQuorum)
             return StepDown().OnChangeRequested(waiter, intent, force);
         Configuration? next = null;
-        var reason = _transfer.IsInProgress ? RefusalReason.Transferring : _change.Start(waiter, intent, force, HasCommittedInTerm, out next);
+        var reason = _transfer.IsInProgress
+            ? RefusalReason.Transferring
+            : _change.Start(waiter, intent, force, HasCommittedInTerm, out next);
         if (next is not null)
             AppendConfiguration(next);
         else
@@ -296,7 +299,9 @@ internal sealed partial class Leader : Role
     public override void Encode(IStateWriter writer)
     {
         writer.Write(_noop.Index.Value);
-        writer.Write((_isReady ? 1 : 0) + (_nextTick <= State.Now.Monotonic ? 2 : 0) + (_commitNotificationDue <= State.Now.Monotonic ? 4 : 0) + (_commitNotificationDue < TimeSpan.MaxValue ? 8 : 0) + (IsQuiesced ? 16 : 0) + (IsIdleLongEnough ? 32 : 0));
+        writer.Write(
+            (_isReady ? 1 : 0) + (_nextTick <= State.Now.Monotonic ? 2 : 0) + (_commitNotificationDue <= State.Now.Monotonic ? 4 : 0)
+                + (_commitNotificationDue < TimeSpan.MaxValue ? 8 : 0) + (IsQuiesced ? 16 : 0) + (IsIdleLongEnough ? 32 : 0));
         writer.Write(_rounds.Current);
         writer.Write(_leaseAfterRound);
         foreach (var follower in _followers.All)
@@ -309,7 +314,8 @@ internal sealed partial class Leader : Role
 
     private RefusalReason Validate(in Proposal proposal)
     {
-        if (proposal.Kind == EntryKind.Noop || proposal.Kind == EntryKind.Configuration || !VersionRule.Allows(proposal.Kind, State, _followers))
+        if (proposal.Kind == EntryKind.Noop || proposal.Kind == EntryKind.Configuration
+            || !VersionRule.Allows(proposal.Kind, State, _followers))
             return RefusalReason.Invalid;
         if (proposal.Payload.Length > State.Options.MaxCommandBytes)
             return RefusalReason.TooLarge;

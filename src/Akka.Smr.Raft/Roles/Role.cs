@@ -130,7 +130,8 @@ internal abstract class Role(RaftState state)
 
     protected virtual Role OnHeartbeat(Identity from, Heartbeat message) => new Follower(State).OnHeartbeat(from, message);
 
-    protected virtual Role OnInstallSnapshot(Identity from, InstallSnapshot message) => new Follower(State).OnInstallSnapshot(from, message);
+    protected virtual Role OnInstallSnapshot(Identity from, InstallSnapshot message) =>
+        new Follower(State).OnInstallSnapshot(from, message);
 
     protected virtual Role OnAppendResponse(Identity from, AppendResponse message) => this;
 

@@ -18,7 +18,8 @@ internal sealed class EvictedOutcomes
     /// <summary>
     /// The outcome of a command above the low-water mark, or <see cref="CommandOutcome.NotRun"/> if its reply was not evicted.
     /// </summary>
-    public CommandOutcome this[long sequence] => sequence - _first < _outcomes.Count ? _outcomes[(int)(sequence - _first)] : CommandOutcome.NotRun;
+    public CommandOutcome this[long sequence] =>
+        sequence - _first < _outcomes.Count ? _outcomes[(int)(sequence - _first)] : CommandOutcome.NotRun;
 
     /// <summary>Returns all outcomes above the low-water mark, in sequence order.</summary>
     public ReadOnlySpan<byte> Above(long lowWater) =>

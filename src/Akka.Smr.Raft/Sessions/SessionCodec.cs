@@ -16,7 +16,11 @@ internal static class SessionCodec
     // The largest window that a group can be configured with. A session needs a byte for each number up to an evicted reply's.
     private const int MaxWindowCommands = 65_536;
 
-    public static void Write(IReadOnlyCollection<Session> sessions, IReadOnlyCollection<RecordedReply> replies, IReadOnlyCollection<UInt128> expired, IBufferWriter<byte> destination)
+    public static void Write(
+        IReadOnlyCollection<Session> sessions,
+        IReadOnlyCollection<RecordedReply> replies,
+        IReadOnlyCollection<UInt128> expired,
+        IBufferWriter<byte> destination)
     {
         destination.Write([Version]);
         WriteLong(destination, sessions.Count);
@@ -102,12 +106,15 @@ internal static class SessionCodec
         }
 
         if (sequence <= session.LowWater || session.OutcomeOf(sequence, out _) != CommandOutcome.NotRun)
-            throw new InvalidDataException("The session table contains a duplicate reply, or a reply at or below its session's low-water mark.");
+            throw new InvalidDataException(
+                "The session table contains a duplicate reply, or a reply at or below its session's low-water mark.");
         return new RecordedReply(session, sequence, ParseOutcome(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
     }
 
     private static CommandOutcome ParseOutcome(byte value) =>
-        (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed ? (CommandOutcome)value : throw new InvalidDataException("The session table contains an invalid command outcome.");
+        (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed
+            ? (CommandOutcome)value
+            : throw new InvalidDataException("The session table contains an invalid command outcome.");
 
     private static void WriteLong(IBufferWriter<byte> destination, long value)
     {

@@ -11,7 +11,8 @@ namespace Akka.Smr.Raft.Sessions;
 /// <param name="Sequence">The command's sequence number in the session, starting at one.</param>
 /// <param name="LowWater">The low-water mark: the client has the replies to all commands up to this number and will not retry them.</param>
 /// <param name="Body">The command itself.</param>
-public readonly record struct SessionCommand(long SessionId, ReadOnlyMemory<byte> Name, long Sequence, long LowWater, ReadOnlyMemory<byte> Body)
+public readonly record struct SessionCommand(
+    long SessionId, ReadOnlyMemory<byte> Name, long Sequence, long LowWater, ReadOnlyMemory<byte> Body)
 {
     private const byte Version = 1;
     private const int HeaderBytes = 1 + (3 * sizeof(long)) + sizeof(ushort);

@@ -37,7 +37,8 @@ public sealed record SessionOptions
 
     /// <summary>True if <see cref="Validate"/> would succeed.</summary>
     internal bool AreValid =>
-        MaxSessions > 0 && WindowCommands > 0 && MaxReplyBytes is > 0 and <= MaxReplyBytesLimit && MaxNameBytes > 0 && MaxExpiredNames > 0 && ExpireAfter > TimeSpan.Zero;
+        MaxSessions > 0 && WindowCommands > 0 && MaxReplyBytes is > 0 and <= MaxReplyBytesLimit && MaxNameBytes > 0 && MaxExpiredNames > 0
+            && ExpireAfter > TimeSpan.Zero;
 
     /// <summary>Throws <see cref="ArgumentException"/>, naming the option, when a limit is out of its range.</summary>
     public void Validate()

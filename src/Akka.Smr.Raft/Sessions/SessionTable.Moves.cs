@@ -20,7 +20,11 @@ public sealed partial class SessionTable
         var sessions = SelectNamed(goes);
         var chosen = sessions.ToHashSet();
         UInt128[] ended = [.. _expiredNames.ByAge];
-        SessionCodec.Write(sessions, [.. _replies.ByAge.Where(reply => chosen.Contains(reply.Session))], ended[(Array.LastIndexOf(ended, mark) + 1)..], destination);
+        SessionCodec.Write(
+            sessions,
+            [.. _replies.ByAge.Where(reply => chosen.Contains(reply.Session))],
+            ended[(Array.LastIndexOf(ended, mark) + 1)..],
+            destination);
     }
 
     /// <summary>
@@ -69,7 +73,8 @@ public sealed partial class SessionTable
             Unlink(_byId[session.Id]);
     }
 
-    private static bool IsUnrecorded(Session session, long sequence) => sequence > session.LowWater && session.OutcomeOf(sequence, out _) == CommandOutcome.NotRun;
+    private static bool IsUnrecorded(Session session, long sequence) =>
+        sequence > session.LowWater && session.OutcomeOf(sequence, out _) == CommandOutcome.NotRun;
 
     private void MergeOutcomes(Session from, Session to)
     {

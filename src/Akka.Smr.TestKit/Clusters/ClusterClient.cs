@@ -32,7 +32,10 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
         var attempt = ++_attempt;
         var running = group.Members.Where(node => world[node].State == NodeState.Running).ToList();
         if (running.Count > 0)
-            group.Ask(_random.Pick(running), call.IsQuery ? call.Message : new SmrCommand(call.Message, call.Key.Session, call.Key.Sequence), OnReply);
+            group.Ask(
+                _random.Pick(running),
+                call.IsQuery ? call.Message : new SmrCommand(call.Message, call.Key.Session, call.Key.Sequence),
+                OnReply);
         RetryAfter(running.Count > 0 ? AttemptTimeout : MaxBackoff);
 
         void OnReply(object answer)
@@ -62,7 +65,8 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
         Status.Failure { Cause: SmrCommandFailedException failed } => (Outcome.Done, Answer.Failure(failed.Message), failed),
         Status.Failure { Cause: SmrRejectedException { Reason: SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.NotHandled } misuse } =>
             (Outcome.Refused, default, misuse),
-        Status.Failure { Cause: SmrUnknownOutcomeException { Reason: not UnknownReason.TimedOut } unknown } => (Outcome.Unknown, default, unknown),
+        Status.Failure { Cause: SmrUnknownOutcomeException { Reason: not UnknownReason.TimedOut } unknown } =>
+            (Outcome.Unknown, default, unknown),
         Status.Failure => null,
 
         // An actor receives a null reply as Done.

@@ -61,12 +61,16 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
         (Troubles.PowerCuts, (node, _) => Down(node, node.Crash)),
         (Troubles.PowerCuts, (_, _) => All(static node => node.Crash())),
         (Troubles.Pauses, (node, _) => InjectTemporarily(node.Pause, () => Resume(node))),
-        (Troubles.Partitions, (node, _) => Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
-        (Troubles.Partitions, (node, _) => Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
+        (Troubles.Partitions, (node, _) =>
+            Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
+        (Troubles.Partitions, (node, _) =>
+            Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
         (Troubles.Partitions, (node, other) => Pair(node, other, static links => links.Partition(), static links => links.Heal())),
         (Troubles.BadNetwork, (node, other) => Pair(node, other, static links => links.Reset(), static _ => { })),
-        (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), static links => links.Loss(0.2), static links => links.Loss(0))),
-        (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), static links => links.Duplication(0.5), static links => links.Duplication(0))),
+        (Troubles.BadNetwork, (node, _) =>
+            Links(world.Network.Around(node.Name), static links => links.Loss(0.2), static links => links.Loss(0))),
+        (Troubles.BadNetwork, (node, _) =>
+            Links(world.Network.Around(node.Name), static links => links.Duplication(0.5), static links => links.Duplication(0))),
         (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), Slow(_random.Next(40)), Slow(0))),
         (Troubles.BadDisks, (node, _) => InjectTemporarily(node.Disk.Stall, node.Disk.Resume)),
         (Troubles.BadDisks, (node, _) => InjectTemporarily(node.Disk.Fill, node.Disk.Free)),

@@ -16,7 +16,9 @@ internal sealed class ClusterParts
         Random = World.RandomOf("script");
         Reference = new InMemoryStateMachine(settings.StateMachine!, settings.Config);
         var members = Enumerable.Range(1, settings.Nodes).Select(number => $"n{number}").ToArray();
-        Group = new SimulatedGroup(World, GroupName, Recorder.Watch(settings.StateMachine!), members, ClusterSettings.For(settings.Config)) { Effects = settings.Effects };
+        Group = new SimulatedGroup(World, GroupName, Recorder.Watch(settings.StateMachine!), members,
+            ClusterSettings.For(settings.Config))
+        { Effects = settings.Effects };
         Operator = new ClusterOperator(World, Group);
         Nemesis = new ClusterNemesis(World, Operator);
         Clients = new ClusterClients(World, Group, Reference);
@@ -43,7 +45,9 @@ internal sealed class ClusterParts
     public List<ClusterReader> Readers { get; } = [];
 
     /// <summary>A hint for failure messages on how to diagnose a non-deterministic state machine.</summary>
-    public string Hint => $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, DeterminismCheck.Of<{Reference.Name}>(commands) can find the cause.";
+    public string Hint =>
+        $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, "
+        + $"DeterminismCheck.Of<{Reference.Name}>(commands) can find the cause.";
 
     /// <summary>Throws if the replicas have diverged or an unexpected fault was recorded.</summary>
     public void ThrowIfFailed()

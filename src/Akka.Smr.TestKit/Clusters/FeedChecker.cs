@@ -47,9 +47,11 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine refer
         while (after < _published.Count)
         {
             EventsPage? page = null;
-            Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () => $"{member} did not obtain the events after {after} in time");
+            Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () =>
+                $"{member} did not obtain the events after {after} in time");
             if (page!.Kind == EventsAnswer.Trimmed || page.Events.IsEmpty || (after != ReadEvents.FromOldest && page.First != after + 1))
-                throw new SimulationException($"{member} was asked for the events after {after}, but returned {page.Kind} starting at {page.First}.");
+                throw new SimulationException(
+                    $"{member} was asked for the events after {after}, but returned {page.Kind} starting at {page.First}.");
             var rest = page.Events;
             after = page.First - 1;
             for (var before = rest; EventBytes.TryRead(ref rest, out _, out _); before = rest)
@@ -58,12 +60,14 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine refer
     }
 
     private EventsPage Ask(string member, long after) =>
-        parts.World.RunUntil(parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.DefaultTimeout);
+        parts.World.RunUntil(
+            parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.DefaultTimeout);
 
     private void Compare(string source, long sequence, ReadOnlySpan<byte> read)
     {
         if (sequence > _published.Count || !read.SequenceEqual(_published[(int)sequence - 1]))
-            throw new SimulationException($"event {sequence} from {source} differs from the one that an unreplicated {reference.Name} published. {parts.Hint}");
+            throw new SimulationException(
+                $"event {sequence} from {source} differs from the one that an unreplicated {reference.Name} published. {parts.Hint}");
     }
 
     private void Await(Func<bool> condition, Func<string> failureMessage)

@@ -46,7 +46,8 @@ internal sealed class FinalVerification(ClusterParts parts)
     }
 
     private static bool Agree(List<GroupStatus> statuses) =>
-        statuses.TrueForAll(status => status.IsHealthy && status.AppliedIndex == status.LastLogIndex && status.AppliedIndex == statuses[0].AppliedIndex);
+        statuses.TrueForAll(
+            status => status.IsHealthy && status.AppliedIndex == status.LastLogIndex && status.AppliedIndex == statuses[0].AppliedIndex);
 
     private void AssertEqualDigests()
     {
@@ -55,16 +56,21 @@ internal sealed class FinalVerification(ClusterParts parts)
             throw parts.DivergenceError();
     }
 
-    private List<GroupStatus> Statuses() => [.. parts.Group.Members.Select(name => AskReplica<StatusReport>(name, GetStatus.Instance).Status)];
+    private List<GroupStatus> Statuses() =>
+        [.. parts.Group.Members.Select(name => AskReplica<StatusReport>(name, GetStatus.Instance).Status)];
 
-    private T AskReplica<T>(string node, object request) => _world.RunUntil(parts.Group.Replica(node).Ask<T>(request), ClusterParts.DefaultTimeout);
+    private T AskReplica<T>(string node, object request) =>
+        _world.RunUntil(parts.Group.Replica(node).Ask<T>(request), ClusterParts.DefaultTimeout);
 
     private string Describe()
     {
         var text = new StringBuilder();
         foreach (var status in Statuses())
         {
-            text.Append(CultureInfo.InvariantCulture, $"  {status.Node}: {status.Role} in term {status.Term}, applied {status.AppliedIndex} of {status.LastLogIndex}. {status.Fault}")
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"  {status.Node}: {status.Role} in term {status.Term}, applied {status.AppliedIndex} of {status.LastLogIndex}. "
+                + $"{status.Fault}")
                 .AppendLine();
         }
 

@@ -26,7 +26,8 @@ internal sealed class HistoryChecker
         (_parts, _reference, _model) = (parts, parts.Reference, model?.Start());
         _commands = parts.Clients.Calls.Where(static call => !call.IsQuery).ToDictionary(static call => call.Key);
         _queries = [.. parts.Clients.Calls.Where(static call => call.IsQuery && call.Outcome == Outcome.Done)];
-        _replies = new Queue<ClusterCall>(_commands.Values.Where(static call => call.Outcome == Outcome.Done).OrderBy(static call => call.ReturnedAt));
+        _replies = new Queue<ClusterCall>(
+            _commands.Values.Where(static call => call.Outcome == Outcome.Done).OrderBy(static call => call.ReturnedAt));
     }
 
     private string Expected => _model is null ? $"an unreplicated {_reference.Name}" : "the model";
@@ -118,7 +119,8 @@ internal sealed class HistoryChecker
         Agree(query.Answer, _model is not null ? _model(query.Message) : _reference.Ask(_reference.Encode(query.Message), position));
 
     private SimulationException Unexplained(ClusterCall query) => new(
-        $"{query.Message} was answered with {query.Answer}, which was not correct at any moment between invocation and reply, according to {Expected}.{Hint}");
+        $"{query.Message} was answered with {query.Answer}, which was not correct at any moment between invocation and reply, according to "
+        + $"{Expected}.{Hint}");
 
     /// <summary>
     /// True if the replies are equal as objects or as bytes; collections have no value equality. The text of a failure is not compared.
@@ -130,5 +132,6 @@ internal sealed class HistoryChecker
         return Equals(actual.Value, expected.Value) || Bytes(actual.Value).AsSpan().SequenceEqual(Bytes(expected.Value));
     }
 
-    private byte[] Bytes(object? reply) => UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
+    private byte[] Bytes(object? reply) =>
+        UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
 }

@@ -23,7 +23,9 @@ internal sealed class SeedRuns
         if (settings.Nodes is < 1 or > 9)
             throw new ArgumentException($"A simulated cluster must have 1 to 9 nodes, but Nodes is {settings.Nodes}.");
         if (script.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
-            throw new ArgumentException("The script of a simulated cluster must not be async: its time is virtual. Use cluster.Ask, RunFor and RunUntil, which block until they complete.");
+            throw new ArgumentException(
+                "The script of a simulated cluster must not be async: its time is virtual. "
+                + "Use cluster.Ask, RunFor and RunUntil, which block until they complete.");
         (_settings, _script, _test) = (settings, script, test);
     }
 
@@ -35,7 +37,9 @@ internal sealed class SeedRuns
         {
             first = ulong.TryParse(wanted, CultureInfo.InvariantCulture, out var seed)
                 ? seed
-                : throw new ArgumentException($"The environment variable {SeedVariable} is \"{wanted}\", which is not a valid seed. Set it to a non-negative integer, or unset it.");
+                : throw new ArgumentException(
+                    $"The environment variable {SeedVariable} is \"{wanted}\", which is not a valid seed. "
+                    + $"Set it to a non-negative integer, or unset it.");
             seeds = 1;
         }
 
@@ -43,7 +47,8 @@ internal sealed class SeedRuns
         if (_answered == 0)
         {
             throw new SimulationException(
-                $"No call to {Name} was answered under any of {seeds} seeds, so the test proves nothing. Call Ask, Send or StartClients in the script, and RunFor after StartClients.");
+                $"No call to {Name} was answered under any of {seeds} seeds, so the test proves nothing. "
+                + $"Call Ask, Send or StartClients in the script, and RunFor after StartClients.");
         }
 
         return new SimulatedClusterReport(seeds, _answered, _faults);

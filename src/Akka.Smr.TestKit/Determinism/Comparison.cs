@@ -8,19 +8,24 @@ namespace Akka.Smr.TestKit.Determinism;
 internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messages, Config? config)
 {
     private const string NotRepeatable =
-        "gives different results in two runs: it uses its own clock, random numbers or ids. Get them from Apply.UtcNow, Apply.ClusterTime, Apply.Random and Apply.NewGuid()";
+        "gives different results in two runs: it uses its own clock, random numbers or ids. "
+        + "Get them from Apply.UtcNow, Apply.ClusterTime, Apply.Random and Apply.NewGuid()";
 
     private const string Culture =
-        "depends on the culture of its thread: pass CultureInfo.InvariantCulture to ToString, Parse, ToUpper and string.Format, and a StringComparison to comparisons";
+        "depends on the culture of its thread: pass CultureInfo.InvariantCulture to ToString, Parse, ToUpper and string.Format, and a "
+        + "StringComparison to comparisons";
 
     private const string Restart =
-        "behaves differently after a restart: its Snapshot omits part of the state or the comparer of a collection, or it exposes the order of a HashSet or Dictionary";
+        "behaves differently after a restart: its Snapshot omits part of the state or the comparer of a collection, or it exposes the "
+        + "order of a HashSet or Dictionary";
 
     private const string Rollback =
-        "does not return to its earlier state after a restore: the restore function of Snapshot must replace the whole state and share no objects with the saved state";
+        "does not return to its earlier state after a restore: the restore function of Snapshot must replace the whole state and share no "
+        + "objects with the saved state";
 
     private const string Process =
-        "depends on the process that it runs in: on the hash codes of strings, which decide the order of ImmutableHashSet and ImmutableDictionary, or on static fields. Sort unordered collections";
+        "depends on the process that it runs in: on the hash codes of strings, which decide the order of ImmutableHashSet and "
+        + "ImmutableDictionary, or on static fields. Sort unordered collections";
 
     private const string Zone =
         "depends on the time zone of its node: take the time from Apply.UtcNow, and keep it as DateTimeOffset or in UTC";
@@ -54,7 +59,8 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
 
     private void Compare(Perturbation perturbation, string reason)
     {
-        if (FirstDifference(new PerturbedCopy(new InMemoryStateMachine(stateMachine, config), perturbation).Execute(_commands)) is not { } difference)
+        if (FirstDifference(
+            new PerturbedCopy(new InMemoryStateMachine(stateMachine, config), perturbation).Execute(_commands)) is not { } difference)
             return;
 
         // A coarse clock may have ticked by now. In that case the perturbation is not the cause.
@@ -72,7 +78,9 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
                 return (command, step);
         }
 
-        return command == _expected.Count ? null : throw new InvalidOperationException($"A copy of the state machine stopped after {command} of {_expected.Count} commands.");
+        return command == _expected.Count
+            ? null
+            : throw new InvalidOperationException($"A copy of the state machine stopped after {command} of {_expected.Count} commands.");
     }
 
     private DeterminismException DifferenceError((int Command, Step Step) difference, string reason)

@@ -54,7 +54,8 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
         catch (Exception error)
         {
             throw new ArgumentException(
-                $"{machine.Type.Name} cannot be created in another process: its constructor argument of type {argument?.GetType().Name} cannot be serialized as JSON. Pass plain values instead. {error.Message}", error);
+                $"{machine.Type.Name} cannot be created in another process: its constructor argument of type {argument?.GetType().Name} "
+                + $"cannot be serialized as JSON. Pass plain values instead. {error.Message}", error);
         }
     }
 

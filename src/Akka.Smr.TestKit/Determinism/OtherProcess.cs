@@ -70,7 +70,9 @@ internal sealed class OtherProcess : IDisposable
         catch (EndOfStreamException)
         {
             _process.WaitForExit();
-            throw new InvalidOperationException($"The child process that runs a copy of the state machine exited prematurely with exit code {_process.ExitCode}:\n{_standardError}");
+            throw new InvalidOperationException(
+                $"The child process that runs a copy of the state machine exited prematurely with exit code "
+                + $"{_process.ExitCode}:\n{_standardError}");
         }
     }
 
@@ -86,6 +88,7 @@ internal sealed class OtherProcess : IDisposable
         }
 
         throw new InvalidOperationException(
-            $"DeterminismCheck cannot start its child process: there is no *.runtimeconfig.json next to a *.deps.json in {AppContext.BaseDirectory}. Run it from a test project that was built, not published into a single file.");
+            $"DeterminismCheck cannot start its child process: there is no *.runtimeconfig.json next to a *.deps.json in "
+            + $"{AppContext.BaseDirectory}. Run it from a test project that was built, not published into a single file.");
     }
 }

@@ -15,7 +15,9 @@ internal sealed class PerturbedCopy(InMemoryStateMachine machine, Perturbation p
         for (var i = 0; i < commands.Count; i++)
         {
             var (outer, outerUi) = (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
-            CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = perturbation == Perturbation.OtherCulture ? Other : CultureInfo.InvariantCulture;
+            CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = perturbation == Perturbation.OtherCulture
+                ? Other
+                : CultureInfo.InvariantCulture;
             Step step;
             try
             {
@@ -59,8 +61,10 @@ internal sealed class PerturbedCopy(InMemoryStateMachine machine, Perturbation p
     private static CultureInfo OtherCulture()
     {
         var culture = (CultureInfo)(TryGetCulture("tr-TR") ?? CultureInfo.InvariantCulture).Clone();
-        culture.NumberFormat.NumberDecimalSeparator = culture.NumberFormat.CurrencyDecimalSeparator = culture.NumberFormat.PercentDecimalSeparator = ",";
-        culture.NumberFormat.NumberGroupSeparator = culture.NumberFormat.CurrencyGroupSeparator = culture.NumberFormat.PercentGroupSeparator = ".";
+        culture.NumberFormat.NumberDecimalSeparator = culture.NumberFormat.CurrencyDecimalSeparator =
+            culture.NumberFormat.PercentDecimalSeparator = ",";
+        culture.NumberFormat.NumberGroupSeparator = culture.NumberFormat.CurrencyGroupSeparator =
+            culture.NumberFormat.PercentGroupSeparator = ".";
         culture.NumberFormat.NegativeSign = "\u2212";
         culture.DateTimeFormat.ShortDatePattern = "d.MM.yyyy";
         culture.DateTimeFormat.DateSeparator = ".";

@@ -45,7 +45,9 @@ internal sealed class LocalNode : IDisposable
     /// <summary>Starts the replica.</summary>
     public void StartGroup(IEnumerable<LocalNode> members)
     {
-        var settings = GroupSettings.Create(_settings.Group, System.Settings.Config) with { Members = [.. members.Select(static member => member.Address)] };
+        var settings = GroupSettings.Create(
+            _settings.Group, System.Settings.Config) with
+        { Members = [.. members.Select(static member => member.Address)] };
         _group = Smr.Get(System).Start(settings, _settings.StateMachine!);
     }
 
@@ -82,7 +84,8 @@ internal sealed class LocalNode : IDisposable
 
     private InvalidOperationException NotRunning() => new($"{Name} is not running: call Restart first.");
 
-    private ActorSystem Create(int port) => ActorSystem.Create(SystemName, (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
+    private ActorSystem Create(int port) =>
+        ActorSystem.Create(SystemName, (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = OFF
           stdout-loglevel = OFF

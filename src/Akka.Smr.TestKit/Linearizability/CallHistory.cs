@@ -62,7 +62,9 @@ public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TS
             return Outcome != Outcome.Done || EqualityComparer<TOutput>.Default.Equals(output, Output);
         }
 
-        public override string ToString() => $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] {input} -> {(Outcome == Outcome.Done ? Output?.ToString() : Outcome.ToString())}";
+        public override string ToString() =>
+            $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] {input} -> "
+            + $"{(Outcome == Outcome.Done ? Output?.ToString() : Outcome.ToString())}";
     }
 
     /// <summary>The former name of <see cref="Check"/>.</summary>

@@ -59,7 +59,8 @@ internal sealed class OrderSearch<TState>
             if (current is { IsInvocation: true })
             {
                 var with = Toggle(set, current.Call);
-                if (current.At < limit && current.Call.Allows(state, out var next) && !CanSkip(current, state, next) && _tried.Add((with.First, with.Second, next)))
+                if (current.At < limit && current.Call.Allows(state, out var next) && !CanSkip(current, state, next)
+                    && _tried.Add((with.First, with.Second, next)))
                 {
                     _taken.Push((current, state, limit, _run));
                     _run = current.Return is null ? _run + 1 : 0;
@@ -97,7 +98,8 @@ internal sealed class OrderSearch<TState>
     /// it is observed. Also true if the run of such calls would exceed this search's limit.
     /// </summary>
     private bool CanSkip(Event invoked, TState state, TState next) =>
-        (invoked.Return is null && (_run == _maxUnknownRun || EqualityComparer<TState>.Default.Equals(next, state))) || (invoked.Call.IsBlind && _run > 0);
+        (invoked.Return is null && (_run == _maxUnknownRun || EqualityComparer<TState>.Default.Equals(next, state)))
+            || (invoked.Call.IsBlind && _run > 0);
 
     private static Event Link(List<Event> events)
     {

@@ -115,7 +115,8 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
             return;
         _wrongThreadError = new SimulationException(string.Create(
             CultureInfo.InvariantCulture,
-            $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created it:\n{Environment.StackTrace}"));
+            $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created "
+            + $"it:\n{Environment.StackTrace}"));
         throw _wrongThreadError;
     }
 
@@ -133,7 +134,8 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     {
         Steps++;
         if (++_stepsThisInstant > MaxStepsPerInstant)
-            throw new SimulationException($"More than {MaxStepsPerInstant} steps ran without virtual time advancing, which indicates a livelock.");
+            throw new SimulationException(
+                $"More than {MaxStepsPerInstant} steps ran without virtual time advancing, which indicates a livelock.");
     }
 
     private void MoveTo(long time)
@@ -149,7 +151,8 @@ internal readonly record struct Turn(Incarnation Owner, IRunnable Work, ulong Pr
 /// <summary>The priority of a ready turn. The sequence number only breaks ties.</summary>
 internal readonly record struct SchedulingPriority(ulong Drawn, long Sequence) : IComparable<SchedulingPriority>
 {
-    public int CompareTo(SchedulingPriority other) => Drawn != other.Drawn ? Drawn.CompareTo(other.Drawn) : Sequence.CompareTo(other.Sequence);
+    public int CompareTo(SchedulingPriority other) =>
+        Drawn != other.Drawn ? Drawn.CompareTo(other.Drawn) : Sequence.CompareTo(other.Sequence);
 }
 
 /// <summary>The due time of an event. The sequence number keeps events with equal times in scheduling order.</summary>

@@ -30,7 +30,8 @@ internal sealed class Incarnation(SimulatedNode node, EventLoop loop, int number
     public bool IsStarting => _starting == this;
 
     public static Incarnation Starting =>
-        _starting ?? throw new InvalidOperationException("This simulation component can be used only in an actor system created by SimulatedNode.Start.");
+        _starting ?? throw new InvalidOperationException(
+            "This simulation component can be used only in an actor system created by SimulatedNode.Start.");
 
     public static bool IsAnyStarting => _starting is not null;
 

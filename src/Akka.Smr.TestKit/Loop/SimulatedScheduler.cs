@@ -7,7 +7,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>The scheduler of a simulated system. Its timers run in the loop and follow the node's own clocks.</summary>
-internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, ISimulatedScheduler
+internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log)
+    : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, ISimulatedScheduler
 {
     public Incarnation Process { get; } = Incarnation.Starting;
 
@@ -24,21 +25,25 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : S
         ? scheduler.Process
         : throw new InvalidOperationException($"{system.Name} is not an actor system of a simulated world.");
 
-    protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+    protected override void InternalScheduleTellOnce(
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Once(delay, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Repeatedly(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Once(delay, LoopTaskScheduler.KeepInLoop(action), cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+        Once(delay, LoopTaskScheduler.KeepInLoop(action), cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) => Once(delay, action.Run, cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
+        Once(delay, action.Run, cancelable);
 
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
         Repeatedly(initialDelay, interval, action, cancelable);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Repeatedly(initialDelay, interval, action.Run, cancelable);
 
     private void Once(TimeSpan delay, Action action, ICancelable? cancelable)
@@ -61,7 +66,8 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : S
 }
 
 /// <summary>A timer of a node, due according to the node's own monotonic clock.</summary>
-internal sealed class SimulatedTimer(Incarnation owner, long deadline, Action action, ICancelable? cancelable) : LoopEvent(TraceKind.Timer, owner)
+internal sealed class SimulatedTimer(Incarnation owner, long deadline, Action action, ICancelable? cancelable)
+    : LoopEvent(TraceKind.Timer, owner)
 {
     public long Deadline => deadline;
 

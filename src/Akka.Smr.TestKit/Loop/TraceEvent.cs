@@ -24,7 +24,9 @@ internal enum TraceKind
 /// </summary>
 internal readonly struct TraceEvent(long time, TraceKind kind, uint node, string nodeName, ulong detail, string what, Type? message)
 {
-    public ulong Identity { get; } = kind == TraceKind.Log ? 0 : StableHash.Add(StableHash.Add((ulong)time, ((ulong)kind << 32) | node), detail);
+    public ulong Identity { get; } = kind == TraceKind.Log
+        ? 0
+        : StableHash.Add(StableHash.Add((ulong)time, ((ulong)kind << 32) | node), detail);
 
     /// <summary>True if the event is included when traces are compared.</summary>
     public bool IsCompared => Identity != 0;

@@ -9,7 +9,13 @@ internal sealed class Connection
 {
     private readonly TaskCompletionSource<AssociationHandle> _opened = new();
 
-    public Connection(EventLoop loop, SimulatedNetwork network, SimulatedTransport client, SimulatedNode server, SimulatedEndpoint endpoint, Address remote)
+    public Connection(
+        EventLoop loop,
+        SimulatedNetwork network,
+        SimulatedTransport client,
+        SimulatedNode server,
+        SimulatedEndpoint endpoint,
+        Address remote)
     {
         (Loop, Network, Endpoint) = (loop, network, endpoint);
         Number = network.Register(this);

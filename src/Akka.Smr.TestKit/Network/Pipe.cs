@@ -239,7 +239,8 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     private void AwaitTimeout()
     {
         var stall = _stalls;
-        Loop.At(Loop.Now + connection.Network.RetransmissionTimeout.Ticks, new Callback(TraceKind.Close, null, "retransmission timeout", (ulong)connection.Number, () =>
+        Loop.At(Loop.Now + connection.Network.RetransmissionTimeout.Ticks,
+            new Callback(TraceKind.Close, null, "retransmission timeout", (ulong)connection.Number, () =>
         {
             if (_stalled && _stalls == stall)
                 Source.Abort("the peer does not answer");

@@ -52,7 +52,8 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
             return FailAt(loop.Now, $"There is no route to {endpoint}.");
 
         var connection = new Connection(loop, network, this, machine, endpoint, remoteAddress);
-        loop.At(loop.Now + _connectTimeout.Ticks, new Callback(TraceKind.Close, Process, "connection timeout", (ulong)connection.Number, () =>
+        loop.At(
+            loop.Now + _connectTimeout.Ticks, new Callback(TraceKind.Close, Process, "connection timeout", (ulong)connection.Number, () =>
         {
             if (!connection.Client.IsOpen)
                 connection.Client.Abort($"{endpoint} did not answer within {_connectTimeout}");
@@ -80,7 +81,9 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
     private Task<AssociationHandle> FailAt(long time, string cause)
     {
         var failure = new TaskCompletionSource<AssociationHandle>();
-        Process.Loop.At(time, new Callback(TraceKind.Close, Process, "no connection", 0, () => failure.TrySetException(new InvalidAssociationException(cause))));
+        Process.Loop.At(
+            time, new Callback(
+                TraceKind.Close, Process, "no connection", 0, () => failure.TrySetException(new InvalidAssociationException(cause))));
         return failure.Task;
     }
 

@@ -70,6 +70,7 @@ internal sealed record ExecutedCommand(Entry Entry, string Session, long Sequenc
         (entry.Kind == EntryKind.SessionCommand || entry.Kind.Unchecked == EntryKind.VettedSessionCommand)
         && SessionCommand.TryDecode(entry.Payload, out var command)
             ? new ExecutedCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, command.Body)
-            : new ExecutedCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer)
+            : new ExecutedCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer
+                && EffectResult.TryDecode(entry.Payload, out var answer)
                 ? answer.Command : entry.Payload);
 }

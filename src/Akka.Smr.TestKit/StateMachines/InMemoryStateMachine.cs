@@ -39,7 +39,8 @@ internal sealed class InMemoryStateMachine
     }
 
     /// <summary>Starts an actor system that only provides serializers.</summary>
-    public static ActorSystem StartSystem(SimulatedWorld world, Config? config) => world.AddNode("alone", Quiet.WithFallback(config ?? Config.Empty)).Start();
+    public static ActorSystem StartSystem(SimulatedWorld world, Config? config) =>
+        world.AddNode("alone", Quiet.WithFallback(config ?? Config.Empty)).Start();
 
     /// <summary>The actor system whose serializers the state machine uses.</summary>
     public ActorSystem System { get; }
@@ -61,11 +62,13 @@ internal sealed class InMemoryStateMachine
         ArgumentNullException.ThrowIfNull(message);
         var type = message.GetType();
         return Versions.Newest.Definition.Handlers.Find(type)?.IsQuery ?? throw new ArgumentException(
-            $"{Name} has no handler for {type.Name}. Declare Command<{type.Name}>(...) or Query<{type.Name}>(...) in the constructor of {Name}, or do not send this message.");
+            $"{Name} has no handler for {type.Name}. Declare Command<{type.Name}>(...) or Query<{type.Name}>(...) in the constructor of "
+            + $"{Name}, or do not send this message.");
     }
 
     /// <summary>Serializes a message as a client of the group would.</summary>
-    public byte[] Encode(object message) => UserPayload.Encode(System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+    public byte[] Encode(object message) =>
+        UserPayload.Encode(System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
     /// <summary>Switches to the given version if it is later than the active one.</summary>
     public void SwitchTo(int version)
@@ -86,7 +89,9 @@ internal sealed class InMemoryStateMachine
         else if (entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer))
         {
             body = Versions.ScheduledWork.CompleteEffect(answer)
-                ?? throw new SimulationException($"{Name} received a result for effect {answer.EffectId} at index {entry.Index} of the log, but that effect was already answered or never requested.");
+                ?? throw new SimulationException(
+                    $"{Name} received a result for effect {answer.EffectId} at index {entry.Index} of the log, but that effect was already "
+                    + $"answered or never requested.");
         }
 
         var commands = Versions.Current.Commands;
@@ -189,8 +194,10 @@ internal sealed class InMemoryStateMachine
         _versions = _world.RunUntil(factory.Ask<object>("make"), TimeSpan.FromSeconds(10)) switch
         {
             StateMachineVersions made => made,
-            Exception thrown => throw new InvalidOperationException($"The state machine {Name} cannot be created: {thrown.Message}", thrown),
-            var other => throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
+            Exception thrown =>
+                throw new InvalidOperationException($"The state machine {Name} cannot be created: {thrown.Message}", thrown),
+            var other =>
+                throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
         };
         _versions.ScheduledWork.Load(scheduledWork.WrittenMemory);
     }
@@ -210,7 +217,9 @@ internal sealed class InMemoryStateMachine
             try
             {
                 var made = props.NewActor();
-                requester.Tell(made is StateMachineBase machine ? new StateMachineVersions(machine, Context.System.Serialization, static older => older.NewActor()) : made);
+                requester.Tell(made is StateMachineBase machine
+                    ? new StateMachineVersions(machine, Context.System.Serialization, static older => older.NewActor())
+                    : made);
             }
             catch (Exception thrown)
             {

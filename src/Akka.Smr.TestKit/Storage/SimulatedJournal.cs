@@ -21,7 +21,8 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 
     private DiskRows Rows => _calls.Disk.Journal.Rows;
 
-    public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         // A restarted actor must see what its earlier instance is still writing, whether that succeeds or fails.
         if (_inFlight.FindLast(write => write.PersistenceId == persistenceId).Waiting is { } waiting)
@@ -58,7 +59,8 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         }
     }
 
-    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var rows = new List<RowChange>();
         var results = ImmutableArray.CreateBuilder<Exception?>();

@@ -36,9 +36,11 @@ internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) => Delete(
         metadata.PersistenceId,
         string.Create(CultureInfo.InvariantCulture, $"delete {metadata.PersistenceId}@{metadata.SequenceNr}"),
-        found => found.SequenceNr == metadata.SequenceNr && (metadata.Timestamp == DateTime.MinValue || found.Timestamp <= metadata.Timestamp));
+        found =>
+            found.SequenceNr == metadata.SequenceNr && (metadata.Timestamp == DateTime.MinValue || found.Timestamp <= metadata.Timestamp));
 
-    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => Delete(
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
+        Delete(
         persistenceId,
         string.Create(CultureInfo.InvariantCulture, $"delete {persistenceId}@{criteria.MinSequenceNr}..{criteria.MaxSequenceNr}"),
         found => Matches(criteria, found));

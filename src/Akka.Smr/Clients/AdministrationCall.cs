@@ -25,7 +25,12 @@ internal sealed class AdministrationCall : ReplicaCall
     private int _hops;
     private int _refusals;
 
-    public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> leaderCandidates, ReplicaRefs replicas)
+    public AdministrationCall(
+        AdministrationRequest request,
+        GroupSettings settings,
+        IReadOnlyList<string> addresses,
+        IReadOnlyList<string> leaderCandidates,
+        ReplicaRefs replicas)
         : base(request.Caller, settings, addresses)
     {
         _request = request;
@@ -36,7 +41,12 @@ internal sealed class AdministrationCall : ReplicaCall
     /// <summary>
     /// Creates the actor for a request. The first address is tried first, and the leader is looked for among the candidates.
     /// </summary>
-    public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> leaderCandidates, ReplicaRefs replicas) =>
+    public static Props Props(
+        AdministrationRequest request,
+        GroupSettings settings,
+        IReadOnlyList<string> addresses,
+        IReadOnlyList<string> leaderCandidates,
+        ReplicaRefs replicas) =>
         Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, leaderCandidates, replicas));
 
     protected override void PreStart()
@@ -78,7 +88,10 @@ internal sealed class AdministrationCall : ReplicaCall
 
     protected override SmrResult<object?> Unanswered(string detail) => _request.IsReadOnly
         ? Results.Rejected(SmrRejection.Unavailable, detail)
-        : Results.Unknown(UnknownReason.TimedOut, $"{detail} The change may have been applied, or may still be. Check the members and the leader in the group's status to find out.");
+        : Results.Unknown(
+            UnknownReason.TimedOut,
+            $"{detail} The change may have been applied, or may still be. "
+            + $"Check the members and the leader in the group's status to find out.");
 
     private void StartAttempt()
     {

@@ -15,7 +15,8 @@ internal static class BackupWriter
     /// Writes the file and returns the last index in the backup. Each part is requested by its cursor, from the node that delivered the
     /// previous part.
     /// </summary>
-    public static async Task<long> Write(string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
+    public static async Task<long> Write(
+        string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
     {
         var unfinished = $"{file}.part";
         ReadOnlyMemory<byte> startCursor = default;
@@ -44,7 +45,11 @@ internal static class BackupWriter
         }
     }
 
-    private static async Task<long> WriteOnce(string file, ReadOnlyMemory<byte> startCursor, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
+    private static async Task<long> WriteOnce(
+        string file,
+        ReadOnlyMemory<byte> startCursor,
+        Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart,
+        CancellationToken cancellationToken)
     {
         var stream = File.Create(file);
         await using (stream.ConfigureAwait(false))

@@ -67,7 +67,8 @@ internal sealed partial class GroupProxy
             QueueOf(request).Enqueue(request);
     }
 
-    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
+    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) =>
+        UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
     private void OnServed(InflightBatch inflight, ReplyBatch batch, TimeSpan now)
     {
@@ -167,7 +168,9 @@ internal sealed partial class GroupProxy
 
     private void OpenSession(TimeSpan now)
     {
-        _opening = new PendingRequest(++_lastArrival, now + _settings.RequestTimeout, message: null, MessageKind.Command, caller: null) { Kind = RequestKind.Opening };
+        _opening = new PendingRequest(++_lastArrival, now + _settings.RequestTimeout, message: null, MessageKind.Command,
+            caller: null)
+        { Kind = RequestKind.Opening };
         _pending.Add(_opening);
         _commands.Enqueue(_opening);
     }

@@ -59,11 +59,14 @@ internal sealed partial class GroupProxy
 
             var batch = queue.TakeBatch(_settings.MaxBatchRequests, _settings.MaxBatchBytes);
             var inflight = _inflight.Send(queue, target, batch, now + ReplyTimeoutOf(queue));
-            var requests = inflight.Attempts.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
+            var requests = inflight.Attempts.ConvertAll(
+                static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
             _metrics.BatchSent();
             _batcher.Tell(
                 replica,
-                queue.Consistency is { } consistency ? new QueryBatch(consistency, requests) { AnswerImmediately = queue == _immediateQueries } : new CommandBatch(requests) { Spans = SpansOf(inflight) },
+                queue.Consistency is { } consistency
+                    ? new QueryBatch(consistency, requests) { AnswerImmediately = queue == _immediateQueries }
+                    : new CommandBatch(requests) { Spans = SpansOf(inflight) },
                 Self);
         }
     }

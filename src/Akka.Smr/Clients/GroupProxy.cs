@@ -65,7 +65,8 @@ internal sealed partial class GroupProxy : UntypedActor
     }
 
     /// <summary>Creates the proxy of a group, with this node's replica if it has one.</summary>
-    public static Props Props(GroupSettings settings, IActorRef? localReplica) => Props(settings, localReplica, resolve: null, random: null);
+    public static Props Props(GroupSettings settings, IActorRef? localReplica) =>
+        Props(settings, localReplica, resolve: null, random: null);
 
     /// <summary>Creates a proxy with custom functions for resolving replicas and for drawing a random number below a bound.</summary>
     public static Props Props(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random) =>
@@ -137,7 +138,9 @@ internal sealed partial class GroupProxy : UntypedActor
                     request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
                 break;
             case HistoricalQueryRequest request:
-                Context.ActorOnSameDispatcher(HistoricalQueryCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.FormatVersion));
+                Context.ActorOnSameDispatcher(
+                    HistoricalQueryCall.Props(
+                        request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.FormatVersion));
                 break;
             case LongPollRequest request:
                 _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
@@ -174,9 +177,15 @@ internal sealed partial class GroupProxy : UntypedActor
         if (request.Message is null)
             Refuse(caller, SmrRejection.NotHandled, "The request contains no message.");
         else if (_shutdown.HasStarted)
-            Refuse(caller, SmrRejection.NodeLeaving, "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
+            Refuse(
+                caller,
+                SmrRejection.NodeLeaving,
+                "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
         else if (_pending.IsFull)
-            Refuse(caller, SmrRejection.Overloaded, $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. Retry later or raise max-pending-requests.", _settings.RetryInterval);
+            Refuse(
+                caller, SmrRejection.Overloaded,
+                $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
+                + $"Retry later or raise max-pending-requests.", _settings.RetryInterval);
         else if (ValidateSession(request) is { } fault)
             Refuse(caller, SmrRejection.InvalidSession, fault);
         else
@@ -209,7 +218,9 @@ internal sealed partial class GroupProxy : UntypedActor
                 SessionName = Encoding.UTF8.GetBytes(command.Session ?? ""),
                 Sequence = command.Sequence,
             },
-            IdempotentCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller) { Kind = RequestKind.Idempotent },
+            IdempotentCommand command => new PendingRequest(
+                ++_lastArrival, deadline, command.Message, MessageKind.Command, caller)
+            { Kind = RequestKind.Idempotent },
             SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
             {
                 Consistency = Enum.IsDefined(query.Consistency) ? query.Consistency : _settings.Read,
@@ -232,7 +243,8 @@ internal sealed partial class GroupProxy : UntypedActor
         if (request.SessionName.IsEmpty)
             return "The session name must not be empty.";
         return request.SessionName.Length > _settings.Sessions.MaxNameBytes
-            ? $"The session's name has {request.SessionName.Length} bytes, but the limit is {_settings.Sessions.MaxNameBytes}; see sessions.max-name-bytes."
+            ? $"The session's name has {request.SessionName.Length} bytes, but the limit is {_settings.Sessions.MaxNameBytes}; see "
+                + $"sessions.max-name-bytes."
             : null;
     }
 
@@ -280,7 +292,8 @@ internal sealed partial class GroupProxy : UntypedActor
         byte[] bytes;
         try
         {
-            bytes = UserPayload.EncodeAfter(request.SessionHeaderBytes, Context.System.Serialization, message, PayloadUse.Request, formatVersion);
+            bytes = UserPayload.EncodeAfter(
+                request.SessionHeaderBytes, Context.System.Serialization, message, PayloadUse.Request, formatVersion);
         }
         catch (Exception exception)
         {
@@ -299,7 +312,9 @@ internal sealed partial class GroupProxy : UntypedActor
         if (!_pending.TryReserve(request, length))
         {
             Finish(request, Results.Rejected(
-                SmrRejection.Overloaded, $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. Retry later or raise max-pending-bytes.",
+                SmrRejection.Overloaded,
+                $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "
+                + $"Retry later or raise max-pending-bytes.",
                 _routing.LeaderName, _settings.RetryInterval));
             return false;
         }
@@ -348,6 +363,7 @@ internal sealed partial class GroupProxy : UntypedActor
         _metrics.Pending = _pending.Count;
         SmrTracing.EndRequest(request.Activity, result.Outcome, result.Index);
         if (request.Kind != RequestKind.Opening)
-            _metrics.RequestCompleted(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, Now - (request.Deadline - _settings.RequestTimeout));
+            _metrics.RequestCompleted(
+                request.Kind == RequestKind.Query, result.Outcome, result.Rejection, Now - (request.Deadline - _settings.RequestTimeout));
     }
 }

@@ -30,7 +30,12 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     private SmrRejection _reason = SmrRejection.Unavailable;
     private string _fault = "";
 
-    public HistoricalQueryCall(HistoricalQueryRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion formatVersion)
+    public HistoricalQueryCall(
+        HistoricalQueryRequest request,
+        GroupSettings settings,
+        IReadOnlyList<string> addresses,
+        ReplicaRefs replicas,
+        PayloadFormatVersion formatVersion)
         : base(request.Caller, settings, addresses)
     {
         (_request, _replicas, _formatVersion) = (request, replicas, formatVersion);
@@ -38,14 +43,22 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     }
 
     /// <summary>Creates the actor for a request. The first address is tried first.</summary>
-    public static Props Props(HistoricalQueryRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion formatVersion) =>
+    public static Props Props(
+        HistoricalQueryRequest request,
+        GroupSettings settings,
+        IReadOnlyList<string> addresses,
+        ReplicaRefs replicas,
+        PayloadFormatVersion formatVersion) =>
         Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, formatVersion));
 
     protected override void PreStart()
     {
         if (_request.At.Time > Context.System.Scheduler.Now)
         {
-            Finish(Results.Rejected(SmrRejection.StateTooOld, $"Cannot query the state at {_request.At.Time.Value.UtcDateTime:O}: that time lies in the future."));
+            Finish(
+                Results.Rejected(
+                    SmrRejection.StateTooOld,
+                    $"Cannot query the state at {_request.At.Time.Value.UtcDateTime:O}: that time lies in the future."));
             return;
         }
 
@@ -55,7 +68,8 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         }
         catch (Exception exception)
         {
-            Finish(Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {exception.Message}"));
+            Finish(
+                Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {exception.Message}"));
             return;
         }
 
@@ -142,10 +156,13 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     }
 
     private void GiveUp() => Finish(_oldestIndex is { } first
-        ? Results.Rejected(SmrRejection.StateGone, $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with { Index = first }
+        ? Results.Rejected(SmrRejection.StateGone,
+            $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with
+        { Index = first }
         : Results.Rejected(_reason, $"No replica answered the query on {_request.At}. {_fault}".TrimEnd()));
 
-    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
+    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) =>
+        UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
     private sealed record Next : ILocalMessage
     {

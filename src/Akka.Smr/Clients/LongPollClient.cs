@@ -35,7 +35,8 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
             poll.Request.Caller.Answer(Results.Rejected(SmrRejection.NodeLeaving, "The proxy stopped before an answer came."));
     }
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -85,7 +86,9 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
         var replicas = poll.Replicas;
         if (replicas.Count == 0 || Now >= poll.Deadline)
         {
-            Complete(poll, Results.Rejected(SmrRejection.Unavailable, $"No replica of the group \"{settings.Name}\" can {poll.Request.Purpose} at the moment."));
+            Complete(
+                poll, Results.Rejected(
+                    SmrRejection.Unavailable, $"No replica of the group \"{settings.Name}\" can {poll.Request.Purpose} at the moment."));
             return;
         }
 

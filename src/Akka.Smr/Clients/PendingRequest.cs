@@ -72,7 +72,8 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public long Sequence { get; set; }
 
     /// <summary>The size of the session header that precedes the body.</summary>
-    public int SessionHeaderBytes => Kind is RequestKind.Query or RequestKind.Idempotent ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
+    public int SessionHeaderBytes =>
+        Kind is RequestKind.Query or RequestKind.Idempotent ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
 
     /// <summary>The serialized user message.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }

@@ -6,8 +6,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Requests to a group's proxy that complete a <see cref="RequestCompletion"/> instead of replying to a sender, and support for actors that forward
-/// users' requests to proxies. Each caller is completed exactly once.
+/// Requests to a group's proxy that complete a <see cref="RequestCompletion"/> instead of replying to a sender, and support for actors that
+/// forward users' requests to proxies. Each caller is completed exactly once.
 /// </summary>
 [ExtensionApi]
 internal static class ProxyApi
@@ -18,7 +18,8 @@ internal static class ProxyApi
     /// <param name="intent">The expected kind of message, or <see cref="MessageKind.None"/> for either.</param>
     /// <param name="caller">Receives the result.</param>
     /// <param name="span">The parent of the request's span, if it is not the current activity.</param>
-    public static void Submit(this IActorRef proxy, object message, MessageKind intent, RequestCompletion caller, ActivityContext span = default)
+    public static void Submit(
+        this IActorRef proxy, object message, MessageKind intent, RequestCompletion caller, ActivityContext span = default)
     {
         var request = new ClientRequest(message, intent, caller);
         proxy.Tell(span == default ? request : new TracedMessage(request, span), ActorRefs.NoSender);

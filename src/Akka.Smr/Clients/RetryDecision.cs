@@ -29,7 +29,12 @@ internal static class RetryDecision
     /// Evaluates the reply to an attempt that has already been removed from the request's open attempts. <paramref name="result"/> is set
     /// for <see cref="NextStep.Finish"/>.
     /// </summary>
-    public static NextStep Decide(PendingRequest request, in Reply reply, ReplyBatch batch, Func<ReadOnlyMemory<byte>, Type?, object?> decode, out SmrResult<object?> result)
+    public static NextStep Decide(
+        PendingRequest request,
+        in Reply reply,
+        ReplyBatch batch,
+        Func<ReadOnlyMemory<byte>, Type?, object?> decode,
+        out SmrResult<object?> result)
     {
         result = default;
         switch (reply.Kind)
@@ -37,7 +42,9 @@ internal static class RetryDecision
             case ReplyKind.Done or ReplyKind.Failed when request.Bound is { } bound && reply.At.Index.Value < bound.Index:
                 // The leader confirmed this state after the query was sent, so any index from an earlier result would be covered by it.
                 result = Results.Rejected(
-                    SmrRejection.StateTooOld, $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}. The index cannot come from a result of this group.", batch.LeaderName);
+                    SmrRejection.StateTooOld,
+                    $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}. "
+                    + $"The index cannot come from a result of this group.", batch.LeaderName);
                 return NextStep.Finish;
             case ReplyKind.TooOld:
                 return NextStep.Retry;
@@ -51,7 +58,8 @@ internal static class RetryDecision
                 result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply));
                 return NextStep.Finish;
             case ReplyKind.Refused when reply.Reason == RefusalReason.TooLarge:
-                result = RejectUnlessInDoubt(request, SmrRejection.TooLarge, "The command exceeds the group's size limit; see max-command-bytes.", batch);
+                result = RejectUnlessInDoubt(
+                    request, SmrRejection.TooLarge, "The command exceeds the group's size limit; see max-command-bytes.", batch);
                 return NextStep.Finish;
             case ReplyKind.Refused:
                 request.LastRefusal = reply.Reason;
@@ -61,22 +69,34 @@ internal static class RetryDecision
             case ReplyKind.SessionExpired when request.Kind == RequestKind.OwnSession && !request.InDoubt:
                 return NextStep.RetryInNewSession;
             case ReplyKind.SessionExpired:
-                result = Results.Unknown(UnknownReason.SessionExpired, "The command's session has expired, so it is unknown whether the command was applied.");
+                result = Results.Unknown(
+                    UnknownReason.SessionExpired, "The command's session has expired, so it is unknown whether the command was applied.");
                 return NextStep.Finish;
             case ReplyKind.StaleSequence:
-                result = Results.Unknown(UnknownReason.StaleSequence, "The session has advanced past the command's sequence number, so it is unknown whether the command was applied.");
+                result = Results.Unknown(
+                    UnknownReason.StaleSequence,
+                    "The session has advanced past the command's sequence number, so it is unknown whether the command was applied.");
                 return NextStep.Finish;
             case ReplyKind.OutsideWindow when request.Kind == RequestKind.OwnSession && !request.InDoubt:
                 // The group has since agreed on a narrower window.
                 return NextStep.RetryInNewSession;
             case ReplyKind.OutsideWindow:
-                result = RejectUnlessInDoubt(request, SmrRejection.InvalidSession, "The command's sequence number is beyond the session's window; see sessions.window-commands.", batch);
+                result = RejectUnlessInDoubt(
+                    request,
+                    SmrRejection.InvalidSession,
+                    "The command's sequence number is beyond the session's window; see sessions.window-commands.",
+                    batch);
                 return NextStep.Finish;
             case ReplyKind.SessionTableFull:
-                result = RejectUnlessInDoubt(request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
+                result = RejectUnlessInDoubt(
+                    request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
                 return NextStep.Finish;
             case ReplyKind.Invalid:
-                result = RejectUnlessInDoubt(request, reply.IsUnsupportedByMember && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled, Text(reply), batch);
+                result = RejectUnlessInDoubt(
+                    request,
+                    reply.IsUnsupportedByMember && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled,
+                    Text(reply),
+                    batch);
                 return NextStep.Finish;
             default:
                 // The outcome is unknown. A reply kind that this version does not know is treated the same way.
@@ -89,17 +109,24 @@ internal static class RetryDecision
     public static SmrResult<object?> TimedOut(PendingRequest request, bool hasLeader, string? leader, TimeSpan retryAfter)
     {
         if (request.InDoubt)
-            return Results.Unknown(UnknownReason.TimedOut, "The command was sent, but no reply arrived in time. It may have been applied, or may still be.");
+            return Results.Unknown(
+                UnknownReason.TimedOut, "The command was sent, but no reply arrived in time. It may have been applied, or may still be.");
         return request.LastRefusal switch
         {
             RefusalReason.Overloaded => Results.Rejected(
                 SmrRejection.Overloaded, Overloaded(request), leader, request.RetryAfter > TimeSpan.Zero ? request.RetryAfter : retryAfter),
             RefusalReason.StorageStalled or RefusalReason.Halted =>
-                Results.Rejected(SmrRejection.Unavailable, $"The last replica that was tried is unhealthy. {request.Fault}".TrimEnd(), leader),
+                Results.Rejected(
+                    SmrRejection.Unavailable, $"The last replica that was tried is unhealthy. {request.Fault}".TrimEnd(), leader),
             _ when request is { Bound: { } bound, WasSent: true } =>
-                Results.Rejected(SmrRejection.StateTooOld, $"No replica answered in time with a state that {bound}. {request.Fault}".TrimEnd(), leader),
+                Results.Rejected(
+                    SmrRejection.StateTooOld, $"No replica answered in time with a state that {bound}. {request.Fault}".TrimEnd(), leader),
             _ when hasLeader && !request.WasSent =>
-                Results.Rejected(SmrRejection.Overloaded, "The request was never sent: it timed out while queued after too many other requests.", leader, retryAfter),
+                Results.Rejected(
+                    SmrRejection.Overloaded,
+                    "The request was never sent: it timed out while queued after too many other requests.",
+                    leader,
+                    retryAfter),
             _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault}".TrimEnd(), leader),
         };
     }
@@ -120,17 +147,23 @@ internal static class RetryDecision
         }
         catch (Exception unreadable)
         {
-            return Results.Unknown(UnknownReason.UnreadableReply, $"It was done, but its reply can't be read on this node: {unreadable.Message}");
+            return Results.Unknown(
+                UnknownReason.UnreadableReply, $"It was done, but its reply can't be read on this node: {unreadable.Message}");
         }
     }
 
     // A leader can report a fault and keep running: its snapshots fail, so its log cannot be compacted.
     private static string Overloaded(PendingRequest request) =>
-        string.IsNullOrEmpty(request.Fault) ? "The group is overloaded." : $"The group is overloaded. Its leader's log may be full, because its last snapshot failed: {request.Fault}";
+        string.IsNullOrEmpty(request.Fault)
+            ? "The group is overloaded."
+            : $"The group is overloaded. Its leader's log may be full, because its last snapshot failed: {request.Fault}";
 
     private static SmrResult<object?> RejectUnlessInDoubt(PendingRequest request, SmrRejection reason, string detail, ReplyBatch batch) =>
         request.InDoubt
-            ? Results.Unknown(UnknownReason.TimedOut, $"The command was sent more than once, and one attempt got no reply, so its outcome is unknown. The last reply was: {detail}")
+            ? Results.Unknown(
+                UnknownReason.TimedOut,
+                $"The command was sent more than once, and one attempt got no reply, so its outcome is unknown. "
+                + $"The last reply was: {detail}")
             : Results.Rejected(reason, detail, batch.LeaderName, batch.RetryAfter);
 
     /// <summary>

@@ -85,7 +85,8 @@ public sealed partial class SmrClient
     internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(string subscription = "")
     {
         var page = await LongPoll<EventsPage>(
-            caller => new EventsRequest(Protocol.Messages.ReadEvents.FromOldest, caller) { IsImmediate = true, Subscription = subscription },
+            caller =>
+                new EventsRequest(Protocol.Messages.ReadEvents.FromOldest, caller) { IsImmediate = true, Subscription = subscription },
             CancellationToken.None).ConfigureAwait(false);
         return (page.First, page.Kind == EventsAnswer.NotSubscribed);
     }
@@ -111,10 +112,12 @@ public sealed partial class SmrClient
         cancellationToken.ThrowIfCancellationRequested();
         return result.IsDone
             ? result.Value!
-            : throw new SmrRejectedException(result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.NodeLeaving, result.Detail ?? "");
+            : throw new SmrRejectedException(
+                result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.NodeLeaving, result.Detail ?? "");
     }
 
-    private Task<SmrResult<long>> ExecuteFeedCommand(FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
+    private Task<SmrResult<long>> ExecuteFeedCommand(
+        FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         return Ask<long>(new FeedCommand(action, subscription, sequence), MessageKind.Command, cancellationToken);

@@ -33,7 +33,8 @@ public sealed partial class SmrClient
         System = system;
         var ended = new CancellationTokenSource();
         _termination = ended.Token;
-        _ = system.WhenTerminated.ContinueWith(_ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _ = system.WhenTerminated.ContinueWith(
+            _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     /// <summary>The group's name.</summary>
@@ -181,7 +182,8 @@ public sealed partial class SmrClient
     }
 
     /// <summary>Makes this node's replica take a snapshot now.</summary>
-    public Task<SmrResult<bool>> TakeSnapshot(CancellationToken cancellationToken = default) => Administer<bool>(DemandSnapshot.Instance, cancellationToken);
+    public Task<SmrResult<bool>> TakeSnapshot(CancellationToken cancellationToken = default) =>
+        Administer<bool>(DemandSnapshot.Instance, cancellationToken);
 
     /// <summary>Makes a member's replica, on any node, take a snapshot now.</summary>
     /// <param name="member">One of <see cref="GroupStatus.Members"/>.</param>
@@ -211,14 +213,16 @@ public sealed partial class SmrClient
     public Task<long> Backup(string file, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
-        return BackupWriter.Write(file, (cursor, at) => AdminQuery<BackupPart>(new ReadBackup(cursor), cancellationToken, at), cancellationToken);
+        return BackupWriter.Write(
+            file, (cursor, at) => AdminQuery<BackupPart>(new ReadBackup(cursor), cancellationToken, at), cancellationToken);
     }
 
     /// <summary>
     /// Resumes timers and effects in a group that was restored from a backup. They are suspended until this call, so that the group does
     /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
     /// </summary>
-    public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) => Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
+    public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
+        Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
 
     /// <summary>Adds a voting member once it has caught up. Its node must be running and waiting to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>

@@ -16,8 +16,10 @@ internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations
     /// <summary>Stops the wait when the caller cancels or the actor system terminates.</summary>
     public void StopWaitingWith(CancellationToken cancellation, CancellationToken termination)
     {
-        _cancellation = cancellation.Register(static caller => ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.Canceled, "The caller stopped waiting before the answer came."), this);
-        _termination = termination.Register(static caller => ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.TimedOut, "The actor system ended before the answer came."), this);
+        _cancellation = cancellation.Register(static caller =>
+            ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.Canceled, "The caller stopped waiting before the answer came."), this);
+        _termination = termination.Register(static caller =>
+            ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.TimedOut, "The actor system ended before the answer came."), this);
     }
 
     public override void Answer(in SmrResult<object?> result)

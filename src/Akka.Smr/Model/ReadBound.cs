@@ -29,7 +29,8 @@ public sealed record ReadBound
     /// <param name="index">The <see cref="SmrResult{T}.Index"/> of a result; zero for any state.</param>
     public static ReadBound AtLeast(long index) => index >= 0
         ? new ReadBound(index, age: null)
-        : throw new ArgumentOutOfRangeException(nameof(index), index, "The log begins at 1. Pass the Index of a result, or 0 for any state.");
+        : throw new ArgumentOutOfRangeException(
+            nameof(index), index, "The log begins at 1. Pass the Index of a result, or 0 for any state.");
 
     /// <summary>
     /// Requires a state that includes every command that was acknowledged to any client more than this long before the query was sent. This
@@ -38,7 +39,8 @@ public sealed record ReadBound
     /// <param name="age">A positive duration. To read the latest state, use <see cref="ReadConsistency.Linearizable"/>.</param>
     public static ReadBound NoOlderThan(TimeSpan age) => age > TimeSpan.Zero
         ? new ReadBound(index: 0, age)
-        : throw new ArgumentOutOfRangeException(nameof(age), age, "The age must be greater than zero. To read the latest state, use ReadConsistency.Linearizable.");
+        : throw new ArgumentOutOfRangeException(
+            nameof(age), age, "The age must be greater than zero. To read the latest state, use ReadConsistency.Linearizable.");
 
     /// <summary>Creates a bound from its wire format, in which zero means no limit.</summary>
     internal static ReadBound Of(long index, long ageTicks) => new(index, ageTicks > 0 ? TimeSpan.FromTicks(ageTicks) : null);

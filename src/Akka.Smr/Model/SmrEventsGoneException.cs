@@ -8,7 +8,9 @@ public sealed class SmrEventsGoneException : AkkaException
 {
     /// <summary>Creates the exception.</summary>
     public SmrEventsGoneException(string group, long after, long firstLeft)
-        : base($"Cannot read the events of group \"{group}\" after sequence number {after}: they are no longer retained. The oldest available event is {firstLeft}. To skip the missing events, resume with after = {firstLeft - 1}.") =>
+        : base(
+            $"Cannot read the events of group \"{group}\" after sequence number {after}: they are no longer retained. "
+            + $"The oldest available event is {firstLeft}. To skip the missing events, resume with after = {firstLeft - 1}.") =>
         FirstLeft = firstLeft;
 
 #pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.

@@ -60,33 +60,52 @@ internal static class ActorSystemValidator
     {
         var gate = config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero);
         if (usesRemoting && gate > settings.Raft.ElectionTimeoutMin)
-            yield return $"akka.remote.retry-gate-closed-for = {ValidationErrors.Show(gate)} exceeds akka.smr.groups.{settings.Name}.raft.election-timeout-min, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMin)}: a single connection reset between healthy nodes causes an election. Set it to 500 ms.";
+            yield return $"akka.remote.retry-gate-closed-for = {ValidationErrors.Show(gate)} exceeds "
+                + $"akka.smr.groups.{settings.Name}.raft.election-timeout-min, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMin)}: "
+                + $"a single connection reset between healthy nodes causes an election. Set it to 500 ms.";
         if (usesRemoting && config.GetBoolean("akka.remote.use-passive-connections", false))
-            yield return "akka.remote.use-passive-connections = on: a node that is killed and restarted immediately may receive nothing from another node until one of them is restarted, because both connect at the same time and one keeps writing to a connection that the other no longer reads. Set it to off, unless clients behind NAT or a firewall connect to this node: they get replies only with on.";
+            yield return "akka.remote.use-passive-connections = on: a node that is killed and restarted immediately may receive nothing "
+                + "from another node until one of them is restarted, because both connect at the same time and one keeps writing to a "
+                + "connection that the other no longer reads. Set it to off, unless clients behind NAT or a firewall connect to this node: "
+                + "they get replies only with on.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (usesRemoting && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
-            yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool delays the heartbeats between nodes and causes elections. Set {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }}.";
+            yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool delays the heartbeats between nodes "
+                + $"and causes elections. Set {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }}.";
 
         var pause = config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", TimeSpan.Zero);
         if (usesRemoting && pause > MaxHeartbeatPause)
-            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds {ValidationErrors.Show(MaxHeartbeatPause)}: a node that disappears without closing its connections and returns at the same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
+            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds "
+                + $"{ValidationErrors.Show(MaxHeartbeatPause)}: a node that disappears without closing its connections and returns at the "
+                + $"same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
         var silence = config.GetTimeSpan("akka.remote.quarantine-after-silence", TimeSpan.MaxValue);
-        if (usesRemoting && silence < MinQuarantineSilence && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
-            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in use: two members that lose their connection and exchange no messages for that long quarantine each other until one is restarted. Set it to 365 d.";
+        if (usesRemoting && silence < MinQuarantineSilence
+            && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
+            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in "
+                + $"use: two members that lose their connection and exchange no messages for that long quarantine each other until one is "
+                + $"restarted. Set it to 365 d.";
 
         if (settings.RequestTimeout <= settings.Raft.ElectionTimeoutMax)
-            yield return $"akka.smr.groups.{settings.Name}.request-timeout = {ValidationErrors.Show(settings.RequestTimeout)} does not exceed raft.election-timeout-max, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMax)}: requests may time out during a failover.";
+            yield return $"akka.smr.groups.{settings.Name}.request-timeout = {ValidationErrors.Show(settings.RequestTimeout)} does not "
+                + $"exceed raft.election-timeout-max, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMax)}: requests may time out "
+                + $"during a failover.";
         if (settings.Sessions.ExpireAfter < 10 * settings.RequestTimeout)
-            yield return $"akka.smr.groups.{settings.Name}.sessions.expire-after = {ValidationErrors.Show(settings.Sessions.ExpireAfter)} is less than ten times request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: the session of a retried command may already have expired.";
+            yield return $"akka.smr.groups.{settings.Name}.sessions.expire-after = {ValidationErrors.Show(settings.Sessions.ExpireAfter)} "
+                + $"is less than ten times request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: the session of a retried "
+                + $"command may already have expired.";
 
         var ask = config.GetTimeSpan("akka.actor.ask-timeout", TimeSpan.Zero);
         if (ask > TimeSpan.Zero && ask <= settings.RequestTimeout)
-            yield return $"akka.actor.ask-timeout = {ValidationErrors.Show(ask)} does not exceed akka.smr.groups.{settings.Name}.request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: an Ask may time out before the group replies.";
+            yield return $"akka.actor.ask-timeout = {ValidationErrors.Show(ask)} does not exceed "
+                + $"akka.smr.groups.{settings.Name}.request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: an Ask may time out "
+                + $"before the group replies.";
 
         var replayed = settings.ReplayRecords * (long)settings.Raft.MaxRecordBytes;
         if (replayed > settings.Raft.MaxLogBytes)
-            yield return $"akka.smr.groups.{settings.Name}.replay-records = {settings.ReplayRecords}, times raft.max-record-bytes, {settings.Raft.MaxRecordBytes}, exceeds raft.max-log-bytes, {settings.Raft.MaxLogBytes}: a recovery may take that much memory in addition to the log. Set it to {Math.Max(1, settings.Raft.MaxLogBytes / settings.Raft.MaxRecordBytes)}.";
+            yield return $"akka.smr.groups.{settings.Name}.replay-records = {settings.ReplayRecords}, times raft.max-record-bytes, "
+                + $"{settings.Raft.MaxRecordBytes}, exceeds raft.max-log-bytes, {settings.Raft.MaxLogBytes}: a recovery may take that much "
+                + $"memory in addition to the log. Set it to {Math.Max(1, settings.Raft.MaxLogBytes / settings.Raft.MaxRecordBytes)}.";
     }
 
     private static bool IsOnTheSharedPool(Config config, string dispatcher) =>
@@ -117,16 +136,19 @@ internal static class ActorSystemValidator
         var room = $"{FrameBudget.Key}, {frame.FrameBytes}, leaves";
         var batch = frame.AvailableBytes - (settings.MaxBatchRequests * (long)FrameBudget.BytesPerRequest);
         errors.Require(
-            settings.MaxBatchBytes <= batch, "max-batch-bytes", settings.MaxBatchBytes, $"{room} {batch} bytes after the overhead of max-batch-requests, {settings.MaxBatchRequests}");
+            settings.MaxBatchBytes <= batch, "max-batch-bytes", settings.MaxBatchBytes,
+            $"{room} {batch} bytes after the overhead of max-batch-requests, {settings.MaxBatchRequests}");
         var append = frame.AvailableBytes - (settings.Raft.MaxAppendEntries * (long)FrameBudget.BytesPerEntry);
         errors.Require(
             settings.Raft.MaxAppendBytes <= append, "raft.max-append-bytes", settings.Raft.MaxAppendBytes,
             $"{room} {append} bytes after the overhead of raft.max-append-entries, {settings.Raft.MaxAppendEntries}");
         errors.Require(
-            settings.SnapshotChunkBytes <= frame.AvailableBytes, "snapshot-chunk-bytes", settings.SnapshotChunkBytes, $"{room} {frame.AvailableBytes} bytes");
+            settings.SnapshotChunkBytes <= frame.AvailableBytes, "snapshot-chunk-bytes", settings.SnapshotChunkBytes,
+            $"{room} {frame.AvailableBytes} bytes");
         var command = frame.LargestCommand(settings.Sessions);
         errors.Require(
-            settings.MaxCommandBytes <= command, "max-command-bytes", settings.MaxCommandBytes, $"{room} {command} bytes for a command; enlarge the frame on all nodes, or the command can't be sent");
+            settings.MaxCommandBytes <= command, "max-command-bytes", settings.MaxCommandBytes,
+            $"{room} {command} bytes for a command; enlarge the frame on all nodes, or the command can't be sent");
     }
 
     private static void CheckScheduler(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
@@ -136,14 +158,17 @@ internal static class ActorSystemValidator
         var span = settings.Raft.ElectionTimeoutMax - settings.Raft.ElectionTimeoutMin;
         errors.Require(
             span >= JitterTicks * tick, "raft.election-timeout-max", settings.Raft.ElectionTimeoutMax,
-            $"it must exceed raft.election-timeout-min by at least {JitterTicks} times {key}, {ValidationErrors.Show(JitterTicks * tick)}, or members often start elections at the same time");
+            $"it must exceed raft.election-timeout-min by at least {JitterTicks} times {key}, {ValidationErrors.Show(JitterTicks * tick)}, "
+            + $"or members often start elections at the same time");
         errors.Require(
-            settings.Raft.HeartbeatInterval >= tick, "raft.heartbeat-interval", settings.Raft.HeartbeatInterval, $"it must be at least {key}, {ValidationErrors.Show(tick)}");
+            settings.Raft.HeartbeatInterval >= tick, "raft.heartbeat-interval", settings.Raft.HeartbeatInterval,
+            $"it must be at least {key}, {ValidationErrors.Show(tick)}");
     }
 
     private static void CheckDispatcher(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors) =>
         errors.Require(
-            settings.UseDispatcher.Length == 0 || system.Dispatchers.HasDispatcher(settings.UseDispatcher), "use-dispatcher", settings.UseDispatcher,
+            settings.UseDispatcher.Length == 0 || system.Dispatchers.HasDispatcher(settings.UseDispatcher), "use-dispatcher",
+            settings.UseDispatcher,
             "there is no dispatcher of this name in the configuration");
 
     private static void CheckMembers(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
@@ -151,7 +176,11 @@ internal static class ActorSystemValidator
         var protocol = system.Provider.DefaultAddress.Protocol;
         foreach (var member in settings.Members)
         {
-            errors.Require(GroupSettingsValidator.IsMemberName(member.Name), "members", member.Name, MemberListRule(GroupSettingsValidator.MemberNameRule));
+            errors.Require(
+                GroupSettingsValidator.IsMemberName(member.Name),
+                "members",
+                member.Name,
+                MemberListRule(GroupSettingsValidator.MemberNameRule));
             var isAddress = Address.TryParse(member.Address, out var address);
             errors.Require(isAddress, "members", member.Address, "it is not an address, as in \"akka.tcp://store@10.0.0.1:4051\"");
             if (!isAddress)
@@ -159,7 +188,8 @@ internal static class ActorSystemValidator
             errors.Require(
                 address.Protocol == protocol, "members", member.Address, $"its protocol must be {protocol}, the same as this node's");
             errors.Require(
-                system.Provider.DefaultAddress.Host is null || address is { Host: not null, Port: > 0 }, "members", member.Address, "it must have host and port");
+                system.Provider.DefaultAddress.Host is null || address is { Host: not null, Port: > 0 }, "members", member.Address,
+                "it must have host and port");
         }
 
         errors.Require(

@@ -13,7 +13,8 @@ internal static class ConfiguredActorTypes
         var key = $"akka.smr.groups.{settings.Name}.state-machine";
         var type = Find(settings.StateMachine, key, "Bank.Account, Bank");
         if (!typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
-            throw new ConfigurationException($"{key}: {type} is not a state machine: it must derive from {typeof(StateMachineActor)} and must not be abstract.");
+            throw new ConfigurationException(
+                $"{key}: {type} is not a state machine: it must derive from {typeof(StateMachineActor)} and must not be abstract.");
         return CreateProps(type, key);
     }
 
@@ -25,7 +26,9 @@ internal static class ConfiguredActorTypes
         var key = $"akka.smr.groups.{settings.Name}.effects.actor";
         var type = Find(settings.Effects.Actor, key, "Bank.Outside, Bank");
         if (!typeof(ActorBase).IsAssignableFrom(type) || typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
-            throw new ConfigurationException($"{key}: {type} is not an ordinary actor: it must derive from {typeof(ReceiveActor)} or a similar base class and must not be abstract.");
+            throw new ConfigurationException(
+                $"{key}: {type} is not an ordinary actor: it must derive from {typeof(ReceiveActor)} or a similar base class and must not "
+                + $"be abstract.");
         return CreateProps(type, key);
     }
 
@@ -33,6 +36,7 @@ internal static class ConfiguredActorTypes
         ?? throw new ConfigurationException($"{key}: there is no type \"{name}\". Write its full name and assembly, as in \"{example}\".");
 
     private static Props CreateProps(Type type, string key) => type.GetConstructor(Type.EmptyTypes) is null
-        ? throw new ConfigurationException($"{key}: {type} has no public constructor without parameters. Start the group in code, with Props that supply the arguments.")
+        ? throw new ConfigurationException(
+            $"{key}: {type} has no public constructor without parameters. Start the group in code, with Props that supply the arguments.")
         : Props.Create(type);
 }

@@ -34,7 +34,8 @@ internal sealed class JitWarmup
     /// </summary>
     public static void Start(ActorSystem system)
     {
-        if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler || Interlocked.Exchange(ref _hasStarted, 1) == 1)
+        if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler
+            || Interlocked.Exchange(ref _hasStarted, 1) == 1)
             return;
 #pragma warning disable RS0030 // The replicas' threads are busy with recovery, and the .NET thread pool belongs to the application.
         new Thread(TryRun) { IsBackground = true, Name = "smr-rehearsal" }.Start();
@@ -48,7 +49,8 @@ internal sealed class JitWarmup
             }
             catch (Exception failure)
             {
-                system.Log.Warning(failure, "Akka.Smr could not complete its JIT warm-up. The only consequence is that the first command takes longer.");
+                system.Log.Warning(
+                    failure, "Akka.Smr could not complete its JIT warm-up. The only consequence is that the first command takes longer.");
             }
         }
     }
@@ -63,13 +65,15 @@ internal sealed class JitWarmup
         var initialSnapshot = SnapshotMeta.Founding(_group, Raft.Membership.Configuration.Create(members));
         foreach (var member in members)
         {
-            _cores.Add(member.Identity, new RaftReplica(member.Identity, _group, member.Kind, RecoveredState.Founded(initialSnapshot), options));
+            _cores.Add(
+                member.Identity, new RaftReplica(member.Identity, _group, member.Kind, RecoveredState.Founded(initialSnapshot), options));
             Process(member.Identity, Input.Started(), TimeSpan.Zero);
         }
 
         var (first, later) = (members[0].Identity, options.ElectionTimeoutMax);
         Process(first, Input.TimerFired(), later);
-        var request = RequestCodec.ReadCommands(RequestCodec.Write(new CommandBatch([new Request(1, EntryKind.Command, UserPayload.NullPayload)]))).Requests[0];
+        var request = RequestCodec.ReadCommands(
+            RequestCodec.Write(new CommandBatch([new Request(1, EntryKind.Command, UserPayload.NullPayload)]))).Requests[0];
         Process(first, Input.Proposed(new[] { new Proposal(request.Id, request.Kind, request.Payload) }), later);
         _chain.Digest();
         return _applied;

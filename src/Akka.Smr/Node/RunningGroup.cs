@@ -36,14 +36,18 @@ internal sealed class RunningGroup
     /// Validates the settings and creates the actors. They are created directly under the system guardian, which restarts them, and on the
     /// calling thread, so that no caller has to wait for another actor.
     /// </summary>
-    public static RunningGroup Start(ExtendedActorSystem system, GroupSettings requested, Props? stateMachine, Props? effects, IActorRef guardian)
+    public static RunningGroup Start(
+        ExtendedActorSystem system, GroupSettings requested, Props? stateMachine, Props? effects, IActorRef guardian)
     {
         var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
         IActorRef? effectExecutor = null;
         var replica = stateMachine is null ? null : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
-        var proxy = system.SystemActorOf(GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
+        var proxy = system.SystemActorOf(
+            GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
-        return new RunningGroup(requested, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system, guardian) { _replica = replica };
+        return new RunningGroup(requested, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system,
+            guardian)
+        { _replica = replica };
     }
 
     /// <summary>
@@ -80,7 +84,8 @@ internal sealed class RunningGroup
     }
 
     /// <summary>Sends the current member addresses to this node's replica.</summary>
-    public void UpdateMembers(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
+    public void UpdateMembers(IReadOnlyList<MemberAddress> members) =>
+        _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
 
     /// <summary>Throws if the group was already started here in a way that conflicts with this request.</summary>
     public void ThrowIfConflicting(GroupSettings settings, Props? stateMachine)
@@ -88,9 +93,12 @@ internal sealed class RunningGroup
         if (stateMachine is null)
             return;
         if (!Description.HasReplica)
-            throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node as a proxy: start it with its state machine first, or not at all.");
+            throw new InvalidOperationException(
+                $"The group \"{settings.Name}\" runs on this node as a proxy: start it with its state machine first, or not at all.");
         if (!settings.IsSameAs(_requestedSettings))
-            throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node with other settings. A group is started once, and its settings apply until the actor system terminates.");
+            throw new InvalidOperationException(
+                $"The group \"{settings.Name}\" runs on this node with other settings. "
+                + $"A group is started once, and its settings apply until the actor system terminates.");
     }
 
     private static GroupSettings Validated(ExtendedActorSystem system, GroupSettings requested, bool hostsReplica)
@@ -101,13 +109,16 @@ internal sealed class RunningGroup
         return settings;
     }
 
-    private static IActorRef CreateReplica(ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? effectExecutor)
+    private static IActorRef CreateReplica(
+        ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? effectExecutor)
     {
         JitWarmup.Start(system);
         settings = PluginInstances.DeclareAndValidate(system, settings);
         effectExecutor = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
-            ? system.SystemActorOf(EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))
+            ? system.SystemActorOf(
+                EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))
             : null;
-        return system.SystemActorOf(ReplicaActor.Props(settings, stateMachine, effectExecutor).OnDispatcherOf(settings), GroupPaths.Replica(settings.Name));
+        return system.SystemActorOf(
+            ReplicaActor.Props(settings, stateMachine, effectExecutor).OnDispatcherOf(settings), GroupPaths.Replica(settings.Name));
     }
 }

@@ -43,7 +43,8 @@ public sealed class Smr : IExtension
     /// <summary>The groups that were started on this node so far, sorted by name.</summary>
     public IReadOnlyList<StartedGroup> Groups =>
     [
-        .. _running.Values.Where(group => group.IsValueCreated).Select(group => group.Value.Description).OrderBy(group => group.Name, StringComparer.Ordinal),
+        .. _running.Values.Where(group => group.IsValueCreated).Select(group => group.Value.Description).OrderBy(
+            group => group.Name, StringComparer.Ordinal),
     ];
 
     /// <summary>
@@ -131,7 +132,8 @@ public sealed class Smr : IExtension
     internal ExtendedActorSystem System => _system;
 
     /// <summary>Runs a replica of a group that was started here as a proxy; see <see cref="RunningGroup.StartReplica"/>.</summary>
-    internal void StartReplica(GroupSettings settings, Props stateMachine, Props? effects) => Running(settings.Name).StartReplica(settings, stateMachine, effects);
+    internal void StartReplica(GroupSettings settings, Props stateMachine, Props? effects) =>
+        Running(settings.Name).StartReplica(settings, stateMachine, effects);
 
     /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.StopReplica"/>.</summary>
     internal void StopReplica(string group, IReadOnlyList<string> addresses) => Running(group).StopReplica(addresses);

@@ -158,7 +158,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     {
         if (_handingOver.Count == 0)
             return;
-        _log.Warning("{0} replicas and proxies have not handed over leadership or completed their pending requests within {1} ms. The node leaves anyway.", _handingOver.Count, settings.HandOverTimeout.TotalMilliseconds);
+        _log.Warning(
+            "{0} replicas and proxies have not handed over leadership or completed their pending requests within {1} ms. "
+            + "The node leaves anyway.", _handingOver.Count, settings.HandOverTimeout.TotalMilliseconds);
         _handingOver.Clear();
         AnswerOnceDone(_handingOver);
     }

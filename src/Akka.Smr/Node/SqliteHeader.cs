@@ -21,12 +21,16 @@ internal static class SqliteHeader
         var plugins = new[]
         {
             settings.JournalPluginId.Length > 0 ? settings.JournalPluginId : config.GetString("akka.persistence.journal.plugin", ""),
-            settings.SnapshotPluginId.Length > 0 ? settings.SnapshotPluginId : config.GetString("akka.persistence.snapshot-store.plugin", ""),
+            settings.SnapshotPluginId.Length > 0
+                ? settings.SnapshotPluginId
+                : config.GetString("akka.persistence.snapshot-store.plugin", ""),
         };
         foreach (var plugin in plugins)
         {
             if (plugin.Length > 0 && FileOf(config, plugin) is { } file && HasNoLog(file))
-                yield return $"{plugin}: {file} has no write-ahead log, so a power cut may lose SQLite's last commit, which was already acknowledged. Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA journal_mode = WAL once.";
+                yield return $"{plugin}: {file} has no write-ahead log, so a power cut may lose SQLite's last commit, which was already "
+                    + $"acknowledged. Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA "
+                    + $"journal_mode = WAL once.";
         }
     }
 
@@ -57,7 +61,8 @@ internal static class SqliteHeader
         {
             using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             Span<byte> header = stackalloc byte[VersionsAt + 2];
-            return stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length && header[VersionsAt] != WriteAheadLog;
+            return stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
+                && header[VersionsAt] != WriteAheadLog;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

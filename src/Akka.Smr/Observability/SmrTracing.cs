@@ -52,7 +52,8 @@ internal static class SmrTracing
     public static void EndReplication(Activity? replication, in Reply reply)
     {
         if (replication is not null)
-            EndDetached(replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
+            EndDetached(
+                replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
     }
 
     /// <summary>

@@ -31,13 +31,16 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
     public void Transfer(TransferLeadership transfer) =>
-        incarnation.Step(Input.TransferRequested(Register(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
+        incarnation.Step(
+            Input.TransferRequested(Register(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
     public void RedirectToLeader()
     {
         var leader = incarnation.Leader?.Leader;
-        var why = leader is null ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again." : "This replica is not the leader.";
+        var why = leader is null
+            ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again."
+            : "This replica is not the leader.";
         _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { IsRetryable = true }, _host.Me);
     }
 
@@ -72,11 +75,13 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
             ChangeOutcome.Succeeded => new AdministrationDone(true, false, "", null),
             ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
             {
-                IsRetryable = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted or RefusalReason.MajorityUnconfirmed
+                IsRetryable = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted
+                    or RefusalReason.MajorityUnconfirmed
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
             ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was abandoned: {WhyAbandoned(effect)}", leader),
-            ChangeOutcome.Unknown => new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {OutcomeHint}", leader),
+            ChangeOutcome.Unknown =>
+                new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {OutcomeHint}", leader),
             _ => throw new InvalidOperationException($"An unknown outcome: {effect.Outcome}."),
         };
         requester.Tell(done, _host.Me);
@@ -124,8 +129,10 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
         RefusalReason.Transferring => "a leadership transfer is in progress; try again when it has finished.",
         RefusalReason.ChangeInProgress => "another change is under way; try again when it is done.",
         RefusalReason.TermNotCommitted => "the leader has not committed anything in its term yet; try again.",
-        RefusalReason.Invalid when effect.Kind == EffectKind.TransferDone => $"the new leader must be a voter that has caught up and is not a witness; {Successors()}.",
-        RefusalReason.Invalid => "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
+        RefusalReason.Invalid when effect.Kind == EffectKind.TransferDone =>
+            $"the new leader must be a voter that has caught up and is not a witness; {Successors()}.",
+        RefusalReason.Invalid =>
+            "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
         RefusalReason.StorageStalled => "the leader's storage is not responding; try again when another member is the leader.",
         RefusalReason.TimedOut => "it could not be confirmed in time; try again.",
         RefusalReason.MajorityUnconfirmed => "the leader has not yet heard from a majority of the remaining voters; try again.",
@@ -137,7 +144,8 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
 
     private static string WhyAbandoned(in Effect effect) => (effect.Kind, effect.Reason) switch
     {
-        (EffectKind.TransferDone, RefusalReason.TimedOut) => "no member took over in time; make sure that the target is running and up to date, then try again.",
+        (EffectKind.TransferDone, RefusalReason.TimedOut) =>
+            "no member took over in time; make sure that the target is running and up to date, then try again.",
         (EffectKind.TransferDone, _) => "the target is no longer eligible to be the leader; choose another member.",
         _ => "another change has replaced it.",
     };

@@ -42,7 +42,10 @@ internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef s
         if (index is { } last)
             Start(requester, last);
         else
-            requester.Tell(new AdministrationDone(false, false, "There is no leader to confirm that this replica is up to date.", null) { IsRetryable = true }, _host.Me);
+            requester.Tell(
+                new AdministrationDone(
+                    false, false, "There is no leader to confirm that this replica is up to date.", null)
+                { IsRetryable = true }, _host.Me);
     });
 
     /// <summary>
@@ -110,7 +113,8 @@ internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef s
     private void Refuse(string why) => _host.Sender.Tell(new AdministrationDone(false, false, why, null), _host.Me);
 
     /// <summary>Fetches one piece of a snapshot from the store.</summary>
-    private sealed class PieceReader(IActorRef store, BackupCursor cursor, IActorRef requester, IActorRef replica, string address) : UntypedActor
+    private sealed class PieceReader(IActorRef store, BackupCursor cursor, IActorRef requester, IActorRef replica, string address)
+        : UntypedActor
     {
         public static Props Props(IActorRef store, BackupCursor cursor, IActorRef requester, IActorRef replica, string address) =>
             Actor.Props.Create(() => new PieceReader(store, cursor, requester, replica, address));
@@ -122,7 +126,8 @@ internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef s
             ISmrMessage answer = message switch
             {
                 SnapshotRead read => Part(read.Bytes, cursor with { Piece = read.IsLast ? -1 : cursor.Piece + 1 }, address),
-                SnapshotUnreadable unreadable => new AdministrationDone(false, false, $"The snapshot is no longer available. Start the backup again. {unreadable.Failure.Reason}", null),
+                SnapshotUnreadable unreadable => new AdministrationDone(
+                    false, false, $"The snapshot is no longer available. Start the backup again. {unreadable.Failure.Reason}", null),
                 _ => throw new InvalidOperationException($"The snapshot store sent the unexpected reply {message}."),
             };
             requester.Tell(answer, replica);

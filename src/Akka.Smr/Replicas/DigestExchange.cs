@@ -52,7 +52,8 @@ internal sealed class DigestExchange(IReplicaIncarnation incarnation)
         foreach (var name in diverged)
         {
             _host.Log.Error(
-                "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look for clocks, random numbers, culture, I/O or unordered collections in it.",
+                "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look "
+                + "for clocks, random numbers, culture, I/O or unordered collections in it.",
                 _host.Settings.Name, name, at);
             _host.Publish(new SmrDiverged(_host.Settings.Name, at.Value, name));
         }

@@ -11,7 +11,8 @@ internal sealed class DivergenceDetector
     // Members report the same indexes at almost the same time. Reports from a member that lags further than this are ignored.
     private const int KeptIndexes = 16;
 
-    private readonly SortedDictionary<LogIndex, SortedDictionary<string, byte[]>> _reports = new(Comparer<LogIndex>.Create(static (left, right) => left.Value.CompareTo(right.Value)));
+    private readonly SortedDictionary<LogIndex, SortedDictionary<string, byte[]>> _reports = new(
+        Comparer<LogIndex>.Create(static (left, right) => left.Value.CompareTo(right.Value)));
 
     /// <summary>
     /// Records a member's digest. Returns the members that differ from the majority of the reports at that index, or all reporting members

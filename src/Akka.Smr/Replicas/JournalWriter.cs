@@ -8,10 +8,12 @@ using Akka.Smr.Storage.Journal;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
-internal sealed class JournalWriter(IReplicaIncarnation incarnation, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
+internal sealed class JournalWriter(
+    IReplicaIncarnation incarnation, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly JournalStallDetector _stallDetector = new(incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
+    private readonly JournalStallDetector _stallDetector = new(
+        incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
     private SnapshotMeta? _snapshot;
     private long _bytes;
 
@@ -64,7 +66,9 @@ internal sealed class JournalWriter(IReplicaIncarnation incarnation, IActorRef r
         switch (_stallDetector.Check(_host.Clock))
         {
             case JournalStallDetector.CheckResult.Stalled:
-                _host.Health.Report(ReplicaFault.DiskFault, $"The journal has not answered for {_host.Settings.JournalStallTimeout.TotalMilliseconds:0} ms.");
+                _host.Health.Report(
+                    ReplicaFault.DiskFault,
+                    $"The journal has not answered for {_host.Settings.JournalStallTimeout.TotalMilliseconds:0} ms.");
                 incarnation.Step(Input.StorageStalled());
                 break;
             case JournalStallDetector.CheckResult.TimedOut:
@@ -96,6 +100,7 @@ internal sealed class JournalWriter(IReplicaIncarnation incarnation, IActorRef r
     private void ScheduleStallCheck()
     {
         if (!_host.Timers.IsTimerActive(ReplicaSignals.CheckJournalStall.Instance))
-            _host.Timers.StartSingleTimer(ReplicaSignals.CheckJournalStall.Instance, ReplicaSignals.CheckJournalStall.Instance, _stallDetector.Interval);
+            _host.Timers.StartSingleTimer(
+                ReplicaSignals.CheckJournalStall.Instance, ReplicaSignals.CheckJournalStall.Instance, _stallDetector.Interval);
     }
 }

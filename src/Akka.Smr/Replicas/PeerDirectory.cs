@@ -71,7 +71,8 @@ internal sealed class PeerDirectory
     public void UpdateListedAddress(string name, Address address)
     {
         var id = MemberNames.IdOf(name);
-        if (_configuration?.Members.ToArray().Any(member => member.Id == id) != true || (_listed.TryGetValue(id, out var known) && known.Address.Equals(address)))
+        if (_configuration?.Members.ToArray().Any(member => member.Id == id) != true
+            || (_listed.TryGetValue(id, out var known) && known.Address.Equals(address)))
             return;
         _listed[id] = EndpointAt(address);
         UpdateAlternatives();
@@ -195,7 +196,8 @@ internal sealed class PeerDirectory
     // Reuse a resolved ref, because the three sources usually agree. A local ref is resolved again, because its actor may not have existed
     // before.
     private PeerEndpoint EndpointAt(Address address) =>
-        _listed.Values.FirstOrDefault(endpoint => endpoint.Address.Equals(address) && endpoint.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
+        _listed.Values.FirstOrDefault(endpoint => endpoint.Address.Equals(address) && endpoint.Replica is IActorRefScope { IsLocal: false })
+            ?? new(address, RefAt(address));
 
     /// <summary>Applies a configured address. An observed address takes precedence until the configured address changes.</summary>
     private void ApplyConfigured(Identity member, string configured)

@@ -16,7 +16,8 @@ namespace Akka.Smr.Replicas;
 internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation)
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly IActorRef _livenessMonitor = NodeLivenessActor.At(incarnation.Host.Context.System, ((ExtendedActorSystem)incarnation.Host.Context.System).Provider.DefaultAddress);
+    private readonly IActorRef _livenessMonitor = NodeLivenessActor.At(
+        incarnation.Host.Context.System, ((ExtendedActorSystem)incarnation.Host.Context.System).Provider.DefaultAddress);
     private readonly bool _isUsed = incarnation.Host.Settings.Raft.SleepAfter > TimeSpan.Zero;
     private readonly Dictionary<Identity, TimeSpan> _coalescingPeers = [];
     private long _ledTerm;
@@ -39,7 +40,8 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation)
     {
         var mayWait = _isUsed && envelope.Body switch
         {
-            Heartbeat { MayWait: true } => _coalescingPeers.TryGetValue(envelope.To, out var heardAt) && _host.Clock - heardAt < _host.Settings.Raft.ElectionTimeoutMin / 2,
+            Heartbeat { MayWait: true } => _coalescingPeers.TryGetValue(envelope.To, out var heardAt)
+                && _host.Clock - heardAt < _host.Settings.Raft.ElectionTimeoutMin / 2,
             HeartbeatResponse { MayWait: true } => true,
             _ => false,
         };
@@ -72,7 +74,8 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation)
         if (term == _ledTerm)
             return;
         _ledTerm = term;
-        _livenessMonitor.Tell(term > 0 ? new LeadershipGained(_host.Settings.Name, term) : new LeadershipEnded(_host.Settings.Name), _host.Me);
+        _livenessMonitor.Tell(
+            term > 0 ? new LeadershipGained(_host.Settings.Name, term) : new LeadershipEnded(_host.Settings.Name), _host.Me);
     }
 
     private void ReportQuiescence(bool isQuiesced)
@@ -81,6 +84,8 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation)
         if (isQuiesced == _isWatched || (isQuiesced && !AddressCache.TryParse(_host.Peers.AddressOf(incarnation.Core.Leader), out leader)))
             return;
         _isWatched = isQuiesced;
-        _livenessMonitor.Tell(leader is null ? new UnwatchQuiescedLeader(_host.Settings.Name) : new WatchQuiescedLeader(_host.Settings.Name, incarnation.Core.Term.Value, leader), _host.Me);
+        _livenessMonitor.Tell(leader is null
+            ? new UnwatchQuiescedLeader(_host.Settings.Name)
+            : new WatchQuiescedLeader(_host.Settings.Name, incarnation.Core.Term.Value, leader), _host.Me);
     }
 }

@@ -100,7 +100,8 @@ internal sealed partial class ReplicaActor : UntypedActor
     private void StartIncarnation()
     {
         _incarnationNumber++;
-        _startup = new ReplicaStartup(_host, _incarnationNumber, _expected, OnStartupCompleted, (fault, detail) => EndIncarnation(fault, detail));
+        _startup = new ReplicaStartup(
+            _host, _incarnationNumber, _expected, OnStartupCompleted, (fault, detail) => EndIncarnation(fault, detail));
         Become(Starting);
     }
 
@@ -112,7 +113,12 @@ internal sealed partial class ReplicaActor : UntypedActor
         try
         {
             var kind = startup.Kind ?? _host.MemberEntryOf(startup.Self).Kind;
-            core = new RaftReplica(startup.Self, startup.Group, kind, startup.State, KeptSnapshots.OptionsFor(_settings) with { Seed = _host.Random.NextULong() });
+            core = new RaftReplica(
+                startup.Self,
+                startup.Group,
+                kind,
+                startup.State,
+                KeptSnapshots.OptionsFor(_settings) with { Seed = _host.Random.NextULong() });
         }
         catch (InvalidDataException corruption)
         {
@@ -120,7 +126,8 @@ internal sealed partial class ReplicaActor : UntypedActor
             return;
         }
 
-        _incarnation = new ReplicaIncarnation(_host, startup, core, _incarnationNumber, _stateMachine, _duplicateGroups, OnAnyState, EndIncarnation);
+        _incarnation = new ReplicaIncarnation(
+            _host, startup, core, _incarnationNumber, _stateMachine, _duplicateGroups, OnAnyState, EndIncarnation);
         _incarnation.Start();
     }
 
@@ -326,7 +333,9 @@ internal sealed partial class ReplicaActor : UntypedActor
             return;
         if (_incarnation?.Core.Configuration is { } configuration && configuration.Find(_host.Peers.MemberAt(node)) is null)
         {
-            _host.Log.Warning("Group {0}: {1}, which hosts no member, has quarantined this actor system. It receives no messages from this replica until one of the two is restarted.", _settings.Name, node);
+            _host.Log.Warning(
+                "Group {0}: {1}, which hosts no member, has quarantined this actor system. "
+                + "It receives no messages from this replica until one of the two is restarted.", _settings.Name, node);
             return;
         }
 

@@ -39,7 +39,8 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
     public bool IsCounting => _uncounted > 0 || (!incarnation.IsWitness && _appliedUpTo < incarnation.Core.SnapshotId.Index);
 
-    private IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
+    private IActorRef Actor =>
+        _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
 
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
@@ -144,7 +145,8 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         var others = new List<IActorRef>();
         foreach (var member in incarnation.Core.Configuration is { } configuration ? configuration.Members : [])
         {
-            if (member.Identity != incarnation.Self && member.Kind != MemberKind.Witness && _host.Peers.ReplicaOf(member.Identity) is { } replica)
+            if (member.Identity != incarnation.Self && member.Kind != MemberKind.Witness
+                && _host.Peers.ReplicaOf(member.Identity) is { } replica)
                 others.Add(replica);
         }
 

@@ -182,7 +182,8 @@ internal sealed partial class ReplicaIncarnation
                 End(ReplicaFault.StorageDamaged, damaged.Detail);
                 break;
             case MachineStarted started when IsFrom(Machine):
-                var hasChanged = started.Version != Versions.ActiveVersion || started.AwaitsBackup || started.IndexGap != Requests.Queries.IndexGap;
+                var hasChanged = started.Version != Versions.ActiveVersion || started.AwaitsBackup
+                    || started.IndexGap != Requests.Queries.IndexGap;
                 _handled = started.Handled;
                 Requests.Queries.IndexGap = started.IndexGap;
                 if (!started.AwaitsBackup)
@@ -230,7 +231,9 @@ internal sealed partial class ReplicaIncarnation
                 Feed.Trim();
                 break;
             case GetStatus:
-                var status = StatusReports.Of(Core, Host.Settings) with { StateMachineVersion = Versions.ActiveVersion, IsCountingEvents = Feed.IsCounting };
+                var status = StatusReports.Of(Core,
+                    Host.Settings) with
+                { StateMachineVersion = Versions.ActiveVersion, IsCountingEvents = Feed.IsCounting };
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
             case DescribeGroup request when IsOurs(request.Group):
@@ -240,7 +243,8 @@ internal sealed partial class ReplicaIncarnation
                 Snapshots.OnSnapshotRequested();
                 break;
             case GetDigest when IsWitness:
-                Host.Sender.Tell(new AdministrationDone(false, false, $"{Host.Settings.NodeName} is a witness: it has no state.", null), Host.Me);
+                Host.Sender.Tell(
+                    new AdministrationDone(false, false, $"{Host.Settings.NodeName} is a witness: it has no state.", null), Host.Me);
                 break;
             case GetDigest:
                 Machine.Tell(new ComputeDigest(Host.Sender), Host.Me);
@@ -367,13 +371,17 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case UnknownVersionException unknown:
                 // The log determines the version. Continuing would apply commands differently from the other replicas.
-                End(ReplicaFault.MachineFailed, $"This node can't run the state machine of its group: {unknown.Message} Install a version that can, and start the node again: nothing is lost.", isPermanent: true);
+                End(ReplicaFault.MachineFailed,
+                    $"This node can't run the state machine of its group: {unknown.Message} Install a version that can, and start the node "
+                    + $"again: nothing is lost.", isPermanent: true);
                 break;
             case UnknownCommandException unknown:
                 // Skipping the command would yield wrong replies, and a new incarnation of the same version would stop at the same entry.
                 End(
                     ReplicaFault.MachineFailed,
-                    $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} Install a version that knows it, and start the node again: nothing is lost. A command's handler may be removed only once every member has a snapshot that covers its last use.",
+                    $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} "
+                    + $"Install a version that knows it, and start the node again: nothing is lost. "
+                    + $"A command's handler may be removed only once every member has a snapshot that covers its last use.",
                     isPermanent: true);
                 break;
             default:
@@ -388,8 +396,10 @@ internal sealed partial class ReplicaIncarnation
     {
         // Use the observed addresses, which may not be in the configuration yet.
         var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
-        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity)).OfType<string>().ToList();
-        return new GroupDescription(Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
+        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity))
+            .OfType<string>().ToList();
+        return new GroupDescription(
+            Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
         {
             PayloadFormat = Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,

@@ -50,7 +50,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     /// <param name="unhandled">Receives every message that this incarnation does not handle.</param>
     /// <param name="end">Called once, with the fault that ends the incarnation and whether the next one would fail in the same way.</param>
     public ReplicaIncarnation(
-        ReplicaContext host, StartupResult startup, RaftReplica core, long number, Props stateMachine, DuplicateGroupDetector duplicateGroups,
+        ReplicaContext host, StartupResult startup, RaftReplica core, long number, Props stateMachine,
+        DuplicateGroupDetector duplicateGroups,
         Action<object> unhandled, Action<ReplicaFault, string, bool> end)
     {
         _unhandled = unhandled;
@@ -60,10 +61,13 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Self = startup.Self;
         Journal = startup.Journal;
         DuplicateGroups = duplicateGroups;
-        Store = host.Context.Watch(host.Context.ActorOnSameDispatcher(SnapshotsActor.Props(host.Settings, startup.Group, Self), $"{ReplicaActor.StoreName}-{number}"));
+        Store = host.Context.Watch(
+            host.Context.ActorOnSameDispatcher(
+                SnapshotsActor.Props(host.Settings, startup.Group, Self), $"{ReplicaActor.StoreName}-{number}"));
         if (!IsWitness)
         {
-            Machine = host.Context.Watch(host.Context.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ReplicaActor.MachineName}-{number}"));
+            Machine = host.Context.Watch(
+                host.Context.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ReplicaActor.MachineName}-{number}"));
             Machine.Tell(new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
         }
 
@@ -138,7 +142,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     public LeaderKnown? Leader => HasEnded || Core.Leader == Identity.None ? null
         : Core.Leader == Self ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, Host.Address, Host.Settings.NodeName)
-        : Host.Peers.AddressOf(Core.Leader) is { } address ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Peers.NameOf(Core.Leader.Member))
+        : Host.Peers.AddressOf(Core.Leader) is { } address
+            ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Peers.NameOf(Core.Leader.Member))
         : null;
 
     public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
@@ -297,7 +302,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             AdminRequests.OnSuccessorKnown();
         }
 
-        Host.Publish(new SmrRoleChanged(Host.Settings.Name, effect.Role.ToString(), effect.Term.Value, Host.Peers.NameOf(effect.Leader.Member)));
+        Host.Publish(
+            new SmrRoleChanged(Host.Settings.Name, effect.Role.ToString(), effect.Term.Value, Host.Peers.NameOf(effect.Leader.Member)));
     }
 
     private void UpdateMetrics()

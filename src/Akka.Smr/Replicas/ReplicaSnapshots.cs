@@ -19,7 +19,8 @@ namespace Akka.Smr.Replicas;
 /// Coordinates the snapshots of one incarnation between the state machine, the store and peers. Snapshot data bypasses the core.
 /// </summary>
 internal sealed class ReplicaSnapshots(
-    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, IActorRef recorder, MembershipStatus membership,
+    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, IActorRef recorder,
+    MembershipStatus membership,
     QueryHandler queries)
 {
     private readonly ReplicaContext _host = incarnation.Host;
@@ -126,7 +127,11 @@ internal sealed class ReplicaSnapshots(
             return;
         _taking = default;
         if (failed.Reason != _host.Health.SnapshotFault)
-            _host.Log.Warning("Group {0}: could not take a snapshot at {1}, so the log keeps growing: {2}", _host.Settings.Name, failed.Id, failed.Reason);
+            _host.Log.Warning(
+                "Group {0}: could not take a snapshot at {1}, so the log keeps growing: {2}",
+                _host.Settings.Name,
+                failed.Id,
+                failed.Reason);
         _host.Health.SnapshotFault = failed.Reason;
         _host.Publish(new SmrSnapshotFailed(_host.Settings.Name, failed.Id.Index.Value, failed.Reason));
         ReplyToRequesters(new AdministrationDone(false, false, failed.Reason, null));

@@ -33,13 +33,19 @@ internal sealed class ReplicaStartup
     /// <param name="expected">The members that bootstrap the group, if cluster membership determines them.</param>
     /// <param name="onStarted">Called with the result when the incarnation can start.</param>
     /// <param name="fail">Called with the fault if it cannot start.</param>
-    public ReplicaStartup(ReplicaContext host, long number, IReadOnlyList<MemberAddress>? expected, Action<StartupResult> onStarted, Action<ReplicaFault, string> fail)
+    public ReplicaStartup(
+        ReplicaContext host,
+        long number,
+        IReadOnlyList<MemberAddress>? expected,
+        Action<StartupResult> onStarted,
+        Action<ReplicaFault, string> fail)
     {
         _host = host;
         _expected = expected;
         _onStarted = onStarted;
         _fail = fail;
-        _journal = host.Context.Watch(host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings), $"{ReplicaActor.JournalName}-{number}"));
+        _journal = host.Context.Watch(
+            host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings), $"{ReplicaActor.JournalName}-{number}"));
         _ownerCheck = StorageOwnerCheck.Start(host, number);
     }
 
@@ -107,7 +113,8 @@ internal sealed class ReplicaStartup
             case GetIdentity request when request.GroupName == group:
                 _host.Sender.Tell(bootstrap.CreateHello(), _host.Me);
                 return true;
-            case BootstrapCompleted founded when founded.GroupName == group && founded.Founding.Configuration.Find(bootstrap.Self.Identity) is not null:
+            case BootstrapCompleted founded
+                when founded.GroupName == group && founded.Founding.Configuration.Find(bootstrap.Self.Identity) is not null:
                 Complete(bootstrap, founded.Founding);
                 return true;
             case GroupExists exists when exists.GroupName == group:
@@ -128,7 +135,8 @@ internal sealed class ReplicaStartup
             return;
         }
 
-        _host.Log.Info("Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
+        _host.Log.Info(
+            "Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
         _onStarted(new StartupResult(_self, group, state, _journal, _recorder, _ownerCheck) { IsBootstrapDurable = true });
     }
 
@@ -160,7 +168,8 @@ internal sealed class ReplicaStartup
 
     private void Complete(BootstrapProtocol bootstrap, SnapshotMeta founded)
     {
-        _host.Log.Info("Group {0} was bootstrapped as {1} with the configuration {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
+        _host.Log.Info(
+            "Group {0} was bootstrapped as {1} with the configuration {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
         Complete(bootstrap, founded.Group, RecoveredState.Founded(founded));
     }
 
@@ -170,7 +179,8 @@ internal sealed class ReplicaStartup
         if (_host.Settings.Bootstrap == BootstrapMode.Join)
             _ownerCheck.AcceptOtherOwners();
         _host.Log.Warning(
-            "Group {0} exists as {1} and does not know this disk. Member {2} is inactive until it is added as a new member. If its storage was lost, add it again under the same name. {3}",
+            "Group {0} exists as {1} and does not know this disk. Member {2} is inactive until it is added as a new member. "
+            + "If its storage was lost, add it again under the same name. {3}",
             _host.Settings.Name, group, _host.Settings.NodeName, _ownerCheck.OwnerDescription ?? "");
         Complete(bootstrap, group, RecoveredState.Blank());
     }
@@ -185,6 +195,9 @@ internal sealed class ReplicaStartup
     private void ReportIfBootstrapForbidden()
     {
         if (_ownerCheck.OwnerDescription is { } ownerDescription)
-            _host.Health.Report(ReplicaFault.NotAMember, $"Cannot bootstrap a new group in storage that was already used by this group. {ownerDescription} To discard the old data, wipe the journal and the snapshots.");
+            _host.Health.Report(
+                ReplicaFault.NotAMember,
+                $"Cannot bootstrap a new group in storage that was already used by this group. "
+                + $"{ownerDescription} To discard the old data, wipe the journal and the snapshots.");
     }
 }

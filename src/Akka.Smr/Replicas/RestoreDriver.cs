@@ -62,11 +62,14 @@ internal sealed class RestoreDriver(IReplicaIncarnation incarnation)
             var length = RandomAccess.GetLength(file);
             if (length > _host.Settings.Raft.MaxLogBytes / 2)
             {
-                LogFault($"The file has {length} bytes and must pass through the log. Set raft.max-log-bytes to at least twice that size on all members.");
+                LogFault(
+                    $"The file has {length} bytes and must pass through the log. "
+                    + $"Set raft.max-log-bytes to at least twice that size on all members.");
                 return null;
             }
 
-            var bytes = new byte[Math.Min(length - from, Math.Min(PartBytes, _host.Settings.Raft.MaxCommandBytes - RestorePart.HeaderBytes))];
+            var bytes = new byte[Math.Min(
+                length - from, Math.Min(PartBytes, _host.Settings.Raft.MaxCommandBytes - RestorePart.HeaderBytes))];
             return RandomAccess.Read(file, bytes, from) == bytes.Length
                 ? new RestorePart(from, _host.Settings.RestoreAt, from + bytes.Length == length, bytes)
                 : null;

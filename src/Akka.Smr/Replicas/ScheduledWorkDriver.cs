@@ -158,7 +158,8 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
             if (update.Opened.Count > 0)
             {
                 _host.Log.Error(
-                    "Group {0}: the state machine has requested effects (Effects.Run), but no actor is configured to execute them. Start the group with an effect actor; see Smr.Start. The effects stay pending until then.",
+                    "Group {0}: the state machine has requested effects (Effects.Run), but no actor is configured to execute them. "
+                    + "Start the group with an effect actor; see Smr.Start. The effects stay pending until then.",
                     _host.Settings.Name);
             }
 

@@ -13,7 +13,8 @@ namespace Akka.Smr.Replicas;
 /// <param name="Journal">The actor that recovered the journal, and that reports its failures.</param>
 /// <param name="Recorder">The actor that writes to the journal.</param>
 /// <param name="OwnerCheck">The check of which members have used this storage.</param>
-internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck OwnerCheck)
+internal sealed record StartupResult(
+    Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck OwnerCheck)
 {
     /// <summary>The group's initial snapshot, if the storage has no newer one.</summary>
     public SnapshotMeta? InitialSnapshot => State.Snapshot is { } snapshot && snapshot.Length == 0 ? snapshot : null;

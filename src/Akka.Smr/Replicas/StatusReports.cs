@@ -30,9 +30,11 @@ internal static class StatusReports
     };
 
     /// <summary>Returns the status of a replica about which nothing is known yet.</summary>
-    public static GroupStatus Empty(GroupSettings settings) => new() { Group = settings.Name, Node = settings.NodeName, Role = "", Members = [] };
+    public static GroupStatus Empty(GroupSettings settings) =>
+        new() { Group = settings.Name, Node = settings.NodeName, Role = "", Members = [] };
 
-    public static IReadOnlyList<GroupMember> Of(Raft.Membership.Configuration configuration) => Of(configuration.Members.ToArray(), configuration.IsJoint);
+    public static IReadOnlyList<GroupMember> Of(Raft.Membership.Configuration configuration) =>
+        Of(configuration.Members.ToArray(), configuration.IsJoint);
 
     /// <summary>Builds the status reply, adding the replica's health.</summary>
     /// <param name="status">The current or last status of its core.</param>
@@ -40,19 +42,22 @@ internal static class StatusReports
     /// <param name="role">Its role or start-up stage.</param>
     /// <param name="leader">The leader's name; null if none is known.</param>
     /// <param name="isRunning">True if the replica has a running core.</param>
-    public static StatusReport Report(GroupStatus status, ReplicaHealth health, string role, string? leader, bool isRunning) => new(status with
-    {
-        Role = role,
-        Leader = leader,
-        IsHealthy = isRunning && health.Fault == ReplicaFault.None,
-        Fault = health.Detail,
-        FaultKind = health.Fault,
-        SnapshotFault = health.SnapshotFault,
-        MissingEvents = health.MissingEvents,
-    });
+    public static StatusReport Report(GroupStatus status, ReplicaHealth health, string role, string? leader, bool isRunning) =>
+        new(status with
+        {
+            Role = role,
+            Leader = leader,
+            IsHealthy = isRunning && health.Fault == ReplicaFault.None,
+            Fault = health.Detail,
+            FaultKind = health.Fault,
+            SnapshotFault = health.SnapshotFault,
+            MissingEvents = health.MissingEvents,
+        });
 
     private static GroupMember[] Of(IEnumerable<Member> members, bool isJoint) =>
-        members.Select(member => new GroupMember(MemberNames.NameOf(member), MemberNames.AddressOf(member), KindOf(member, isJoint)) { Priority = member.Priority }).ToArray();
+        members.Select(member => new GroupMember(
+            MemberNames.NameOf(member), MemberNames.AddressOf(member), KindOf(member, isJoint))
+        { Priority = member.Priority }).ToArray();
 
     private static string KindOf(Member member, bool isJoint) => (member.IsIncomingVoter, member.IsOutgoingVoter) switch
     {

@@ -55,9 +55,12 @@ internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef registry)
     {
         var own = host.Settings.NodeName;
         if (names.Contains(own))
-            return $"This storage has held records of member {own}, and its journal has none: check that journal-plugin-id points to the journal that it used before.";
+            return $"This storage has held records of member {own}, and its journal has none: check that journal-plugin-id points to the "
+                + $"journal that it used before.";
         var known = names.Select(name => name is null ? "one that this version can't read" : $"\"{name}\"");
-        return $"This storage holds the group {host.Settings.Name} under the name {string.Join(", ", known)}, and this node is called \"{own}\". "
-            + "If it is the same member, at a new address or renamed, set akka.smr.node-name to its previous name, and put its new address in the list of members.";
+        return $"This storage holds the group {host.Settings.Name} under the name {string.Join(", ", known)}, and this node is called "
+            + $"\"{own}\". "
+            + "If it is the same member, at a new address or renamed, set akka.smr.node-name to its previous name, and put its new address "
+            + "in the list of members.";
     }
 }

@@ -47,7 +47,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         get
         {
             // An entry that is no longer in the log was never committed.
-            if (incarnation.Core.AppliedIndex >= _recorded || incarnation.Core.Read(_recorded, _recorded, int.MaxValue).Span is not [var entry] || entry.Kind != EntryKind.MachineVersion)
+            if (incarnation.Core.AppliedIndex >= _recorded || incarnation.Core.Read(
+                _recorded, _recorded, int.MaxValue).Span is not [var entry] || entry.Kind != EntryKind.MachineVersion)
                 _recorded = LogIndex.Zero;
             return _recorded > LogIndex.Zero;
         }
@@ -126,7 +127,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         var request = new GetSupportedVersion(incarnation.Core.Group);
         foreach (var member in Others())
         {
-            if (_newestOf.GetValueOrDefault(member.Identity) < Newest && incarnation.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
+            if (_newestOf.GetValueOrDefault(member.Identity) < Newest
+                && incarnation.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
                 _host.Peers.Tell(member.Identity, request, _host.Me);
         }
 
@@ -156,21 +158,29 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         }
 
         var before = incarnation.Core.LastEntry;
-        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
+        incarnation.Step(
+            Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
         if (incarnation.Core.LastEntry != before)
             _announced = version;
     }
 
     private void LogWaitingFor(List<string> silent)
     {
-        var older = Others().Where(member => _newestOf.TryGetValue(member.Identity, out var newest) && newest <= ActiveVersion).Select(member => _host.Peers.NameOf(member.Id));
+        var older = Others().Where(member => _newestOf.TryGetValue(member.Identity, out var newest) && newest <= ActiveVersion).Select(
+            member => _host.Peers.NameOf(member.Id));
         var wait = string.Join(", ", silent.Concat(older).Order(StringComparer.Ordinal));
         if (wait == _lastWait)
             return;
         _lastWait = wait;
-        _host.Log.Info("Group {0} stays with version {1} of its state machine until these members can run a newer one: {2}.", _host.Settings.Name, ActiveVersion, wait);
+        _host.Log.Info(
+            "Group {0} stays with version {1} of its state machine until these members can run a newer one: {2}.",
+            _host.Settings.Name,
+            ActiveVersion,
+            wait);
     }
 
     private IEnumerable<Member> Others() =>
-        incarnation.Core.Configuration is { } configuration ? configuration.Members.ToArray().Where(member => !member.IsWitness && member.Identity != incarnation.Self) : [];
+        incarnation.Core.Configuration is { } configuration
+            ? configuration.Members.ToArray().Where(member => !member.IsWitness && member.Identity != incarnation.Self)
+            : [];
 }

@@ -29,7 +29,9 @@ internal static class AddressCache
 
     /// <summary>Returns the <c>/system</c> path of a node, with the address in normalized form.</summary>
     public static ActorPath SystemAt(Address node) =>
-        Systems.TryGetValue(node, out var path) ? path : AddToCache(Systems, node, new RootActorPath(NodeAddress.Normalize(node)) / "system");
+        Systems.TryGetValue(node, out var path)
+            ? path
+            : AddToCache(Systems, node, new RootActorPath(NodeAddress.Normalize(node)) / "system");
 
     private static TValue AddToCache<TKey, TValue>(ConcurrentDictionary<TKey, TValue> known, TKey key, TValue value)
         where TKey : notnull

@@ -16,7 +16,9 @@ internal sealed class ClusterDispatcherConfigurator : MessageDispatcherConfigura
         : base(config, prerequisites)
     {
         var shared = prerequisites.Settings.System.Dispatchers.Lookup("akka.actor.internal-dispatcher");
-        _dispatcher = shared.Configurator is BlockingDispatcherConfigurator ? new BlockingDispatcherConfigurator(config, prerequisites).Dispatcher() : shared;
+        _dispatcher = shared.Configurator is BlockingDispatcherConfigurator
+            ? new BlockingDispatcherConfigurator(config, prerequisites).Dispatcher()
+            : shared;
     }
 
     /// <inheritdoc />

@@ -40,7 +40,8 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     public static IScheduler Of(ActorSystem system) => system.WithExtension<Holder, Provider>().Scheduler;
 
     /// <inheritdoc />
-    protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+    protected override void InternalScheduleTellOnce(
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Add(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
 
     /// <inheritdoc />
@@ -61,7 +62,8 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
         Add(initialDelay, interval, action, cancelable);
 
     /// <inheritdoc />
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Add(initialDelay, interval, action.Run, cancelable);
 
     private void Add(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)

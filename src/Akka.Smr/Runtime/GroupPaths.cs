@@ -37,5 +37,6 @@ internal static class GroupPaths
     public static ActorPath BatcherAt(Address node) => new RootActorPath(node) / "system" / Batcher;
 
     /// <summary>Returns true for the path of a plugin actor that is a sibling of the guardian, on any node.</summary>
-    public static bool IsPluginActor(ActorPath path) => path is { Depth: 2, Parent.Name: "system" } && path.Name.StartsWith("smr-", StringComparison.Ordinal);
+    public static bool IsPluginActor(ActorPath path) =>
+        path is { Depth: 2, Parent.Name: "system" } && path.Name.StartsWith("smr-", StringComparison.Ordinal);
 }

@@ -18,7 +18,8 @@ internal sealed class RandomSource
     private RandomSource(Xoshiro source) => _source = source;
 
     /// <summary>Derives the actor system's next generator for a purpose.</summary>
-    public static RandomSource For(ActorSystem system, string purpose) => system.WithExtension<RandomSourceFactory, RandomSourceFactoryProvider>().Derive(purpose);
+    public static RandomSource For(ActorSystem system, string purpose) =>
+        system.WithExtension<RandomSourceFactory, RandomSourceFactoryProvider>().Derive(purpose);
 
     /// <summary>Creates a generator from a text seed.</summary>
     public static RandomSource FromSeed(string seed)

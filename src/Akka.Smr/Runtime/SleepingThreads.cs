@@ -4,7 +4,9 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Groups;
 
-/// <summary>The name of <see cref="BlockingDispatcherConfigurator"/> in version 1.0.0, which applications may have in their HOCON.</summary>
+/// <summary>
+/// The name of <see cref="BlockingDispatcherConfigurator"/> in version 1.0.0, which applications may have in their HOCON.
+/// </summary>
 internal sealed class SleepingThreads(Config config, IDispatcherPrerequisites prerequisites)
     : BlockingDispatcherConfigurator(config, prerequisites)
 {

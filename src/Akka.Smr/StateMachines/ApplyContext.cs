@@ -65,7 +65,8 @@ public sealed class ApplyContext
         get
         {
             if (Active._phase != Phase.Command)
-                throw new InvalidOperationException("A query cannot generate random values. Generate them in a command, and keep them in the state.");
+                throw new InvalidOperationException(
+                    "A query cannot generate random values. Generate them in a command, and keep them in the state.");
             return _random ??= new ReplicatedRandom(_at.Index.Value, _at.Term.Value, _hash);
         }
     }

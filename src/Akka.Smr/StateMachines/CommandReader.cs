@@ -7,7 +7,8 @@ namespace Akka.Smr.StateMachines;
 /// Deserializes user messages and finds their handlers. A replica has two readers: one in the state machine's actor, and one in the replica
 /// actor, which validates commands before they enter the log. They share no mutable state.
 /// </summary>
-internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
+internal sealed class CommandReader(
+    HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
 {
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
@@ -44,7 +45,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
                 ? $"it is deserialized as another type, and {invalid}" : null;
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown) && !failureClassifier.InPayload(thrown, payload.Length))
+        catch (Exception thrown)
+            when (!NonDeterministicFailure.IsResourceExhaustion(thrown) && !failureClassifier.InPayload(thrown, payload.Length))
         {
             return thrown.GetBaseException().Message;
         }
@@ -114,7 +116,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             return invalid.Length == 0 ? handler : null;
         }
 
-        invalid = $"{message?.GetType().ToString() ?? "null"} is {(handler is null ? "not handled" : isQuery ? "a command" : "a query")} here.";
+        invalid =
+            $"{message?.GetType().ToString() ?? "null"} is {(handler is null ? "not handled" : isQuery ? "a command" : "a query")} here.";
         return null;
     }
 }

@@ -12,7 +12,8 @@ namespace Akka.Smr.StateMachines;
 /// means that this replica cannot continue.
 /// </summary>
 internal sealed class CommandRunner(
-    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
+    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization,
+    NonDeterministicFailure failureClassifier)
 {
     private readonly CommandReader _reader = new(definition.Handlers, serialization, failureClassifier);
 
@@ -155,7 +156,8 @@ internal sealed class CommandRunner(
         UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.FormatOf(request), limitDepth);
 
     private static object? ThrowIfTask(object? reply) => reply is Task
-        ? throw new InvalidOperationException("A handler returned a task. Handlers must be synchronous. Do asynchronous work in the caller or in an effect.")
+        ? throw new InvalidOperationException(
+            "A handler returned a task. Handlers must be synchronous. Do asynchronous work in the caller or in an effect.")
         : reply;
 }
 

@@ -139,7 +139,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         catch (UnknownCommandException unknown)
         {
             throw new UnknownCommandException(
-                $"{unknown.Message} This is the command of the timer \"{timer.Key}\". Its type must be deserializable and must have a handler for as long as such timers are pending.", unknown);
+                $"{unknown.Message} This is the command of the timer \"{timer.Key}\". "
+                + $"Its type must be deserializable and must have a handler for as long as such timers are pending.", unknown);
         }
     }
 
@@ -150,7 +151,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
 
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
-        return ScheduledWork.CompleteEffect(answer) is { } command ? Run(entry, command, command.Length == answer.Command.Length ? read : null) : NoOp(entry);
+        return ScheduledWork.CompleteEffect(answer) is { } command
+            ? Run(entry, command, command.Length == answer.Command.Length ? read : null)
+            : NoOp(entry);
     }
 
     private Outcome ChangeVersion(Entry entry)
@@ -201,13 +204,16 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         return verdict switch
         {
             SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
-            SessionVerdict.Forgotten => CommandRunner.TextOutcome(ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
-            SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
+            SessionVerdict.Forgotten => CommandRunner.TextOutcome(
+                ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
+            SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(
+                ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
             SessionVerdict.Stale => EmptyOutcome(ReplyKind.StaleSequence),
             SessionVerdict.Expired => EmptyOutcome(ReplyKind.SessionExpired),
             SessionVerdict.OutsideWindow => EmptyOutcome(ReplyKind.OutsideWindow),
             SessionVerdict.TableFull => EmptyOutcome(ReplyKind.SessionTableFull),
-            SessionVerdict.Invalid => CommandRunner.TextOutcome(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
+            SessionVerdict.Invalid =>
+                CommandRunner.TextOutcome(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
             _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
         };
 

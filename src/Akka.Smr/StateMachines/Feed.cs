@@ -39,7 +39,9 @@ internal sealed class Feed
     public void Publish(byte[] payload)
     {
         if (payload.Length > EventBytes.MaxPayloadBytes)
-            throw new InvalidOperationException($"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MaxPayloadBytes}. Publish a reference to the data instead.");
+            throw new InvalidOperationException(
+                $"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MaxPayloadBytes}. "
+                + $"Publish a reference to the data instead.");
         _published.Add(payload);
     }
 

@@ -33,7 +33,8 @@ internal sealed class HandlerTable
     public void Add(Handler handler)
     {
         if (_declared.Exists(other => other.Type == handler.Type))
-            throw new InvalidOperationException($"{handler.Type} is declared twice: a type is either a command or a query, and has one handler.");
+            throw new InvalidOperationException(
+                $"{handler.Type} is declared twice: a type is either a command or a query, and has one handler.");
         _declared.Add(handler);
     }
 

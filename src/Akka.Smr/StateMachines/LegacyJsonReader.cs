@@ -32,7 +32,8 @@ internal static class LegacyJsonReader
             var settings = new NewtonSoftJsonSerializer(serialization.System).Settings;
             settings.SerializationBinder = new Binder();
             settings.DateParseHandling = DateParseHandling.None;
-            var root = JsonConvert.DeserializeObject<JToken>(Encoding.UTF8.GetString(json), new JsonSerializerSettings { DateParseHandling = DateParseHandling.None });
+            var root = JsonConvert.DeserializeObject<JToken>(
+                Encoding.UTF8.GetString(json), new JsonSerializerSettings { DateParseHandling = DateParseHandling.None });
             if (root is JContainer container)
                 RemoveIds(container);
             part = root?.ToObject(type, JsonSerializer.Create(settings));
@@ -56,7 +57,8 @@ internal static class LegacyJsonReader
     }
 
     private static bool IsImmutable(JObject one) =>
-        one[IdProperty] is not null && one[TypeName]?.Value<string>()?.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal) == true;
+        one[IdProperty] is not null
+            && one[TypeName]?.Value<string>()?.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal) == true;
 
     /// <summary>Binds types that the compiler or LINQ generated, and that cannot be constructed, to lists.</summary>
     private sealed class Binder : DefaultSerializationBinder
@@ -64,9 +66,11 @@ internal static class LegacyJsonReader
         public override Type BindToType(string? assemblyName, string typeName)
         {
             var named = base.BindToType(assemblyName, typeName);
-            if (named.IsVisible || named.IsArray || !typeof(IEnumerable).IsAssignableFrom(named) || named.GetConstructor(Type.EmptyTypes) is not null)
+            if (named.IsVisible || named.IsArray || !typeof(IEnumerable).IsAssignableFrom(named)
+                || named.GetConstructor(Type.EmptyTypes) is not null)
                 return named;
-            var items = named.GetInterfaces().FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>));
+            var items = named.GetInterfaces().FirstOrDefault(
+                one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>));
             return items is null ? named : typeof(List<>).MakeGenericType(items.GetGenericArguments());
         }
     }

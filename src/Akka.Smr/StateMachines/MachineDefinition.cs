@@ -68,18 +68,23 @@ internal sealed class MachineDefinition
         if (Upgrade is not null)
             throw new InvalidOperationException("Upgrade is declared twice.");
         if (Since == 1)
-            throw new InvalidOperationException("Version 1 cannot declare Upgrade, because it has no previous version: mark the class with [StateMachineVersion(2)] or higher.");
+            throw new InvalidOperationException(
+                "Version 1 cannot declare Upgrade, because it has no previous version: mark the class with "
+                + "[StateMachineVersion(2)] or higher.");
         Upgrade = upgrade;
     }
 
     /// <summary>Reads the versions from the class's <see cref="StateMachineVersionAttribute"/>.</summary>
     public void ReadVersionAttribute(Type machine)
     {
-        if (machine.GetCustomAttributes(typeof(StateMachineVersionAttribute), inherit: true) is not [StateMachineVersionAttribute attribute, ..])
+        if (machine.GetCustomAttributes(
+            typeof(StateMachineVersionAttribute), inherit: true) is not [StateMachineVersionAttribute attribute, ..])
             return;
         (Version, Since) = (attribute.Version, attribute.Since == 0 ? attribute.Version : attribute.Since);
         if (Since < 1 || Version < Since)
-            throw new InvalidOperationException($"{machine} declares version {attribute.Version} and Since = {attribute.Since}. Versions start at 1, and Since must not exceed the version.");
+            throw new InvalidOperationException(
+                $"{machine} declares version {attribute.Version} and Since = {attribute.Since}. "
+                + $"Versions start at 1, and Since must not exceed the version.");
     }
 
     public void Declare(Action<IBufferWriter<byte>> digest)

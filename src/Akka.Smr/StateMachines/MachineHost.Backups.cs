@@ -74,7 +74,9 @@ internal sealed partial class MachineHost
     {
         var (first, last) = (backup.Header.Snapshot.Id.Index.Value, at == 0 ? backup.Header.Last.Value : at);
         if (last < first || last > backup.Header.Last.Value)
-            throw new InvalidDataException($"The backup covers indexes {first} to {backup.Header.Last}, but index {at} is to be restored. Set restore-at to an index in that range.");
+            throw new InvalidDataException(
+                $"The backup covers indexes {first} to {backup.Header.Last}, but index {at} is to be restored. "
+                + $"Set restore-at to an index in that range.");
 
         LoadBackupSnapshot(backup);
         BeginRollbackLog(TakeRollbackBase(backup.Header.Snapshot.Id.Index));

@@ -70,7 +70,9 @@ internal sealed partial class MachineHost
         }
         catch (UnreadablePartException unreadable)
         {
-            throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {unreadable.Message} {UnreadablePartException.RemedyForStoredState}", unreadable);
+            throw new InvalidDataException(
+                $"The {restorer.Snapshot} can't be restored: {unreadable.Message} {UnreadablePartException.RemedyForStoredState}",
+                unreadable);
         }
         catch (Exception thrown) when (thrown is not UnknownVersionException)
         {

@@ -71,7 +71,8 @@ internal sealed partial class MachineHost
     {
         try
         {
-            if (Checkpoint.Take(_versions.Current.Declared, _versions.Current.Codec, _entries.Position.At.Index, _settings.RollbackCheckpointBytes) is { } checkpoint)
+            if (Checkpoint.Take(_versions.Current.Declared, _versions.Current.Codec, _entries.Position.At.Index,
+                _settings.RollbackCheckpointBytes) is { } checkpoint)
             {
                 _rollback!.Advance(checkpoint);
                 return;
@@ -81,7 +82,9 @@ internal sealed partial class MachineHost
         {
             // The state and the older checkpoint are still valid. Each rollback replays everything since that checkpoint.
             _log.Error(
-                thrown, "The state machine of group {0} could not take a checkpoint at {1}, so rolling back after an exception in a handler will be slow. {2}", _settings.Name, _entries.Position.At,
+                thrown,
+                "The state machine of group {0} could not take a checkpoint at {1}, so rolling back after an exception in a handler will "
+                + "be slow. {2}", _settings.Name, _entries.Position.At,
                 thrown is UnreadablePartException ? $"{thrown.Message} {UnreadablePartException.RemedyForLiveState}" : thrown.Message);
         }
 

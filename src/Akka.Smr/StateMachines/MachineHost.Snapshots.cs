@@ -29,7 +29,10 @@ internal sealed partial class MachineHost
 
         if (!_trustsCheckpoints)
         {
-            Abandon(request.Store, request.Snapshot.Id, "The state machine's code threw while restoring its state. Until that is fixed, no snapshot is taken and nothing replaces the log.");
+            Abandon(
+                request.Store, request.Snapshot.Id,
+                "The state machine's code threw while restoring its state. "
+                + "Until that is fixed, no snapshot is taken and nothing replaces the log.");
             return;
         }
 

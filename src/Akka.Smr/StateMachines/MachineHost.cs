@@ -138,7 +138,11 @@ internal sealed partial class MachineHost
             var outcome = _entries.Run(entry, batch.DecodedCommand);
             batch.Complete(outcome);
             if (outcome.Kind == ReplyKind.Failed && entry.Kind.Unchecked == EntryKind.TimeDue)
-                _log.Warning("The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}", _settings.Name, entry.Id, Encoding.UTF8.GetString(outcome.Payload.Span));
+                _log.Warning(
+                    "The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}",
+                    _settings.Name,
+                    entry.Id,
+                    Encoding.UTF8.GetString(outcome.Payload.Span));
             if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0)
                 _replica.Tell(new DigestReached(entry.Index, _entries.Chain.Digest()), _self);
             if (entry.Kind == EntryKind.MachineVersion)
@@ -154,7 +158,12 @@ internal sealed partial class MachineHost
             }
         }
 
-        _replica.Tell(batch.Applied(_entries.Position.At.Index) with { ScheduledWork = _entries.ScheduledWork.TakeUpdate(), Feed = _entries.ScheduledWork.Feed.TakeUpdate() }, _self);
+        _replica.Tell(
+            batch.Applied(_entries.Position.At.Index) with
+            {
+                ScheduledWork = _entries.ScheduledWork.TakeUpdate(),
+                Feed = _entries.ScheduledWork.Feed.TakeUpdate()
+            }, _self);
     }
 
     /// <summary>
@@ -163,7 +172,8 @@ internal sealed partial class MachineHost
     private void OnVersionChanged()
     {
         var (current, at) = (_versions.Current, _entries.Position.At);
-        BeginRollbackLog(current.Definition.Accept is null ? Checkpoint.Take(current.Declared, current.Codec, at.Index, long.MaxValue) : null);
+        BeginRollbackLog(
+            current.Definition.Accept is null ? Checkpoint.Take(current.Declared, current.Codec, at.Index, long.MaxValue) : null);
         _log.Info("Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, _versions.ActiveVersion, at);
         ReportVersion();
     }
@@ -185,7 +195,8 @@ internal sealed partial class MachineHost
     private void Answer(ComputeDigest request)
     {
         var chain = Convert.ToHexStringLower(_entries.Chain.Digest());
-        request.ReplyTo.Tell(new DigestAnswer(new StateDigest(_entries.Position.At.Index.Value, chain, DigestOfState(), DigestOfSessions())), _self);
+        request.ReplyTo.Tell(
+            new DigestAnswer(new StateDigest(_entries.Position.At.Index.Value, chain, DigestOfState(), DigestOfSessions())), _self);
     }
 
     private string DigestOfSessions()
@@ -220,7 +231,9 @@ internal sealed partial class MachineHost
         AbandonTaking("The state machine has failed.");
         _waiting.Clear();
         _interrupted = null;
-        _replica.Tell(new MachineFailed(_entries.Position.At.Index.Next, cause) { IsCausedByCheckpoint = cause is CheckpointRestoreException }, _self);
+        _replica.Tell(
+            new MachineFailed(_entries.Position.At.Index.Next, cause) { IsCausedByCheckpoint = cause is CheckpointRestoreException },
+            _self);
     }
 
     /// <summary>A batch of entries to apply, and the progress through it.</summary>

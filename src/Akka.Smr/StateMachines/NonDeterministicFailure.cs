@@ -40,7 +40,8 @@ internal sealed class NonDeterministicFailure(Assembly machine)
     private static bool IsResourceException(Exception thrown) => thrown is OutOfMemoryException or InsufficientExecutionStackException;
 
     private static bool IsMissingAssembly(Exception thrown) =>
-        thrown is BadImageFormatException or FileLoadException || (thrown is FileNotFoundException missing && IsAssemblyName(missing.FileName));
+        thrown is BadImageFormatException or FileLoadException
+            || (thrown is FileNotFoundException missing && IsAssemblyName(missing.FileName));
 
     // Only a file that the runtime misses has an assembly's full name. A handler that opens a file itself breaks a different rule.
     private static bool IsAssemblyName(string? name) => name is not null && name.Contains(", Version=", StringComparison.Ordinal);

@@ -31,7 +31,8 @@ public sealed class ReplicatedTimers
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
     /// <param name="timeout">The delay from now. Zero fires the timer right after the current command.</param>
-    public void StartSingleTimer(string key, object message, TimeSpan timeout) => _machine.ScheduledWork.StartTimer(key, message, timeout, TimeSpan.Zero);
+    public void StartSingleTimer(string key, object message, TimeSpan timeout) =>
+        _machine.ScheduledWork.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces any timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />

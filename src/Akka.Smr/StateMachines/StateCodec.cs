@@ -46,7 +46,9 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             (error, cause) = (thrown.Message, thrown);
         }
 
-        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, error, cause);
+        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued)
+            ? rescued
+            : throw new UnreadablePartException(type, error, cause);
     }
 
     private byte[]? TryEncodeInFirstFormat(object? part)
@@ -70,10 +72,12 @@ internal sealed class UnreadablePartException(Type type, string error, Exception
 {
     /// <summary>The remedy while the state is still in memory.</summary>
     public const string RemedyForLiveState =
-        "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that can be deserialized, built from records, List<T> and Dictionary<string, T>.";
+        "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that can be deserialized, "
+        + "built from records, List<T> and Dictionary<string, T>.";
 
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string RemedyForStoredState =
-        "The stored state is not corrupt and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
+        "The stored state is not corrupt and must not be wiped: it is restored as soon as it can be deserialized. "
+        + "Revert the change to the type or the serializer; " +
         "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }

@@ -39,7 +39,9 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         : base(new MachineDefinition { Accept = cell.Accept })
     {
         _cell = cell;
-        Definition.Add(new Handler<FeedCommand>(feedCommand => cell.Propose((cell.State, Definition.ScheduledWork.ExecuteFeedCommand(feedCommand))), isQuery: false));
+        Definition.Add(
+            new Handler<FeedCommand>(
+                feedCommand => cell.Propose((cell.State, Definition.ScheduledWork.ExecuteFeedCommand(feedCommand))), isQuery: false));
     }
 
     /// <summary>

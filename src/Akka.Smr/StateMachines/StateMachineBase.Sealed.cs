@@ -8,10 +8,16 @@ namespace Akka.Smr.StateMachines;
 /// </content>
 public abstract partial class StateMachineBase
 {
-    private const string NoSender = "A command comes from the log, on every replica and again on replay, and has no sender: return the reply from the handler.";
-    private const string NoSelf = "A state machine cannot send messages to itself, because each replica would receive them at a different time. Do all the work in this command, or schedule another command with Timers.";
-    private const string NoContext = "A state machine has no context: no children, scheduler or other actors, because each replica would use its own. Use Timers for delayed commands and Effects for side effects.";
-    private const string NoBecome = "A state machine has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
+    private const string NoSender =
+        "A command comes from the log, on every replica and again on replay, and has no sender: return the reply from the handler.";
+    private const string NoSelf =
+        "A state machine cannot send messages to itself, because each replica would receive them at a different time. "
+        + "Do all the work in this command, or schedule another command with Timers.";
+    private const string NoContext =
+        "A state machine has no context: no children, scheduler or other actors, because each replica would use its own. "
+        + "Use Timers for delayed commands and Effects for side effects.";
+    private const string NoBecome =
+        "A state machine has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
     private const string NoTimeout = "A state machine has no receive timeout. Schedule a command with Timers instead.";
 
     /// <summary>Throws: return the reply from the handler.</summary>
@@ -102,7 +108,9 @@ public abstract partial class StateMachineBase
         foreach (var implemented in machine.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
             if (implemented.Assembly == akka)
-                throw new InvalidOperationException($"A state machine cannot implement {implemented.Name}, because it receives only commands from the log. Use Timers to run a command later.");
+                throw new InvalidOperationException(
+                    $"A state machine cannot implement {implemented.Name}, because it receives only commands from the log. "
+                    + $"Use Timers to run a command later.");
         }
     }
 }

@@ -113,7 +113,8 @@ public abstract partial class StateMachineBase : ActorBase
         if (_refused++ % LogEvery == 0)
         {
             Log.Warning(
-                "A state machine accepts commands only through its group's log: {0} from {1} was not applied ({2} refused so far). Send it to the ref that Smr.Start returns.",
+                "A state machine accepts commands only through its group's log: {0} from {1} was not applied ({2} refused so far). "
+                + "Send it to the ref that Smr.Start returns.",
                 message.GetType(), base.Sender, _refused);
         }
 

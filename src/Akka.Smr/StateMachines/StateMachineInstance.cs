@@ -11,7 +11,8 @@ internal sealed class StateMachineInstance
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly NonDeterministicFailure _failureClassifier;
 
-    public StateMachineInstance(StateMachineBase machine, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
+    public StateMachineInstance(
+        StateMachineBase machine, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
     {
         (_serialization, _failureClassifier) = (serialization, failureClassifier);
         Machine = machine;
@@ -26,7 +27,9 @@ internal sealed class StateMachineInstance
         }
         catch (UnreadablePartException unreadable)
         {
-            throw new InvalidOperationException($"The state machine's Snapshot can't be used: {unreadable.Message} {UnreadablePartException.RemedyForLiveState}", unreadable);
+            throw new InvalidOperationException(
+                $"The state machine's Snapshot can't be used: {unreadable.Message} {UnreadablePartException.RemedyForLiveState}",
+                unreadable);
         }
     }
 
@@ -58,7 +61,8 @@ internal sealed class StateMachineInstance
     public void UpgradeFrom(StateMachineInstance previous)
     {
         ResetToInitial(LogIndex.Zero);
-        foreach (var part in previous.Declared.Take(part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
+        foreach (var part in previous.Declared.Take(
+            part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
             Definition.Upgrade!.Import(previous.Codec.Decode(part));
     }
 }

@@ -23,7 +23,9 @@ internal sealed class StateMachineVersions
             if (machine.Definition.Upgrade is not { } upgrade)
                 break;
             if (make(upgrade.Previous) is not StateMachineBase before || before.Definition.Version >= machine.Definition.Since)
-                throw new InvalidOperationException($"{machine.GetType()} names {upgrade.Previous.Type} as its previous version, but that must be a state machine with a version below {machine.Definition.Since}.");
+                throw new InvalidOperationException(
+                    $"{machine.GetType()} names {upgrade.Previous.Type} as its previous version, but that must be a state machine with a "
+                    + $"version below {machine.Definition.Since}.");
             before.Definition.Close();
             before.Definition.ScheduledWork = ScheduledWork;
             (before.Apply.CommandEntered, before.Apply.QueryEntered) = (newest.Apply.CommandEntered, newest.Apply.QueryEntered);
@@ -50,7 +52,8 @@ internal sealed class StateMachineVersions
     /// replica until another version is installed.
     /// </summary>
     public StateMachineInstance Current => CurrentOrNull ?? throw new UnknownVersionException(
-        $"the group runs version {ActiveVersion} of its state machine, but the code on this node {(ActiveVersion > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_instances[^1].Definition.Since}")}.");
+        $"the group runs version {ActiveVersion} of its state machine, but the code on this node "
+        + $"{(ActiveVersion > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_instances[^1].Definition.Since}")}.");
 
     /// <summary>Gives the state machines of all versions their runner.</summary>
     public void SetRunner(EntryRunner runner)

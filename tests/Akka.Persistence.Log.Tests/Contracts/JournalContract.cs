@@ -17,7 +17,8 @@ public abstract class JournalContract : IDisposable
     private Node? _node;
 
     /// <summary>Creates an empty folder and gets the configuration for it.</summary>
-    protected JournalContract(Func<string, string> configure, Lacks limitations = Lacks.Nothing) => (_config, _limitations) = (configure(_folder.Path), limitations);
+    protected JournalContract(Func<string, string> configure, Lacks limitations = Lacks.Nothing) =>
+        (_config, _limitations) = (configure(_folder.Path), limitations);
 
     private Node Node => _node ??= new Node(_config);
 
@@ -93,13 +94,15 @@ public abstract class JournalContract : IDisposable
     public void Events_round_trip()
     {
         var probe = Node.CreateTestProbe();
-        object[] events = ["text", new byte[] { 0, 1, 255 }, Array.Empty<byte>(), new ActorRefPayload("dear", probe.Ref), new string('x', 100_000)];
+        object[] events =
+            ["text", new byte[] { 0, 1, 255 }, Array.Empty<byte>(), new ActorRefPayload("dear", probe.Ref), new string('x', 100_000)];
         Write(probe, Id, [.. events.Select((payload, i) => Atomic(Id, (i + 1, payload)))]);
         Expect(probe, [.. events.Select(static _ => typeof(WriteMessageSuccess))]);
 
         var replayed = Replayed(Id);
         Assert.Equal(events, replayed.Select(static read => read.Payload));
-        Assert.All(replayed, static read => Assert.Equal((Id, ActorRefs.NoSender, false), (read.PersistenceId, read.Sender, read.IsDeleted)));
+        Assert.All(
+            replayed, static read => Assert.Equal((Id, ActorRefs.NoSender, false), (read.PersistenceId, read.Sender, read.IsDeleted)));
         if (!Has(Lacks.Writers))
             Assert.All(replayed, static read => Assert.Equal(Writer, read.WriterGuid));
     }
@@ -166,7 +169,8 @@ public abstract class JournalContract : IDisposable
     private static string Range(int first, int last) => string.Join(' ', Enumerable.Range(first, Math.Max(0, last - first + 1)));
 
     private static AtomicWrite Atomic(string id, params (long Number, object Payload)[] events) =>
-        new(events.Select(static IPersistentRepresentation (e) => new Persistent(e.Payload, e.Number)).Select(e => e.Update(e.SequenceNr, id, false, ActorRefs.NoSender, Writer)).ToImmutableList());
+        new(events.Select(static IPersistentRepresentation (e) => new Persistent(e.Payload, e.Number))
+            .Select(e => e.Update(e.SequenceNr, id, false, ActorRefs.NoSender, Writer)).ToImmutableList());
 
     private static void Expect(TestProbe probe, params Type[] answers)
     {
@@ -185,7 +189,9 @@ public abstract class JournalContract : IDisposable
     private void Write(params int[][] writes)
     {
         var probe = Node.CreateTestProbe();
-        Write(probe, Id, [.. writes.Select(static numbers => Atomic(Id, [.. numbers.Select(static number => ((long)number, (object)$"event {number}"))]))]);
+        Write(probe, Id,
+            [.. writes.Select(
+                static numbers => Atomic(Id, [.. numbers.Select(static number => ((long)number, (object)$"event {number}"))]))]);
         Expect(probe, [.. writes.SelectMany(static numbers => numbers).Select(static _ => typeof(WriteMessageSuccess))]);
     }
 
@@ -209,7 +215,8 @@ public abstract class JournalContract : IDisposable
         return (numbers, highest);
     }
 
-    private List<IPersistentRepresentation> Replayed(string id, long from = 1, long to = long.MaxValue, long max = long.MaxValue, Action<long>? highest = null)
+    private List<IPersistentRepresentation> Replayed(
+        string id, long from = 1, long to = long.MaxValue, long max = long.MaxValue, Action<long>? highest = null)
     {
         var probe = Node.CreateTestProbe();
         Node.Journal.Tell(new ReplayMessages(from, to, max, id, probe.Ref));

@@ -122,9 +122,11 @@ public abstract class SnapshotStoreContract : IDisposable
         _probe.ExpectMsg<DeleteSnapshotsSuccess>();
     }
 
-    private object? Load(long maxNumber = long.MaxValue, DateTime? maxTime = null, long minNumber = 0, long to = long.MaxValue, string id = Id)
+    private object? Load(
+        long maxNumber = long.MaxValue, DateTime? maxTime = null, long minNumber = 0, long to = long.MaxValue, string id = Id)
     {
-        _node.Snapshots.Tell(new LoadSnapshot(id, new SnapshotSelectionCriteria(maxNumber, maxTime ?? DateTime.MaxValue, minNumber), to), _probe);
+        _node.Snapshots.Tell(
+            new LoadSnapshot(id, new SnapshotSelectionCriteria(maxNumber, maxTime ?? DateTime.MaxValue, minNumber), to), _probe);
         var found = _probe.ExpectMsg<LoadSnapshotResult>();
         Assert.Equal(to, found.ToSequenceNr);
         return found.Snapshot?.Snapshot;

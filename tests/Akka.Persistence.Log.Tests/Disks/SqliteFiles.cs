@@ -106,7 +106,8 @@ internal static unsafe partial class SqliteFiles
         var code = Try(cantOpen, () => found ??= disk.Create(path ?? ""));
         if (code != Ok)
             return code;
-        file->Handle = GCHandle.ToIntPtr(GCHandle.Alloc(new Handle(disk, found!, path is not null && (flags & logs) != 0 ? Path.GetDirectoryName(path) : null)));
+        file->Handle = GCHandle.ToIntPtr(
+            GCHandle.Alloc(new Handle(disk, found!, path is not null && (flags & logs) != 0 ? Path.GetDirectoryName(path) : null)));
         file->Methods = Methods;
         if (outFlags is not null)
             *outFlags = flags;

@@ -33,7 +33,8 @@ public class JournalCorruptionTests
         for (var at = 0; at < database!.Length; at += Stride)
         {
             var read = Read((Database, Flip(database, at)));
-            if (read != Expected(Groups) && !read.Contains("corrupt", StringComparison.Ordinal) && !read.Contains("format", StringComparison.Ordinal))
+            if (read != Expected(Groups) && !read.Contains("corrupt", StringComparison.Ordinal)
+                && !read.Contains("format", StringComparison.Ordinal))
                 wrong.Add($"byte {at}: {read}");
         }
 
@@ -73,7 +74,8 @@ public class JournalCorruptionTests
         return flipped;
     }
 
-    private static string Expected(int groups) => string.Join(' ', Enumerable.Range(1, groups).Select(static number => $"{number}({number * 40})"));
+    private static string Expected(int groups) =>
+        string.Join(' ', Enumerable.Range(1, groups).Select(static number => $"{number}({number * 40})"));
 
     /// <summary>Writes and flushes events one at a time, and returns the resulting files.</summary>
     private static (byte[]? Database, byte[]? Log) Write(bool isClosed, int groups = Groups)
@@ -101,7 +103,9 @@ public class JournalCorruptionTests
         try
         {
             using var file = JournalFile.Open($"{disk.Folder}/{Database}", true, disk, SqliteFiles.Name);
-            return string.Join(' ', file.Read("p", 1, long.MaxValue, long.MaxValue).Select(static read => $"{read.SequenceNr}({read.Payload.Bytes.Length})"));
+            return string.Join(
+                ' ',
+                file.Read("p", 1, long.MaxValue, long.MaxValue).Select(static read => $"{read.SequenceNr}({read.Payload.Bytes.Length})"));
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RefusedException)
         {

@@ -91,6 +91,8 @@ public class PowerCutTests
     {
         using var subject = StorageUnderTest.On(disk);
         var found = subject.Describe();
-        Assert.True(states.Exists(state => state.Describe() == found), $"{when}: found\n{found}\nand not\n{string.Join("\nor\n", states.Select(static state => state.Describe()))}");
+        Assert.True(
+            states.Exists(state => state.Describe() == found),
+            $"{when}: found\n{found}\nand not\n{string.Join("\nor\n", states.Select(static state => state.Describe()))}");
     }
 }

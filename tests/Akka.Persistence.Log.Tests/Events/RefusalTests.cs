@@ -22,7 +22,10 @@ public sealed class RefusalTests : IDisposable
         Assert.IsType<WriteMessageSuccess>(node.ExpectMsg<IJournalResponse>());
 
         Write(node, "p", 1, isWritten: false);
-        Assert.Contains("Check whether two actors use this persistence id.", node.ExpectMsg<WriteMessageFailure>().Cause.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Check whether two actors use this persistence id.",
+            node.ExpectMsg<WriteMessageFailure>().Cause.Message,
+            StringComparison.Ordinal);
 
         Write(node, "p", 2);
         Assert.IsType<WriteMessageSuccess>(node.ExpectMsg<IJournalResponse>());

@@ -13,7 +13,8 @@ internal static class BlockedPool
     public static string Run(string folder)
     {
         using var persisted = new SemaphoreSlim(0);
-        var system = ActorSystem.Create("blocked", ConfigurationFactory.ParseString(Configurations.Log(folder)).WithFallback(LogPersistence.DefaultConfig));
+        var system = ActorSystem.Create(
+            "blocked", ConfigurationFactory.ParseString(Configurations.Log(folder)).WithFallback(LogPersistence.DefaultConfig));
         var actor = system.ActorOf(Props.Create(() => new Writer(persisted)).WithDispatcher("akka.persistence.log.dispatcher"));
         actor.Tell("one, to be sure that it is there");
         persisted.Wait();

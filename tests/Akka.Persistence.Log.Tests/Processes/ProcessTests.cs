@@ -33,7 +33,9 @@ public sealed class ProcessTests : IDisposable
             var model = Operation.From(seed).Take(done).Aggregate(Model.Empty, static (before, operation) => before.After(operation));
             var next = model.After(Operation.From(seed).ElementAt(done));
             var found = Find();
-            Assert.True(found == model.Describe() || found == next.Describe(), $"After {done} operations there is\n{found}\nand not\n{model.Describe()}\nor\n{next.Describe()}");
+            Assert.True(
+                found == model.Describe() || found == next.Describe(),
+                $"After {done} operations there is\n{found}\nand not\n{model.Describe()}\nor\n{next.Describe()}");
             if (found != model.Describe())
                 done++;
         }
@@ -47,7 +49,10 @@ public sealed class ProcessTests : IDisposable
         {
             await folder.Events.HighestOf("p");
             using var second = Program.Start("work", _folder.Path, "1", "0");
-            Assert.Contains("give each node a folder of its own: akka.persistence.log.folder", await second.StandardOutput.ReadToEndAsync(), StringComparison.Ordinal);
+            Assert.Contains(
+                "give each node a folder of its own: akka.persistence.log.folder",
+                await second.StandardOutput.ReadToEndAsync(),
+                StringComparison.Ordinal);
         }
         finally
         {

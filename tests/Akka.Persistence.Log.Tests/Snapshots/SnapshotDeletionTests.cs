@@ -22,7 +22,8 @@ public class SnapshotDeletionTests
         var model = Model.Empty;
         using (var subject = StorageUnderTest.On(saved))
         {
-            foreach (var save in new[] { first, second, third }.Select(static number => DeleteAll with { Kind = OperationKind.SaveSnapshot, Number = number }))
+            foreach (var save in new[] { first, second, third }.Select(
+                static number => DeleteAll with { Kind = OperationKind.SaveSnapshot, Number = number }))
             {
                 subject.Execute(save);
                 model = model.After(save);

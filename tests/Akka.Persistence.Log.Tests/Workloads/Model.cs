@@ -48,13 +48,18 @@ internal sealed class Model
     }
 
     /// <summary>Returns one line per persistence id.</summary>
-    public string Describe() => string.Join('\n', _actors.Select(static named => Line(named.Key, named.Value.Highest, named.Value.Events, named.Value.Snapshots.TakeLast(1))));
+    public string Describe() =>
+        string.Join(
+            '\n',
+            _actors.Select(static named => Line(named.Key, named.Value.Highest, named.Value.Events, named.Value.Snapshots.TakeLast(1))));
 
     /// <summary>Formats the journal and snapshot state of one persistence id.</summary>
-    public static string Line(string id, long highest, IEnumerable<KeyValuePair<long, int>> events, IEnumerable<KeyValuePair<long, int>> latestSnapshot) =>
+    public static string Line(
+        string id, long highest, IEnumerable<KeyValuePair<long, int>> events, IEnumerable<KeyValuePair<long, int>> latestSnapshot) =>
         string.Create(CultureInfo.InvariantCulture, $"{id}: {highest}; {List(events)}; {List(latestSnapshot)}");
 
-    private static string List(IEnumerable<KeyValuePair<long, int>> numbered) => string.Join(' ', numbered.Select(static one => $"{one.Key}({one.Value})"));
+    private static string List(IEnumerable<KeyValuePair<long, int>> numbered) =>
+        string.Join(' ', numbered.Select(static one => $"{one.Key}({one.Value})"));
 
     private static void Remove(SortedDictionary<long, int> numbered, long upTo)
     {

@@ -36,7 +36,8 @@ internal sealed record Operation(OperationKind Kind, string Id, long Number, int
             };
             if (kind != OperationKind.Write)
             {
-                yield return new Operation(kind, id, kind == OperationKind.SaveSnapshot ? written : random.NextInt64(1, written + 1), 0, random.Next(3000));
+                yield return new Operation(
+                    kind, id, kind == OperationKind.SaveSnapshot ? written : random.NextInt64(1, written + 1), 0, random.Next(3000));
                 continue;
             }
 

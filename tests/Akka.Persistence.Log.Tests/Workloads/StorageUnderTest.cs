@@ -29,7 +29,9 @@ internal sealed class StorageUnderTest(EventLog journal, SnapshotFolder snapshot
         _ = operation.Kind switch
         {
             OperationKind.Write => Wait(journal.Write(
-                [.. Enumerable.Range(0, operation.Count).Select(i => (id, new StoredEvent(number + i, 1, "writer", "", payload with { Bytes = Content(id, number + i, operation.Bytes) })))], true)),
+                [.. Enumerable.Range(0, operation.Count).Select(
+                    i => (id, new StoredEvent(
+                        number + i, 1, "writer", "", payload with { Bytes = Content(id, number + i, operation.Bytes) })))], true)),
             OperationKind.Delete => Wait(journal.Delete(id, number)),
             OperationKind.SaveSnapshot => Wait(snapshots.Save(new StoredSnapshot(id, number, 1, payload))),
             _ => Wait(snapshots.Delete(id, new SnapshotSelectionCriteria(number))),
@@ -40,11 +42,14 @@ internal sealed class StorageUnderTest(EventLog journal, SnapshotFolder snapshot
     public string Describe() => string.Join('\n', Operation.Ids.Select(id =>
     {
         var events = new List<KeyValuePair<long, int>>();
-        for (var from = 1L; Wait(journal.Read(id, from, long.MaxValue, long.MaxValue)) is { Count: > 0 } read; from = read[^1].SequenceNr + 1)
-            events.AddRange(read.Select(one => new KeyValuePair<long, int>(one.SequenceNr, LengthOf(id, one.SequenceNr, one.Payload.Bytes))));
+        for (var from = 1L; Wait(
+            journal.Read(id, from, long.MaxValue, long.MaxValue)) is { Count: > 0 } read; from = read[^1].SequenceNr + 1)
+            events.AddRange(
+                read.Select(one => new KeyValuePair<long, int>(one.SequenceNr, LengthOf(id, one.SequenceNr, one.Payload.Bytes))));
         var latest = Wait(snapshots.Load(id, SnapshotSelectionCriteria.Latest));
         return Model.Line(
-            id, Wait(journal.HighestOf(id)), events, latest is null ? [] : [new(latest.SequenceNr, LengthOf(id, latest.SequenceNr, latest.Payload.Bytes))]);
+            id, Wait(journal.HighestOf(id)), events,
+            latest is null ? [] : [new(latest.SequenceNr, LengthOf(id, latest.SequenceNr, latest.Payload.Bytes))]);
     }));
 
     public void Dispose()
@@ -63,5 +68,7 @@ internal sealed class StorageUnderTest(EventLog journal, SnapshotFolder snapshot
     }
 
     private static int LengthOf(string id, long number, byte[] bytes) =>
-        bytes.AsSpan().SequenceEqual(Content(id, number, bytes.Length)) ? bytes.Length : throw new InvalidDataException($"Event {number} of {id} holds something else.");
+        bytes.AsSpan().SequenceEqual(Content(id, number, bytes.Length))
+            ? bytes.Length
+            : throw new InvalidDataException($"Event {number} of {id} holds something else.");
 }

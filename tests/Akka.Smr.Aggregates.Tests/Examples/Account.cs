@@ -39,17 +39,23 @@ public sealed class Account : Aggregate<AccountState>
         : base(new AccountState(0, ImmutableSortedDictionary<string, int>.Empty, ""))
     {
         Command<Deposit>((_, c) => Persist(new Deposited(c.Amount)).Reply(s => s.Balance));
-        Command<Withdraw>((state, c) => state.Balance < c.Amount ? Refuse($"only {state.Balance} left") : Persist(new Withdrawn(c.Amount)).Reply(s => s.Balance));
+        Command<Withdraw>((state, c) =>
+            state.Balance < c.Amount ? Refuse($"only {state.Balance} left") : Persist(new Withdrawn(c.Amount)).Reply(s => s.Balance));
         Command<Hold>((_, c) =>
         {
             Timers.StartSingleTimer(c.Name, new Release(c.Name), TimeSpan.FromSeconds(c.Seconds));
             return Persist(new Withdrawn(c.Amount), new Held(c.Name, c.Amount)).Reply(s => s.Balance);
         });
-        Command<Release>((state, c) => state.Holds.TryGetValue(c.Name, out var held) ? Persist(new Released(c.Name), new Deposited(held)).Reply(s => s.Balance) : Refuse("nothing held"));
+        Command<Release>((state, c) => state.Holds.TryGetValue(c.Name, out var held)
+            ? Persist(new Released(c.Name), new Deposited(held)).Reply(s => s.Balance)
+            : Refuse("nothing held"));
         Command<ReleaseAll>((state, _) =>
         {
             Timers.CancelAll();
-            return state.Holds.IsEmpty ? Reply(0) : Persist(state.Holds.SelectMany(held => new object[] { new Released(held.Key), new Deposited(held.Value) })).Reply(s => s.Balance);
+            return state.Holds.IsEmpty
+                ? Reply(0)
+                : Persist(state.Holds.SelectMany(held => new object[] { new Released(held.Key), new Deposited(held.Value) }))
+                    .Reply(s => s.Balance);
         });
         Command<Remind>((_, c) =>
         {
@@ -74,7 +80,8 @@ public sealed class Account : Aggregate<AccountState>
 
         Event<Deposited>((state, e) => state with { Balance = state.Balance + e.Amount });
         Event<Withdrawn>((state, e) => state with { Balance = state.Balance - e.Amount });
-        Event<Held>((state, e) => state with { Holds = state.Holds.SetItem(e.Name, e.Amount), LastLetter = e.Amount == 0 ? e.Name : state.LastLetter });
+        Event<Held>((state, e) =>
+            state with { Holds = state.Holds.SetItem(e.Name, e.Amount), LastLetter = e.Amount == 0 ? e.Name : state.LastLetter });
         Event<Released>((state, e) => state with { Holds = state.Holds.Remove(e.Name) });
         Event<Closed>((state, _) => state);
         Event<Broken>((_, _) => throw new InvalidOperationException("bang"));
@@ -85,6 +92,7 @@ public sealed class Account : Aggregate<AccountState>
         Tag<IMoneyMoved>("money");
         Tag<Deposited>(e => e.Amount >= 1000 ? ["money", "large"] : []);
 
-        Digest((state, destination) => destination.Write(Encoding.UTF8.GetBytes($"{state.Balance} {string.Join(',', state.Holds)} {state.LastLetter}")));
+        Digest((state, destination) =>
+            destination.Write(Encoding.UTF8.GetBytes($"{state.Balance} {string.Join(',', state.Holds)} {state.LastLetter}")));
     }
 }

@@ -41,6 +41,7 @@ public sealed class Counter : Aggregate<CountV3>
         Command<Count>((_, c) => Persist(new Counted(c.By)).Reply(s => s.Sum));
         Event<Counted>((state, e) => state with { Sum = state.Sum + e.By, Times = state.Times + 1 });
         Query<GetCount>(state => state);
-        Upgrade<CountV2>(Props.Create<CounterV2>(), old => old.Sum < 0 ? throw new InvalidOperationException("It never was negative.") : new CountV3(old.Sum, old.Times, "2"));
+        Upgrade<CountV2>(Props.Create<CounterV2>(), old =>
+            old.Sum < 0 ? throw new InvalidOperationException("It never was negative.") : new CountV3(old.Sum, old.Times, "2"));
     }
 }

@@ -34,7 +34,8 @@ public sealed class OrdersTests
         using var timeout = new CancellationTokenSource(RunTimeout);
         try
         {
-            var (stdout, stderr) = (process.StandardOutput.ReadToEndAsync(timeout.Token), process.StandardError.ReadToEndAsync(timeout.Token));
+            var (stdout,
+                stderr) = (process.StandardOutput.ReadToEndAsync(timeout.Token), process.StandardError.ReadToEndAsync(timeout.Token));
             await process.WaitForExitAsync(timeout.Token);
             Assert.True(process.ExitCode == 0, await stdout + await stderr);
             Assert.Equal(5, (await stdout).Split('\n').Count(line => line.Contains("the books match", StringComparison.Ordinal)));

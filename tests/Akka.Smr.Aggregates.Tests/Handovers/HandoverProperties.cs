@@ -20,7 +20,8 @@ public sealed class HandoverProperties(OneSystem one)
 {
     private static readonly string[] Ids = ["a", "b", "c", "d", "e", "f"];
 
-    private readonly LoggedShard[] _shards = [.. Enumerable.Range(1, 3).Select(number => new LoggedShard(one.System, Props.Create<Account>(), number))];
+    private readonly LoggedShard[] _shards =
+        [.. Enumerable.Range(1, 3).Select(number => new LoggedShard(one.System, Props.Create<Account>(), number))];
     private readonly List<RegionEvent>[] _feeds = [[], [], []];
     private readonly Dictionary<int, int> _plan = Ids.ToDictionary(id => Slices.Of(id), _ => 1);
     private readonly Dictionary<string, int> _written = Ids.ToDictionary(id => id, _ => 0);
@@ -50,14 +51,18 @@ public sealed class HandoverProperties(OneSystem one)
         foreach (var wanted in new[] { Ids, Ids[..1], Ids[2..4] })
         {
             var events = MergeFeeds(random, wanted).ToLookup(read => read.Happened.AggregateId);
-            Assert.All(wanted, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id].Select(read => (int)read.Happened.Sequence)));
-            Assert.All(events, own => Assert.All(own.Zip(own.Skip(1)), pair => Assert.True(pair.First.SliceOffset < pair.Second.SliceOffset)));
+            Assert.All(
+                wanted, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id].Select(read => (int)read.Happened.Sequence)));
+            Assert.All(
+                events, own => Assert.All(own.Zip(own.Skip(1)), pair => Assert.True(pair.First.SliceOffset < pair.Second.SliceOffset)));
         }
     }
 
     private static T Pick<T>(Random random, IReadOnlyList<T> all) => all[random.Next(all.Count)];
 
-    private List<int> Servers(int slice) => [.. _shards.Where(shard => shard.Tell(new GetSliceOwner(slice)) is WrongShard said && said.Shard == shard.Number).Select(shard => shard.Number)];
+    private List<int> Servers(int slice) =>
+        [.. _shards.Where(shard => shard.Tell(new GetSliceOwner(slice)) is WrongShard said && said.Shard == shard.Number)
+            .Select(shard => shard.Number)];
 
     private void Step(Random random)
     {
@@ -127,7 +132,11 @@ public sealed class HandoverProperties(OneSystem one)
     private void StartHandover(Random random)
     {
         var from = _plan[Slices.Of(Pick(random, Ids))];
-        _handover = new RegionHandover(_handover.Number + 1, from, 1 + ((from + random.Next(2)) % 3), [.. _plan.Keys.Where(slice => _plan[slice] == from && random.Next(4) > 0).Order()]);
+        _handover = new RegionHandover(
+            _handover.Number + 1,
+            from,
+            1 + ((from + random.Next(2)) % 3),
+            [.. _plan.Keys.Where(slice => _plan[slice] == from && random.Next(4) > 0).Order()]);
         _protocols.Add(new HandoverProtocol(_handover, chunkBytes: 1000));
     }
 
@@ -138,12 +147,18 @@ public sealed class HandoverProperties(OneSystem one)
         while (delivered.Count < all)
         {
             var places = delivered.LastOrDefault()?.Places ?? new Dictionary<int, long>();
-            var (merger, enough) = (new FeedMerger(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, delivered.Count + 1 + random.Next(30)));
-            var unread = _shards.Select(shard => new Queue<RegionEvent>(_feeds[shard.Number - 1].Skip((int)places.GetValueOrDefault(shard.Number)))).ToList();
+            var (merger,
+                enough) = (new FeedMerger(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(
+                    all, delivered.Count + 1 + random.Next(30)));
+            var unread = _shards.Select(shard =>
+                new Queue<RegionEvent>(_feeds[shard.Number - 1].Skip((int)places.GetValueOrDefault(shard.Number)))).ToList();
             var pages = new FeedPage?[_feeds.Length];
             while (delivered.Count < enough)
             {
-                var feed = Pick(random, [.. Enumerable.Range(0, pages.Length).Where(feed => unread[feed].Count > 0 && pages[feed] is not { Consumed.Task.IsCompleted: false })]);
+                var feed = Pick(
+                    random,
+                    [.. Enumerable.Range(0, pages.Length).Where(
+                        feed => unread[feed].Count > 0 && pages[feed] is not { Consumed.Task.IsCompleted: false })]);
                 var page = pages[feed] = new FeedPage();
                 for (var size = 1 + random.Next(3); size > 0 && unread[feed].TryDequeue(out var next); size--)
                     page.With(next);

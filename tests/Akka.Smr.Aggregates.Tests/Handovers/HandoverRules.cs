@@ -46,7 +46,9 @@ public sealed class HandoverRules
     [Fact]
     public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
     {
-        _one.Run("a", new ImportEvents(0, [new ImportedEvent(new Deposited(5), 1), new ImportedEvent(new Deposited(1), 1)]) { IsComplete = true });
+        _one.Run(
+            "a",
+            new ImportEvents(0, [new ImportedEvent(new Deposited(5), 1), new ImportedEvent(new Deposited(1), 1)]) { IsComplete = true });
         _one.Run("native", new Deposit(1));
         _one.Restart();
         Assert.Equal(0L, _one.Ask("a", GetEndedImport.Instance));
@@ -154,7 +156,8 @@ public sealed class HandoverRules
         Finish(StartHandover("a", from: 2));
         var back = (Moment)_one.Run("a", new Count(0))!;
 
-        Assert.Equal([100, 102, 102, 600], [before.Seconds, there.Seconds, back.Seconds, ((Moment)_one.Run("stays", new Count(0))!).Seconds]);
+        Assert.Equal(
+            [100, 102, 102, 600], [before.Seconds, there.Seconds, back.Seconds, ((Moment)_one.Run("stays", new Count(0))!).Seconds]);
         Assert.InRange(there.Index, before.Index + 1, back.Index - 1);
     }
 
@@ -278,7 +281,8 @@ public sealed class HandoverRules
 
     private LoggedShard Shard(int number) => number == 1 ? _one : _two;
 
-    private HandoverProtocol StartHandover(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), chunkBytes: 150);
+    private HandoverProtocol StartHandover(string id, int from = 1) =>
+        new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), chunkBytes: 150);
 
     /// <summary>Starts a handover and runs it until the slice is out of service.</summary>
     private HandoverProtocol RunUntilOutOfService(string id)

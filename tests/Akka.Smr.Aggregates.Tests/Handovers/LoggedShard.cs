@@ -61,13 +61,16 @@ internal sealed class LoggedShard
     public object? Ask(string id, object query) => Tell(new AggregateQuery(id, query));
 
     /// <summary>Runs a command in a session named by the caller.</summary>
-    public object? Run(string id, object command, string session, long sequence) => Apply(EntryKind.VettedSessionCommand, Named(id, command, session, sequence));
+    public object? Run(string id, object command, string session, long sequence) =>
+        Apply(EntryKind.VettedSessionCommand, Named(id, command, session, sequence));
 
     /// <summary>Runs a command in a proxy's session.</summary>
     public object? Run(string id, object command, long session, long sequence) =>
-        Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode());
+        Apply(EntryKind.VettedSessionCommand,
+            new SessionCommand(session, default, sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode());
 
-    public object? Recall(string id, object command, string session, long sequence) => _runner.LookUpOutcome(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
+    public object? Recall(string id, object command, string session, long sequence) =>
+        _runner.LookUpOutcome(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
 
     public long OpenSession()
     {
@@ -83,7 +86,8 @@ internal sealed class LoggedShard
     }
 
     public void Answer((WorkId Origin, AggregateEffect Call, string Key) open, object answer) =>
-        Apply(EntryKind.EffectAnswer, EffectResult.Encode(open.Origin, Inner.Encode(new AggregateEffectResult(open.Call.Id, answer, open.Call.CreatedAtIndex))));
+        Apply(EntryKind.EffectAnswer,
+            EffectResult.Encode(open.Origin, Inner.Encode(new AggregateEffectResult(open.Call.Id, answer, open.Call.CreatedAtIndex))));
 
     /// <summary>Restarts from a snapshot, like another replica that has no other data.</summary>
     public void Restart()
@@ -94,18 +98,22 @@ internal sealed class LoggedShard
         before.ScheduledWork.Save(agenda);
         (Inner, _runner) = Start();
         Inner.Load(parts);
-        _runner.Restore(before.Position, SessionTable.Load(sessions.WrittenSpan, new SessionOptions()), before.Chain.Saved, agenda.WrittenMemory);
+        _runner.Restore(
+            before.Position, SessionTable.Load(sessions.WrittenSpan, new SessionOptions()), before.Chain.Saved, agenda.WrittenMemory);
         Inner.TakeEvents();
         Assert.Equal(digest, Inner.Digest());
     }
 
     private byte[] Named(string id, object command, string session, long sequence) =>
-        new SessionCommand(0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode();
+        new SessionCommand(
+            0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode();
 
     private (InMemoryShard, EntryRunner) Start()
     {
         var inner = _make();
-        var runner = new EntryRunner(inner.Versions, new SessionOptions()) { ApplyBackupPart = _ => default, Group = new GroupId(Guid.Empty, Number) };
+        var runner = new EntryRunner(
+            inner.Versions, new SessionOptions())
+        { ApplyBackupPart = _ => default, Group = new GroupId(Guid.Empty, Number) };
         inner.Versions.SetRunner(runner);
         return (inner, runner);
     }

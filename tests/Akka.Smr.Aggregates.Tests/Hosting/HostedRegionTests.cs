@@ -27,7 +27,8 @@ public sealed class HostedRegionTests : IAsyncLifetime
     {
         var first = await StartNode();
         Assert.Equal(1, await Tell(first, 1));
-        var outside = await Start(_ports[1], akka => akka.WithAggregatesProxy<Ledger>("orders", configure: options => options.Members = Members));
+        var outside = await Start(
+            _ports[1], akka => akka.WithAggregatesProxy<Ledger>("orders", configure: options => options.Members = Members));
         Assert.Equal(2, await Tell(outside, 2));
 
         await first.StopAsync();
@@ -80,7 +81,8 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     private static Task<int> Tell(IHost host, int number) =>
-        host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(new ShardingEnvelope("order-1", new Add(number)), RegionNodes.DefaultTimeout);
+        host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(
+            new ShardingEnvelope("order-1", new Add(number)), RegionNodes.DefaultTimeout);
 
     private Task<IHost> StartNode(string hocon = "") => Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
     {

@@ -27,14 +27,19 @@ public sealed class RegionRoutesTests
         var ofFirst = (await Settled())["groups"]!.AsArray().Last(group => (string?)group!["members"]![0] == "n1")!.GetElementIndex();
         var moving = await Change("move", $$"""{"group":{{ofFirst}},"from":"n1","to":"n2"}""");
         Assert.True((bool)moving["moving"]!);
-        Assert.Equal($$"""{"number":{{ofFirst}},"slices":256,"members":["n1"],"joining":"n2","leaving":"n1"}""", moving["groups"]![ofFirst]!.ToJsonString());
+        Assert.Equal(
+            $$"""{"number":{{ofFirst}},"slices":256,"members":["n1"],"joining":"n2","leaving":"n1"}""",
+            moving["groups"]![ofFirst]!.ToJsonString());
         await Settled();
 
-        Assert.Equal("""[{"from":1,"to":2,"slices":256}]""", (await Change("merge", """{"shard":1,"into":2}"""))["handovers"]!.ToJsonString());
+        Assert.Equal(
+            """[{"from":1,"to":2,"slices":256}]""", (await Change("merge", """{"shard":1,"into":2}"""))["handovers"]!.ToJsonString());
         await Settled();
         await Change("split", """{"shard":3}""");
         Assert.Equal([0, 128, 512, 128, 256], (await Settled())["groups"]!.AsArray().Select(group => (int)group!["slices"]!));
-        Assert.Equal(["shard", "slices", "aggregates", "bytes", "commands"], (await site.Get("orders/load"))["shards"]![0]!.AsObject().Select(field => field.Key));
+        Assert.Equal(
+            ["shard", "slices", "aggregates", "bytes", "commands"],
+            (await site.Get("orders/load"))["shards"]![0]!.AsObject().Select(field => field.Key));
 
         Assert.True((bool)Second(await Change("dismiss", """{"node":"n2"}"""))["dismissed"]!);
         Assert.False((bool)Second(await Change("recall", """{"node":"n2"}"""))["dismissed"]!);
@@ -64,13 +69,16 @@ public sealed class RegionRoutesTests
         await using var site = await Serve(nodes);
         var before = await nodes.Until("n1", plan => plan.IsFounded);
 
-        await AssertError(site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
+        await AssertError(
+            site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
         await AssertError(site.Post("orders/admin/hold", ""), HttpStatusCode.BadRequest, "needs a token");
         await AssertError(site.Change("seats", "hold", ""), HttpStatusCode.NotFound, "was not started on this node");
         await AssertError(site.Change("orders", "split", "{"), HttpStatusCode.BadRequest, "is not JSON");
         await AssertError(site.Change("orders", "split", """{"shard":"one"}"""), HttpStatusCode.BadRequest, "shard must be a whole number");
-        await AssertError(site.Change("orders", "split", """{"shard":4294967297}"""), HttpStatusCode.BadRequest, "shard must be the number of a group");
-        await AssertError(site.Change("orders", "merge", """{"shard":1}"""), HttpStatusCode.BadRequest, "into must be the number of a group");
+        await AssertError(
+            site.Change("orders", "split", """{"shard":4294967297}"""), HttpStatusCode.BadRequest, "shard must be the number of a group");
+        await AssertError(
+            site.Change("orders", "merge", """{"shard":1}"""), HttpStatusCode.BadRequest, "into must be the number of a group");
         await AssertError(site.Change("orders", "dismiss", "{}"), HttpStatusCode.BadRequest, "node must be the name of a node");
         await AssertError(site.Change("orders", "dismiss", """{"node":"n9"}"""), HttpStatusCode.Conflict, "has no node n9; it has n1");
 
@@ -95,7 +103,8 @@ public sealed class RegionRoutesTests
     private static async Task<Site> Serve(RegionNodes nodes)
     {
         var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);
-        await Polling.Until("all shards are weighed", () => region.GetLoad(), load => load is { Value.Shards.Count: 4 }, RegionNodes.DefaultTimeout);
+        await Polling.Until(
+            "all shards are weighed", () => region.GetLoad(), load => load is { Value.Shards.Count: 4 }, RegionNodes.DefaultTimeout);
         return await Site.Start(nodes.System("n1"), app =>
         {
             app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymous();

@@ -35,7 +35,9 @@ public sealed class LeadershipRules
         var first = plan.Groups[1].Members[0];
         plan = plan.With(plan.Groups[1] with { Joining = "n9" });
 
-        Assert.Equal(first, LeaderBalancer.Balance(plan, node => node.Name == first ? NodeLiveness.Away : NodeLiveness.Available).Groups[1].Members[0]);
+        Assert.Equal(
+            first,
+            LeaderBalancer.Balance(plan, node => node.Name == first ? NodeLiveness.Away : NodeLiveness.Available).Groups[1].Members[0]);
     }
 
     [Fact]
@@ -49,8 +51,10 @@ public sealed class LeadershipRules
         Assert.Equal(["n1", "n2", "n3"], busy.Select(shard => spread.Groups[shard].Members[0]).Order());
         Assert.Same(spread, LeaderBalancer.Balance(spread, _ => NodeLiveness.Available, Loads(950, 1050, 1000)));
 
-        Dictionary<int, ShardLoad> Loads(params int[] commands) => busy.Zip(commands).ToDictionary(pair => pair.First, pair => new ShardLoad(pair.First, 1, 1, 1, pair.Second));
+        Dictionary<int, ShardLoad> Loads(params int[] commands) =>
+            busy.Zip(commands).ToDictionary(pair => pair.First, pair => new ShardLoad(pair.First, 1, 1, 1, pair.Second));
     }
 
-    private static int[] Leads(RegionPlan plan) => [.. plan.Nodes.Select(node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name))];
+    private static int[] Leads(RegionPlan plan) =>
+        [.. plan.Nodes.Select(node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name))];
 }

@@ -45,7 +45,8 @@ public sealed class PlacementProperties
         {
             (_seed, _random) = (seed, new SeededRandom(seed));
             _hasZones = _random.Next(2) == 0;
-            _plan = PlacementRules.InitialPlan([.. Enumerable.Range(0, 3 + _random.Next(6)).Select(_ => NewNode())], 1 + _random.Next(20), Replicas);
+            _plan = PlacementRules.InitialPlan(
+                [.. Enumerable.Range(0, 3 + _random.Next(6)).Select(_ => NewNode())], 1 + _random.Next(20), Replicas);
         }
 
         public void Run()
@@ -83,7 +84,8 @@ public sealed class PlacementProperties
         {
             var here = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Available).ToList();
             var away = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Away).ToList();
-            var hasTrouble = _plan.Nodes.Any(node => Of(node) is NodeLiveness.Away or NodeLiveness.Gone && _plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name));
+            var hasTrouble = _plan.Nodes.Any(node => Of(node) is NodeLiveness.Away or NodeLiveness.Gone
+                && _plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name));
             switch (_random.Next(5))
             {
                 case 0 when here.Count < 12:
@@ -119,7 +121,9 @@ public sealed class PlacementProperties
             {
                 // A joining node that has failed never catches up, so the move is cancelled.
                 var hasCome = _presence[joining] is NodeLiveness.Available or NodeLiveness.Leaving;
-                group = hasCome ? group with { Members = [.. group.Members, joining], Joining = null } : group with { Joining = null, Leaving = null };
+                group = hasCome
+                    ? group with { Members = [.. group.Members, joining], Joining = null }
+                    : group with { Joining = null, Leaving = null };
             }
             else
             {
@@ -134,7 +138,9 @@ public sealed class PlacementProperties
         private void AssertMajority(RegionGroup group)
         {
             var answering = group.Members.Count(member => _presence[member] is NodeLiveness.Available or NodeLiveness.Leaving);
-            Assert.True(answering > group.Members.Count / 2, $"Seed {_seed}: of group {group.Number} with {string.Join(", ", group.Members)} only {answering} answer.");
+            Assert.True(
+                answering > group.Members.Count / 2,
+                $"Seed {_seed}: of group {group.Number} with {string.Join(", ", group.Members)} only {answering} answer.");
         }
 
         private void AssertFinalPlacement()
@@ -143,10 +149,14 @@ public sealed class PlacementProperties
             foreach (var group in _plan.Groups)
             {
                 var members = group.Members.Select(name => _plan.Find(name)!).ToList();
-                var what = $"Seed {_seed}: group {group.Number} has {string.Join(", ", members.Select(member => $"{member.Name} in {member.Zone}"))}";
+                var what =
+                    $"Seed {_seed}: group {group.Number} has "
+                    + $"{string.Join(", ", members.Select(member => $"{member.Name} in {member.Zone}"))}";
                 Assert.True(members.TrueForAll(member => Of(member) == NodeLiveness.Available) && members.Count == Replicas, what);
                 if (_hasZones)
-                    Assert.True(members.Select(member => member.Zone).Distinct().Count() == Math.Min(Replicas, here.Select(node => node.Zone).Distinct().Count()), what);
+                    Assert.True(
+                        members.Select(member => member.Zone).Distinct().Count() == Math.Min(
+                            Replicas, here.Select(node => node.Zone).Distinct().Count()), what);
             }
 
             if (_hasZones)

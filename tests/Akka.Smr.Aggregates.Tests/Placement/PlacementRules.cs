@@ -43,7 +43,8 @@ public sealed class PlacementRules
     [Fact]
     public void Initial_members_are_in_different_zones_if_there_are_enough_zones()
     {
-        var plan = InitialPlan([Node("a1", "a"), Node("a2", "a"), Node("a3", "a"), Node("b1", "b"), Node("c1", "c"), Node("c2", "c")], 32, 3);
+        var plan = InitialPlan(
+            [Node("a1", "a"), Node("a2", "a"), Node("a3", "a"), Node("b1", "b"), Node("c1", "c"), Node("c2", "c")], 32, 3);
 
         Assert.All(plan.Groups.Skip(1), group => Assert.Equal(3, group.Members.Select(member => member[0]).Distinct().Count()));
     }
@@ -69,14 +70,17 @@ public sealed class PlacementRules
         var plan = InitialPlan(Nodes(5), 1, 3);
         var members = plan.Groups[1].Members;
 
-        Assert.DoesNotContain(1, Moves(plan, node => node.Name == members[0] || node.Name == members[1] ? NodeLiveness.Gone : NodeLiveness.Available).Select(move => move.Group));
+        Assert.DoesNotContain(
+            1, Moves(plan, node => node.Name == members[0] || node.Name == members[1] ? NodeLiveness.Gone : NodeLiveness.Available)
+                .Select(move => move.Group));
     }
 
     [Fact]
     public void Replacement_is_chosen_from_a_zone_without_a_member()
     {
         RegionNode[] nodes = [Node("a1", "a"), Node("b1", "b"), Node("b2", "b"), Node("c1", "c"), Node("c2", "c")];
-        var plan = InitialPlan(nodes, 1, 3) with { Groups = [new RegionGroup(0, ["a1", "b1", "c1"]), new RegionGroup(1, ["a1", "b1", "c1"])] };
+        var plan =
+            InitialPlan(nodes, 1, 3) with { Groups = [new RegionGroup(0, ["a1", "b1", "c1"]), new RegionGroup(1, ["a1", "b1", "c1"])] };
 
         var moves = Moves(plan, node => node.Name == "b1" ? NodeLiveness.Gone : NodeLiveness.Available);
 
@@ -103,7 +107,8 @@ public sealed class PlacementRules
     [InlineData(2, 1, false, false)]
     [InlineData(1, 1, true, true)]
     [InlineData(5, 3, false, true)]
-    public void Move_is_safe_only_if_a_majority_is_reachable_at_every_step(int members, int here, bool isLosingOneThatIsHere, bool isSafe) =>
+    public void Move_is_safe_only_if_a_majority_is_reachable_at_every_step(
+        int members, int here, bool isLosingOneThatIsHere, bool isSafe) =>
         Assert.Equal(isSafe, Rebalancer.KeepsMajority(members, here, isLosingOneThatIsHere));
 
     internal static RegionNode Node(string name, string zone = "") => new(name, $"akka.tcp://shop@{name}:2552", zone);
@@ -111,7 +116,13 @@ public sealed class PlacementRules
     internal static RegionNode[] Nodes(int count) => [.. Enumerable.Range(1, count).Select(number => Node($"n{number}"))];
 
     internal static RegionPlan InitialPlan(RegionNode[] nodes, int shards, int replicas) =>
-        InitialPlacement.Of(new RegionPlan { Replicas = replicas, Nodes = nodes, Groups = [new RegionGroup(0, [.. nodes.Take(replicas).Select(node => node.Name)])] }, shards);
+        InitialPlacement.Of(
+            new RegionPlan
+            {
+                Replicas = replicas,
+                Nodes = nodes,
+                Groups = [new RegionGroup(0, [.. nodes.Take(replicas).Select(node => node.Name)])]
+            }, shards);
 
     /// <summary>Applies moves one at a time until none is needed, and returns them.</summary>
     internal static List<Move> Moves(RegionPlan plan, Func<RegionNode, NodeLiveness> presence)

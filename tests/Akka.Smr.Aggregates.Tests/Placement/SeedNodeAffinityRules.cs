@@ -17,7 +17,8 @@ public sealed class SeedNodeAffinityRules
     [InlineData("n1 n5 n6", "n1", null)]
     [InlineData("n1 n5 n6", "n4", null)]
     [InlineData("n1", "n2", null)]
-    public void Listed_node_replaces_a_coordinator_in_its_zone_until_two_listed_nodes_are_members(string coordinators, string asker, string? goes) =>
+    public void Listed_node_replaces_a_coordinator_in_its_zone_until_two_listed_nodes_are_members(
+        string coordinators, string asker, string? goes) =>
         Assert.Equal(goes, MoveOf(coordinators, asker)?.From);
 
     [Fact]
@@ -25,7 +26,9 @@ public sealed class SeedNodeAffinityRules
 
     private static MoveMember? MoveOf(string coordinators, string asker, bool isDismissed = false)
     {
-        var nodes = Enumerable.Range(1, 6).Select(n => new RegionNode($"n{n}", "", $"{n % 3}") { IsLeaving = isDismissed && asker == $"n{n}" });
-        return SeedNodeAffinity.Of(new RegionPlan { Nodes = [.. nodes], Groups = [new RegionGroup(0, coordinators.Split(' '))] }, ["n1", "n2", "n3"], asker);
+        var nodes = Enumerable.Range(1, 6).Select(
+            n => new RegionNode($"n{n}", "", $"{n % 3}") { IsLeaving = isDismissed && asker == $"n{n}" });
+        return SeedNodeAffinity.Of(
+            new RegionPlan { Nodes = [.. nodes], Groups = [new RegionGroup(0, coordinators.Split(' '))] }, ["n1", "n2", "n3"], asker);
     }
 }

@@ -103,7 +103,9 @@ public sealed class SplitMergeRules
     public void Invalid_split_or_merge_is_refused_with_the_reason()
     {
         Report();
-        Assert.Equal(["there is no shard 0", "there is no shard 3", "the source and the target are the same shard"], [Rules.SplitRefusal(0)!, Rules.MergeRefusal(1, 3)!, Rules.MergeRefusal(1, 1)!]);
+        Assert.Equal(
+            ["there is no shard 0", "there is no shard 3", "the source and the target are the same shard"],
+            [Rules.SplitRefusal(0)!, Rules.MergeRefusal(1, 3)!, Rules.MergeRefusal(1, 1)!]);
         _state = Rules.Merge(1, 2);
         Assert.Equal("a handover to or from shard 2 is already in progress", Rules.SplitRefusal(2));
         Settle();
@@ -148,21 +150,34 @@ public sealed class SplitMergeRules
     [InlineData(8, 1100, 500, 2L)]
     [InlineData(8, 50, 1, null)]
     [InlineData(4, 1100, 1, null)]
-    public void Replica_that_catches_up_or_restarts_is_not_reported_as_busy(int slices, long commands, int groupSeconds, long? expected) => Assert.Equal(
+    public void Replica_that_catches_up_or_restarts_is_not_reported_as_busy(int slices, long commands, int groupSeconds, long? expected) =>
+        Assert.Equal(
         expected,
-        ShardStatsCollector.LoadOf(1, new ShardStats(8, 0, 0, 100, default), new ShardStats(slices, 0, 0, commands, TimeSpan.FromSeconds(groupSeconds)), TimeSpan.FromSeconds(10))?.Commands);
+        ShardStatsCollector.LoadOf(
+            1,
+            new ShardStats(8, 0, 0, 100, default),
+            new ShardStats(slices, 0, 0, commands, TimeSpan.FromSeconds(groupSeconds)),
+            TimeSpan.FromSeconds(10))?.Commands);
 
     private ShardLoad Load(int shard, long bytes, long commands = 0) => new(shard, _state.Plan.SlicesOf(shard).Count, 1, bytes, commands);
 
     private void Report(params ShardLoad[] loads)
     {
         foreach (var node in _state.Plan.Nodes)
-            _state = _state with { Growth = (_state.Growth ?? new GrowthState(_limits)).WithReport(new ShardStatsReport(node.Name, _limits, loads), _state.Plan, _now) };
+            _state =
+                _state with
+                {
+                    Growth = (_state.Growth ?? new GrowthState(_limits)).WithReport(
+                        new ShardStatsReport(node.Name, _limits, loads), _state.Plan, _now)
+                };
     }
 
     private void Silence(string name, int days) => _state = _state with
     {
-        Plan = _state.Plan with { Nodes = [.. _state.Plan.Nodes.Select(node => node.Name == name ? node with { HeardAt = _now - TimeSpan.FromDays(days) } : node)] },
+        Plan = _state.Plan with
+        {
+            Nodes = [.. _state.Plan.Nodes.Select(node => node.Name == name ? node with { HeardAt = _now - TimeSpan.FromDays(days) } : node)]
+        },
     };
 
     private void Settle()

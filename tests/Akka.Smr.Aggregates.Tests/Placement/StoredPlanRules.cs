@@ -20,8 +20,10 @@ public sealed class StoredPlanRules
 {
     private static readonly RegionNode Node = new("n1", "akka.tcp://s@h:1", "z") { IsLeaving = true, HeardAt = TimeSpan.FromSeconds(5) };
     private static readonly RegionGroup Group = new(3, ["n1", "n2"]) { Joining = "n4", Leaving = "n1", HasMoved = true };
-    private static readonly RegionPlan Plan = new() { Version = 7, Replicas = 3, IsHeld = true, Nodes = [Node], Groups = [Group], Slices = [3, 3] };
-    private static readonly RegionParameters Parameters = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
+    private static readonly RegionPlan Plan =
+        new() { Version = 7, Replicas = 3, IsHeld = true, Nodes = [Node], Groups = [Group], Slices = [3, 3] };
+    private static readonly RegionParameters Parameters =
+        new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
 
     private static readonly RegionHandover Handover = new(9, 3, 4, [5, 6]);
     private static readonly TransferBatchId BatchId = new(9, 70);
@@ -33,11 +35,14 @@ public sealed class StoredPlanRules
     private const string DecisionJson = $$"""{"Leg":{{BatchIdJson}},"Refusal":"no","Mark":7}""";
     private const string ChunkJson = $$"""{"Leg":{{BatchIdJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
     private const string LoadJson = """{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4}""";
-    private const string LimitsJson = """{"WeighInterval":"00:00:20","SplitAboveBytes":67108864,"SplitAboveCommands":5000,"MergeAfter":"00:10:00","MinShards":0,"MaxShards":256}""";
+    private const string LimitsJson =
+        """{"WeighInterval":"00:00:20","SplitAboveBytes":67108864,"SplitAboveCommands":5000,"MergeAfter":"00:10:00","MinShards":0,"MaxShards":256}""";
     private const string HandoverJson = """{"Number":9,"From":3,"To":4,"Slices":[5,6]}""";
 
-    private const string PlanJson = """{"Version":7,"Replicas":3,"IsHeld":true,"Nodes":[{"Name":"n1","Address":"akka.tcp://s@h:1","Zone":"z","IsLeaving":true,"HeardAt":"00:00:05"}],"Groups":[{"Number":3,"Members":["n1","n2"],"Joining":"n4","Leaving":"n1","HasMoved":true}],"Slices":[3,3]}""";
-    private const string ParametersJson = """{"Nodes":3,"Shards":32,"Replicas":5,"Moves":2,"AwayAfter":"00:00:20","GoneAfter":"00:30:00"}""";
+    private const string PlanJson =
+        """{"Version":7,"Replicas":3,"IsHeld":true,"Nodes":[{"Name":"n1","Address":"akka.tcp://s@h:1","Zone":"z","IsLeaving":true,"HeardAt":"00:00:05"}],"Groups":[{"Number":3,"Members":["n1","n2"],"Joining":"n4","Leaving":"n1","HasMoved":true}],"Slices":[3,3]}""";
+    private const string ParametersJson =
+        """{"Nodes":3,"Shards":32,"Replicas":5,"Moves":2,"AwayAfter":"00:00:20","GoneAfter":"00:30:00"}""";
 
     private readonly OneSystem _one;
     private readonly PlanSerializer _serializer;
@@ -58,7 +63,8 @@ public sealed class StoredPlanRules
         ("hold-1", """{"IsHeld":true}""", new HoldPlan(IsHeld: true)),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
-        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat("n1", "a", "z", Parameters, 6) { IsKeeper = true }),
+        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat(
+            "n1", "a", "z", Parameters, 6) { IsKeeper = true }),
         ("get-1", """{"Known":6}""", new GetPlan(6)),
         ("show-1", "{}", new ShowPlan()),
         ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanUpdate(Plan)),
@@ -67,10 +73,12 @@ public sealed class StoredPlanRules
         ("page-1", """{"Stamp":-5,"Length":9,"Bytes":"AQ=="}""", new PlanPage(-5, 9, [1])),
         ("plan-1", PlanJson, Plan),
         ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{ParametersJson}}}""", new PlanState(Plan, Parameters)),
-        ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""", new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
+        ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""",
+            new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new RunHandover(Handover, ["a"], ["b"])),
         ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandedOver(9, [5])),
-        ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new ShardStatsReport("n1", new GrowthSettings(), [Load])),
+        ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new ShardStatsReport(
+            "n1", new GrowthSettings(), [Load])),
         ("show-load-1", "{}", new ShowLoad()),
         ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
         ("split-1", """{"Shard":3}""", new SplitShard(3)),
@@ -102,7 +110,14 @@ public sealed class StoredPlanRules
             $$$"""{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[{"Number":3,"Members":[],"Joining":null,"Leaving":null,"HasMoved":false,"IsUnused":true}],"Slices":[],"FoundedWith":2},"Terms":null,"Growth":{"Limits":{{{LimitsJson}}},"Able":["n1"],"Loads":{"5":{{{LoadJson}}}},"SmallSince":{"5":"00:00:00"},"LastHandover":9,"LastShard":3}}""",
             new PlanState(new RegionPlan { FoundedWith = 2, Groups = [new RegionGroup(3, []) { IsUnused = true }] }, null)
             {
-                Growth = new GrowthState(new GrowthSettings()) { Able = ["n1"], Loads = Of(Load), SmallSince = Of(TimeSpan.Zero), LastHandover = 9, LastShard = 3 },
+                Growth = new GrowthState(new GrowthSettings())
+                {
+                    Able = ["n1"],
+                    Loads = Of(Load),
+                    SmallSince = Of(TimeSpan.Zero),
+                    LastHandover = 9,
+                    LastShard = 3
+                },
             }),
     ];
 
@@ -114,7 +129,8 @@ public sealed class StoredPlanRules
             Assert.Same(_serializer.GetType(), _one.System.Serialization.FindSerializerFor(message).GetType());
             Assert.Equal(manifest, _serializer.Manifest(message));
             Assert.Equal(json, Encoding.UTF8.GetString(_serializer.ToBinary(message)));
-            Assert.Equal(json, Encoding.UTF8.GetString(_serializer.ToBinary(_serializer.FromBinary(Encoding.UTF8.GetBytes(json), manifest))));
+            Assert.Equal(
+                json, Encoding.UTF8.GetString(_serializer.ToBinary(_serializer.FromBinary(Encoding.UTF8.GetBytes(json), manifest))));
         }
     }
 
@@ -134,7 +150,8 @@ public sealed class StoredPlanRules
 
         var payload = TransferPayload.Read(bytes);
 
-        Assert.Equal((2, BatchId, "a", 1), (payload.Version, payload.Batch.Id, payload.Aggregates.Aggregates.Single().Id, payload.Sessions.Length));
+        Assert.Equal(
+            (2, BatchId, "a", 1), (payload.Version, payload.Batch.Id, payload.Aggregates.Aggregates.Single().Id, payload.Sessions.Length));
         Assert.Equal(bytes, payload.Write());
     }
 

@@ -15,20 +15,24 @@ public sealed class ClusterTests
     {
         var ports = FreePorts.Take(5);
         string[] roles = ["back, zone-a", "back, zone-b", "back, zone-c", "back, zone-d", "front"];
-        ActorSystem[] systems = [.. ports.Select((port, place) => ActorSystem.Create("shop", ConfigurationOf(port, ports[0], roles[place])))];
+        ActorSystem[] systems =
+            [.. ports.Select((port, place) => ActorSystem.Create("shop", ConfigurationOf(port, ports[0], roles[place])))];
         try
         {
             IActorRef[] orders = [.. systems.Select(system => Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>()))];
 
             // The last node makes the same call but hosts no aggregates.
             for (var i = 0; i < orders.Length; i++)
-                Assert.Equal(i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.DefaultTimeout));
+                Assert.Equal(
+                    i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.DefaultTimeout));
             var plan = (await Smr.Get(systems[4]).Region("orders").Plan()).Value!;
             Assert.Equal(["zone-a", "zone-b", "zone-c", "zone-d"], plan.Nodes.Select(node => node.Zone).Order());
 
             // Three of the nodes form the coordinator group, and all four host shards.
             Assert.Equal(3, plan.Groups[0].Members.Count);
-            Assert.Equal(plan.Nodes.Select(node => node.Name), plan.Groups.SelectMany(group => group.Members).Distinct().Order(StringComparer.Ordinal));
+            Assert.Equal(
+                plan.Nodes.Select(node => node.Name),
+                plan.Groups.SelectMany(group => group.Members).Distinct().Order(StringComparer.Ordinal));
         }
         finally
         {

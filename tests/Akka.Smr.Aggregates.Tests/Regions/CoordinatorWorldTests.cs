@@ -28,7 +28,8 @@ public sealed class CoordinatorWorldTests
     [InlineData(2, 100_000)]
     [InlineData(2, 10)]
     [InlineData(3, 100_000)]
-    public void Region_recovers_from_a_full_restart_after_its_initial_members_were_replaced(int replaced, int entriesOfSnapshot) => SimulatedWorld.Run(1, world =>
+    public void Region_recovers_from_a_full_restart_after_its_initial_members_were_replaced(int replaced, int entriesOfSnapshot) =>
+        SimulatedWorld.Run(1, world =>
     {
         var region = StartRegion(world, nodes: 3 + replaced, $"group.raft.snapshot-after-entries = {entriesOfSnapshot}");
         foreach (var node in region.Nodes.Take(replaced))
@@ -149,7 +150,8 @@ public sealed class CoordinatorWorldTests
         8,
         world =>
         {
-            var region = new SimulatedRegion(world, nodes: 2, ofSystems: """akka.smr.regions.orders.members = ["n1=akka.tcp://sim@n1:2552"]""").StartAll();
+            var region = new SimulatedRegion(
+                world, nodes: 2, ofSystems: """akka.smr.regions.orders.members = ["n1=akka.tcp://sim@n1:2552"]""").StartAll();
 
             region.Until(plan => plan.Groups[0].Members.Count == 2 && !plan.IsMoving, Long);
             world.RunFor(TimeSpan.FromSeconds(5));

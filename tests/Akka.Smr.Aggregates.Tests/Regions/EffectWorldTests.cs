@@ -39,7 +39,8 @@ public sealed class EffectWorldTests
         region.Ask<int>("a", new Remark(kind));
         world.RunFor(TimeSpan.FromSeconds(20));
 
-        Assert.All(region.Nodes, node => Assert.Equal(expected, region.Ask<string>("a", new SmrQuery(new GetHistory(), ReadConsistency.Local), node)));
+        Assert.All(region.Nodes, node =>
+            Assert.Equal(expected, region.Ask<string>("a", new SmrQuery(new GetHistory(), ReadConsistency.Local), node)));
     });
 
     internal sealed record Peer(IPAddress Address) : IOwn
@@ -81,7 +82,8 @@ public sealed class EffectWorldTests
                 return Reply(0);
             });
             Command<Deny>((_, _) => Persist(new Remark("heard")));
-            Command<EffectGivenUp>((_, lost) => Persist(new Remark(lost.Message is Fetch fetch ? $"given up: {fetch.For.Length} letters" : $"given up: {lost.Message}")));
+            Command<EffectGivenUp>((_, lost) =>
+                Persist(new Remark(lost.Message is Fetch fetch ? $"given up: {fetch.For.Length} letters" : $"given up: {lost.Message}")));
             Event<Remark>((_, remark) => remark);
             Query<GetHistory>(state => state.Text);
         }

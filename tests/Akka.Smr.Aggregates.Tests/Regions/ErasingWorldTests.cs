@@ -22,7 +22,8 @@ public sealed class ErasingWorldTests
     public void Moved_member_leaves_only_its_registry_entry_and_can_move_back() => SimulatedWorld.Run(1, world =>
     {
         var region = WithEvents(world);
-        Assert.All(["-events", "-snaps", "-snap-", ":mark"], part => Assert.Contains(StoredOn(world), id => id.Contains(part, StringComparison.Ordinal)));
+        Assert.All(["-events", "-snaps", "-snap-", ":mark"], part =>
+            Assert.Contains(StoredOn(world), id => id.Contains(part, StringComparison.Ordinal)));
 
         Move(region, "n1", "n4");
         world.RunFor(AWhile);
@@ -144,7 +145,8 @@ public sealed class ErasingWorldTests
 
     private static SimulatedRegion WithEvents(SimulatedWorld world, string more = "")
     {
-        var region = new SimulatedRegion(world, nodes: 4, $"shards = 1, group.raft {{ snapshot-after-entries = 10, trailing-entries = 5 }}\n{more}");
+        var region = new SimulatedRegion(
+            world, nodes: 4, $"shards = 1, group.raft {{ snapshot-after-entries = 10, trailing-entries = 5 }}\n{more}");
         foreach (var node in region.Nodes.Take(3))
             region.Start(node);
         region.Until(plan => plan.IsFounded, Long);
@@ -167,7 +169,8 @@ public sealed class ErasingWorldTests
     {
         if (!isAlreadyMoving)
             region.RunAdmin(region => region.Move(1, "n4", "n1"));
-        var plan = region.Until(plan => !plan.IsMoving && region.StatusOf(1, "n1") is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 }, Long);
+        var plan = region.Until(
+            plan => !plan.IsMoving && region.StatusOf(1, "n1") is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 }, Long);
         Assert.Contains("n1", plan.Groups[1].Members);
         Assert.Equal(Remarks, region.Events(through: "n1").Count);
     }
@@ -176,6 +179,7 @@ public sealed class ErasingWorldTests
     private static string[] StoredOn(SimulatedWorld world)
     {
         var (disk, snapshots) = (world["n1"].Disk, world["n1"].Disk.Snapshots.Rows);
-        return [.. disk.PersistenceIds.Concat(snapshots.Keys.Where(id => snapshots.Of(id).Count > 0)).Where(static id => id.Contains("orders.1", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
+        return [.. disk.PersistenceIds.Concat(snapshots.Keys.Where(id => snapshots.Of(id).Count > 0))
+            .Where(static id => id.Contains("orders.1", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
     }
 }

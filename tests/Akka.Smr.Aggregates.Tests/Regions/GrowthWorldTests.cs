@@ -21,9 +21,13 @@ public sealed class GrowthWorldTests
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
     [Hazard(75)]
-    public void Each_aggregate_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Each_aggregate_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) =>
+        SimulatedWorld.Run(seed, world =>
     {
-        var region = StartRegion(world, nodes: 4, "replace-after = 1 h, group { max-command-bytes = 8000, raft.snapshot-after-entries = 100, raft.trailing-entries = 20 }");
+        var region = StartRegion(
+            world,
+            nodes: 4,
+            "replace-after = 1 h, group { max-command-bytes = 8000, raft.snapshot-after-entries = 100, raft.trailing-entries = 20 }");
         region.Start("n4");
         string[] waiting = [.. Enumerable.Range(1, 40).Select(number => $"waits-{number}")];
         foreach (var (place, id) in waiting.Index())
@@ -33,7 +37,8 @@ public sealed class GrowthWorldTests
         }
 
         var writers = Enumerable.Range(1, 4).Select(number => new Writer(world, region, $"order-{number}")).ToList();
-        var senders = region.Nodes.Select(node => new PipelinedWriter(world, region, node, $"told-{node}", TimeSpan.FromMilliseconds(400))).ToList();
+        var senders = region.Nodes.Select(node => new PipelinedWriter(world, region, node, $"told-{node}", TimeSpan.FromMilliseconds(400)))
+            .ToList();
         writers.ForEach(writer => writer.Send());
         senders.ForEach(sender => sender.Send());
 
@@ -51,7 +56,8 @@ public sealed class GrowthWorldTests
             Assert.All(group.Members, node => Assert.Null(region.StatusOf(group.Number, node).Fault));
         var events = region.Events().ToLookup(happened => happened.AggregateId, happened => happened.Event);
         Assert.Equal(waiting.Length + writers.Count + senders.Count, events.Count);
-        Assert.All(events, own => Assert.Equal(region.Ask<History>(own.Key, new GetHistory()).Numbers, own.OfType<Added>().Select(added => added.Number)));
+        Assert.All(events, own =>
+            Assert.Equal(region.Ask<History>(own.Key, new GetHistory()).Numbers, own.OfType<Added>().Select(added => added.Number)));
     });
 
     [Fact]
@@ -60,7 +66,8 @@ public sealed class GrowthWorldTests
         var region = StartRegion(world, nodes: 4);
         region.StartProxy("n4");
         world.Network.All.Delay(Latency.LongTail(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(1)));
-        PipelinedWriter[] senders = [new(world, region, "n4", IdIn(300), TimeSpan.FromMilliseconds(4)), new(world, region, "n1", IdIn(511), TimeSpan.FromMilliseconds(4))];
+        PipelinedWriter[] senders = [new(world, region, "n4", IdIn(300), TimeSpan.FromMilliseconds(4)),
+            new(world, region, "n1", IdIn(511), TimeSpan.FromMilliseconds(4))];
         Array.ForEach(senders, sender => sender.Send());
 
         region.RunAdmin(region => region.Split(1));
@@ -80,7 +87,8 @@ public sealed class GrowthWorldTests
         object[] queries =
         [
             new GetHistory(), new SmrQuery(new GetHistory(), ReadConsistency.Local),
-            new SmrBoundedQuery(new GetHistory(), ReadBound.NoOlderThan(TimeSpan.FromSeconds(1))), new SmrBoundedQuery(new GetHistory(), ReadBound.AtLeast(100)),
+            new SmrBoundedQuery(new GetHistory(), ReadBound.NoOlderThan(TimeSpan.FromSeconds(1))),
+            new SmrBoundedQuery(new GetHistory(), ReadBound.AtLeast(100)),
         ];
         world.RunFor(TimeSpan.FromSeconds(10));
         region.StartProxy("n4");
@@ -95,14 +103,18 @@ public sealed class GrowthWorldTests
     [Fact]
     public void Busy_shard_splits_automatically_merges_when_idle_and_is_measured_without_waking() => SimulatedWorld.Run(5, world =>
     {
-        var region = StartRegion(world, nodes: 3, "group.raft.sleep-after = 3 s, growth { weigh-interval = 1 s, split-above-commands = 15, merge-after = 3 s }");
-        PipelinedWriter[] senders = [new(world, region, "n1", IdIn(100), TimeSpan.FromMilliseconds(100)), new(world, region, "n2", IdIn(400), TimeSpan.FromMilliseconds(100))];
+        var region = StartRegion(
+            world, nodes: 3, "group.raft.sleep-after = 3 s, growth { weigh-interval = 1 s, split-above-commands = 15, merge-after = 3 s }");
+        PipelinedWriter[] senders = [new(world, region, "n1", IdIn(100), TimeSpan.FromMilliseconds(100)),
+            new(world, region, "n2", IdIn(400), TimeSpan.FromMilliseconds(100))];
         Array.ForEach(senders, sender => sender.Send());
 
         region.Until(plan => plan.Slices[100] != plan.Slices[400], Long);
         world.RunFor(TimeSpan.FromSeconds(5));
         var load = region.RunAdmin(region => region.GetLoad());
-        Assert.Equal([(1, 256, 1L, true), (2, 512, 0L, false), (3, 256, 1L, true)], load.Shards.Select(shard => (shard.Shard, shard.Slices, shard.Aggregates, shard.Commands is > 7 and < 13)));
+        Assert.Equal(
+            [(1, 256, 1L, true), (2, 512, 0L, false), (3, 256, 1L, true)],
+            load.Shards.Select(shard => (shard.Shard, shard.Slices, shard.Aggregates, shard.Commands is > 7 and < 13)));
 
         Array.ForEach(senders, sender => sender.Stop());
         var plan = region.Until(plan => plan.Slices.Distinct().Count() == 2, Long);
@@ -139,11 +151,14 @@ public sealed class GrowthWorldTests
 
         // Leaves the source shard as a handover that stopped at this step would.
         var handover = new RegionHandover(1, 1, 2, [0]);
-        Assert.NotNull(world.RunUntil(smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, Next: 1)), Long).Value!.Open);
+        Assert.NotNull(
+            world.RunUntil(
+                smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, Next: 1)), Long).Value!.Open);
         var refusals = new List<SmrRejection>();
         for (var i = 0; i < 10; i++)
         {
-            region.Tell("n1", new ShardingEnvelope(id, new Add(9)), answer => refusals.Add(((SmrRejectedException)((Status.Failure)answer).Cause).Reason));
+            region.Tell("n1", new ShardingEnvelope(id, new Add(9)), answer =>
+                refusals.Add(((SmrRejectedException)((Status.Failure)answer).Cause).Reason));
             world.RunFor(TimeSpan.FromMilliseconds(50));
         }
 
@@ -152,7 +167,9 @@ public sealed class GrowthWorldTests
         Assert.Equal([.. Enumerable.Repeat(SmrRejection.Overloaded, 2), .. Enumerable.Repeat(SmrRejection.Unavailable, 8)], refusals);
 
         region.RunAdmin(region => region.Merge(1, into: 2));
-        Assert.Null(world.RunUntil(smr.Client("orders.0").Execute<object>(new EffectGivenUp(new RunHandover(handover, [], []), "It took too long.")), Long).Detail);
+        Assert.Null(
+            world.RunUntil(smr.Client("orders.0").Execute<object>(
+                new EffectGivenUp(new RunHandover(handover, [], []), "It took too long.")), Long).Detail);
         region.Until(plan => !plan.Slices.Contains(1), Long);
         Assert.Equal(2, region.Ask<int>(id, new Add(2)));
     });
@@ -172,7 +189,8 @@ public sealed class GrowthWorldTests
         int AddFirst(int slice) => region.Ask<int>(IdIn(slice), new SmrCommand(new Add(1), "customer", 1));
     });
 
-    private static string IdIn(int slice) => Enumerable.Range(0, int.MaxValue).Select(number => $"id-{number}").First(id => Slices.Of(id) == slice);
+    private static string IdIn(int slice) =>
+        Enumerable.Range(0, int.MaxValue).Select(number => $"id-{number}").First(id => Slices.Of(id) == slice);
 
     private static SimulatedRegion StartRegion(SimulatedWorld world, int nodes, string more = "")
     {

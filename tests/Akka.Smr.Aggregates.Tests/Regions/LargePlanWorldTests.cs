@@ -74,7 +74,8 @@ public sealed class LargePlanWorldTests
         return region;
     }
 
-    private static Task<SmrResult<RegionPlan>> InOneReply(SimulatedWorld world) => Smr.Get(world["n1"].System).Client("orders.0").Query<RegionPlan>(new ShowPlan());
+    private static Task<SmrResult<RegionPlan>> InOneReply(SimulatedWorld world) =>
+        Smr.Get(world["n1"].System).Client("orders.0").Query<RegionPlan>(new ShowPlan());
 
     private static RegionPlan Done(SimulatedWorld world, Task<SmrResult<RegionPlan>> call)
     {

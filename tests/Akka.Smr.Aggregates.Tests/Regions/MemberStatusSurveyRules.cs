@@ -14,13 +14,15 @@ public sealed class MemberStatusSurveyRules
     }
 
     [Fact]
-    public void Leaving_member_and_learners_do_not_count_toward_the_majority() => Assert.False(With(UpToDate("n2"), UpToDate("n5")).CanRemove("n1"));
+    public void Leaving_member_and_learners_do_not_count_toward_the_majority() =>
+        Assert.False(With(UpToDate("n2"), UpToDate("n5")).CanRemove("n1"));
 
     [Fact]
     public void Member_that_may_lack_events_does_not_count_toward_the_majority()
     {
         var upToDate = UpToDate("n3");
-        GroupStatus?[] doubtful = [null, upToDate with { MissingEvents = 1 }, upToDate with { IsCountingEvents = true }, upToDate with { IsHealthy = false }, upToDate with { AppliedIndex = 49 }];
+        GroupStatus?[] doubtful = [null, upToDate with { MissingEvents = 1 }, upToDate with { IsCountingEvents = true },
+            upToDate with { IsHealthy = false }, upToDate with { AppliedIndex = 49 }];
 
         Assert.All(doubtful, status => Assert.False(With(UpToDate("n2"), status).CanRemove("n1")));
     }
@@ -44,10 +46,17 @@ public sealed class MemberStatusSurveyRules
     private static MemberStatusSurvey With(params GroupStatus?[] others)
     {
         var survey = new MemberStatusSurvey(5);
-        survey.Add(UpToDate("n1") with { Role = "Leader", FirstLogIndex = 51, Members = [.. Enumerable.Range(1, 5).Select(n => new GroupMember($"n{n}", "", n < 5 ? "voter" : "learner"))] });
+        survey.Add(
+            UpToDate("n1") with
+            {
+                Role = "Leader",
+                FirstLogIndex = 51,
+                Members = [.. Enumerable.Range(1, 5).Select(n => new GroupMember($"n{n}", "", n < 5 ? "voter" : "learner"))]
+            });
         Array.ForEach(others, survey.Add);
         return survey;
     }
 
-    private static GroupStatus UpToDate(string node) => new() { Group = "orders.1", Node = node, Role = "Follower", Members = [], IsHealthy = true, AppliedIndex = 50 };
+    private static GroupStatus UpToDate(string node) =>
+        new() { Group = "orders.1", Node = node, Role = "Follower", Members = [], IsHealthy = true, AppliedIndex = 50 };
 }

@@ -55,6 +55,7 @@ public sealed class OperatorTests
             await Leads(group);
 
         Task Leads(RegionGroup group) => Polling.Until(
-            $"{group.Members[0]} leads", () => smr.Status($"{RegionNodes.Region}.{group.Number}"), status => status.Leader == group.Members[0], RegionNodes.DefaultTimeout);
+            $"{group.Members[0]} leads", () => smr.Status($"{RegionNodes.Region}.{group.Number}"), status =>
+                status.Leader == group.Members[0], RegionNodes.DefaultTimeout);
     }
 }

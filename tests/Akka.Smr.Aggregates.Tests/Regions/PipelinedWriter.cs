@@ -27,7 +27,8 @@ internal sealed class PipelinedWriter(SimulatedWorld world, SimulatedRegion regi
         if (world[node].State != NodeState.Running)
             return;
         var (number, known) = (++Sent, _known);
-        region.Tell(node, new ShardingEnvelope(id, new Add(number)), answer => (_answers[number], _known) = (answer, Math.Max(_known, answer as int? ?? 0)));
+        region.Tell(node, new ShardingEnvelope(id, new Add(number)), answer =>
+            (_answers[number], _known) = (answer, Math.Max(_known, answer as int? ?? 0)));
         if (number % 4 > 0)
             return;
         region.Tell(_random.Pick(region.Refs).Node, new ShardingEnvelope(id, new GetHistory()), answer =>

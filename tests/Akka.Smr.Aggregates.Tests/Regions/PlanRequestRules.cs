@@ -40,20 +40,28 @@ public sealed class PlanRequestRules
     {
         var plan = PlanOf(30, 10);
 
-        var read = Ask(new ShowPlan(), Pages(page => plan with { Nodes = [.. plan.Nodes.Select(node => node with { HeardAt = new TimeSpan(page * 0x0101010101010101) })] }));
+        var read = Ask(
+            new ShowPlan(), Pages(page =>
+                plan with { Nodes = [.. plan.Nodes.Select(node => node with { HeardAt = new TimeSpan(page * 0x0101010101010101) })] }));
 
         Assert.All(Assert.IsType<RegionPlan>(read.Value).Nodes, node => Assert.Equal(0, node.HeardAt.Ticks % 0x0101010101010101));
     }
 
     [Fact]
     public void Paging_fails_if_the_plan_keeps_changing() =>
-        Assert.EndsWith("the plan changes faster than its pages can be read.", Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "the plan changes faster than its pages can be read.",
+            Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail,
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData(6, true)]
     [InlineData(7, false)]
     public void Update_contains_the_plan_only_if_it_is_newer(long known, bool isUpdate) =>
-        Assert.Equal(isUpdate, Assert.IsType<PlanUpdate>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
+        Assert.Equal(
+            isUpdate,
+            Assert.IsType<PlanUpdate>(
+                Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
 
     [Fact]
     public void Admin_command_applied_by_a_version_without_paging_reports_unknown_instead_of_rejected()
@@ -61,12 +69,15 @@ public sealed class PlanRequestRules
         var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (answer.Outcome, answer.Unknown));
-        Assert.Equal("Too large. Reading the plan in pages also failed: a member of group 0 runs an older version that does not support paging.", answer.Detail);
+        Assert.Equal(
+            "Too large. Reading the plan in pages also failed: a member of group 0 runs an older version that does not support paging.",
+            answer.Detail);
     }
 
     [Fact]
     public void Invalid_pages_report_an_unreadable_reply_without_throwing() =>
-        Assert.Equal(UnknownReason.UnreadableReply, Ask(new ShowPlan(), _ => Results.Done(new PlanPage(1, 3, [1, 2, 3]), EntryId.Zero)).Unknown);
+        Assert.Equal(
+            UnknownReason.UnreadableReply, Ask(new ShowPlan(), _ => Results.Done(new PlanPage(1, 3, [1, 2, 3]), EntryId.Zero)).Unknown);
 
     private static RegionPlan PlanOf(int nodes, int shards)
     {
@@ -75,8 +86,10 @@ public sealed class PlanRequestRules
         {
             Version = 7,
             FoundedWith = 2,
-            Nodes = [.. names.Select((name, place) => new RegionNode(name, $"akka.tcp://shop@{name}:4051", "a") { HeardAt = TimeSpan.FromSeconds(place) })],
-            Groups = [.. Enumerable.Range(0, shards + 1).Select(number => new RegionGroup(number, [.. Enumerable.Range(1, 7).Select(place => names[((number * place * 31) + place) % nodes])]))],
+            Nodes = [.. names.Select(
+                (name, place) => new RegionNode(name, $"akka.tcp://shop@{name}:4051", "a") { HeardAt = TimeSpan.FromSeconds(place) })],
+            Groups = [.. Enumerable.Range(0, shards + 1).Select(number =>
+                new RegionGroup(number, [.. Enumerable.Range(1, 7).Select(place => names[((number * place * 31) + place) % nodes])]))],
             Slices = [.. Enumerable.Range(0, Slices.Count).Select(slice => 1 + (slice % shards))],
         };
     }
@@ -90,7 +103,8 @@ public sealed class PlanRequestRules
         return read => read.MostBytes > maxBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
     }
 
-    private static SmrResult<object?> Ask(object message, Func<ReadPlan, SmrResult<object?>> pages, MessageKind handling = MessageKind.Query)
+    private static SmrResult<object?> Ask(
+        object message, Func<ReadPlan, SmrResult<object?>> pages, MessageKind handling = MessageKind.Query)
     {
         var (coordinator, asker) = (new FakeCoordinator(), new Asker());
         PlanRequest.Send(coordinator, message, handling, asker);

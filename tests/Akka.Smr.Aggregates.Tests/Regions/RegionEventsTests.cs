@@ -49,10 +49,13 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
 
         Assert.Equal([1, 2, 3, 4, 5, 6], await following);
         Assert.Equal([1, 2, 3, 4, 5, 6], await Numbers(smr.AggregateEventsById(RegionNodes.Region, "moved"), 6));
-        Assert.Equal([2, 4, 6], await Numbers(smr.AggregateEventsByTag(RegionNodes.Region, "even").Where(read => read.Happened.AggregateId == "moved"), 3));
+        Assert.Equal(
+            [2, 4, 6],
+            await Numbers(smr.AggregateEventsByTag(RegionNodes.Region, "even").Where(read => read.Happened.AggregateId == "moved"), 3));
 
         async Task<IEnumerable<int>> Numbers(Source<RegionEvent, NotUsed> events, int count) =>
-            await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(5 * RegionNodes.DefaultTimeout);
+            await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(
+                5 * RegionNodes.DefaultTimeout);
     }
 
     [Fact]
@@ -73,7 +76,8 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         Assert.Equal(lower.Order(), others.Select(read => read.Happened.AggregateId).Order());
 
         async Task<IReadOnlyList<RegionEvent>> Take(Source<RegionEvent, NotUsed> events, int count) =>
-            await events.Where(read => ids.Contains(read.Happened.AggregateId)).Take(count).RunWith(Sink.Seq<RegionEvent>(), materializer).WaitAsync(RegionNodes.DefaultTimeout);
+            await events.Where(read => ids.Contains(read.Happened.AggregateId)).Take(count).RunWith(Sink.Seq<RegionEvent>(), materializer)
+                .WaitAsync(RegionNodes.DefaultTimeout);
     }
 
     [Fact]
@@ -83,7 +87,8 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         using var materializer = nodes.System("n1").Materializer();
         await nodes.Ask<int>("n1", "one", new Add(1));
 
-        var read = await Smr.Get(nodes.System("n1")).AggregateEvents(RegionNodes.Region).RunWith(Sink.First<RegionEvent>(), materializer).WaitAsync(RegionNodes.DefaultTimeout);
+        var read = await Smr.Get(nodes.System("n1")).AggregateEvents(RegionNodes.Region).RunWith(Sink.First<RegionEvent>(), materializer)
+            .WaitAsync(RegionNodes.DefaultTimeout);
 
         Assert.Equal("one", read.Happened.AggregateId);
     }
@@ -95,7 +100,8 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         var wanted = new RegionEvent(2, 1, new AggregateEvent("wanted", 1, new Added(1)));
 
         Assert.Empty(merger.Add(new FeedPage().With(new RegionEvent(1, 5, new AggregateEvent("other", 1, new Added(1))))));
-        var delivered = Assert.Single(merger.Add(new FeedPage().With(wanted).With(new RegionEvent(2, 2, new AggregateEvent("later", 1, new Added(1))))));
+        var delivered = Assert.Single(
+            merger.Add(new FeedPage().With(wanted).With(new RegionEvent(2, 2, new AggregateEvent("later", 1, new Added(1))))));
 
         Assert.Equal(new Dictionary<int, long> { [1] = 5, [2] = 1, [3] = 9 }, delivered.Places.ToDictionary());
         Assert.Equal(wanted, delivered);
@@ -120,11 +126,15 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     [InlineData(6, 5, "last")]
     [InlineData(0, 1024, "last")]
     public void Invalid_slice_range_is_refused(int first, int last, string wrong) =>
-        Assert.Throws<ArgumentOutOfRangeException>(wrong, () => Smr.Get(_nodes.System("n4")).AggregateEventsBySlices(RegionNodes.Region, first, last));
+        Assert.Throws<ArgumentOutOfRangeException>(
+            wrong, () => Smr.Get(_nodes.System("n4")).AggregateEventsBySlices(RegionNodes.Region, first, last));
 
     [Fact]
     public void Reading_a_region_that_was_not_started_throws() =>
-        Assert.Contains("StartAggregatesProxy", Assert.Throws<InvalidOperationException>(() => Smr.Get(_nodes.System("n1")).AggregateEvents("others")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "StartAggregatesProxy",
+            Assert.Throws<InvalidOperationException>(() => Smr.Get(_nodes.System("n1")).AggregateEvents("others")).Message,
+            StringComparison.Ordinal);
 
     private async Task AddToAll(int number)
     {

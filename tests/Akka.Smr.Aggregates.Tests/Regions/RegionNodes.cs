@@ -23,7 +23,8 @@ internal sealed class RegionNodes : IAsyncDisposable
     /// <param name="initialNodes">The number of nodes that bootstrap the region: n1, n2 and so on.</param>
     /// <param name="later">The number of additional nodes to reserve ports for.</param>
     /// <param name="more">Additional HOCON for the region's section.</param>
-    public RegionNodes(int initialNodes, int later = 0, string more = "") => (_initialNodes, _ports, _more) = (initialNodes, FreePorts.Take(initialNodes + later), more);
+    public RegionNodes(int initialNodes, int later = 0, string more = "") =>
+        (_initialNodes, _ports, _more) = (initialNodes, FreePorts.Take(initialNodes + later), more);
 
     public IActorRef this[string node] => _refs[node];
 
@@ -60,7 +61,8 @@ internal sealed class RegionNodes : IAsyncDisposable
 
     /// <summary>Waits until the plan satisfies the predicate.</summary>
     public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight) =>
-        (await Cluster.Tests.Polling.Until("the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), DefaultTimeout)).Plan;
+        (await Cluster.Tests.Polling.Until(
+            "the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), DefaultTimeout)).Plan;
 
     public Task Kill(string node) => _systems.Remove(node, out var system) ? system.Terminate() : Task.CompletedTask;
 

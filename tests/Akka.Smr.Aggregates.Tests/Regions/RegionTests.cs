@@ -33,18 +33,22 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
         }
 
         Assert.Equal([1], (await _nodes.Ask<History>("n1", "once", new GetHistory())).Numbers);
-        Assert.Equal([2], (await _nodes.Ask<History>("n1", "another", new SmrQuery(new GetHistory(), ReadConsistency.Linearizable))).Numbers);
+        Assert.Equal(
+            [2], (await _nodes.Ask<History>("n1", "another", new SmrQuery(new GetHistory(), ReadConsistency.Linearizable))).Numbers);
     }
 
     [Fact]
     public async Task Refused_or_rejected_command_reports_the_reason()
     {
-        Assert.Equal("too late", (await Assert.ThrowsAsync<SmrCommandFailedException>(() => _nodes.Ask<int>("n1", "refusing", new Deny("too late")))).Message);
+        Assert.Equal(
+            "too late",
+            (await Assert.ThrowsAsync<SmrCommandFailedException>(() => _nodes.Ask<int>("n1", "refusing", new Deny("too late")))).Message);
 
         var unknown = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes.Ask<int>("n1", "refusing", "who knows"));
         Assert.Equal(SmrRejection.NotHandled, unknown.Reason);
 
-        var large = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes.Ask<int>("n1", "refusing", new Remark(new string('x', 200_000))));
+        var large = await Assert.ThrowsAsync<SmrRejectedException>(
+            () => _nodes.Ask<int>("n1", "refusing", new Remark(new string('x', 200_000))));
         Assert.StartsWith($"{typeof(Remark)} has 200", large.Message, StringComparison.Ordinal);
 
         var lost = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes["n4"].Ask<int>(new Add(1), RegionNodes.DefaultTimeout));
@@ -58,7 +62,11 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
         var plans = new[] { await _nodes.Plan("n1"), await _nodes.Plan("n2"), await _nodes.Plan("n3"), await _nodes.Plan("n4") };
 
         Assert.Equal(5, plans[0].Groups.Count);
-        Assert.All(plans, plan => Assert.Equal(plans[0].Groups.Select(group => string.Join(",", group.Members)), plan.Groups.Select(group => string.Join(",", group.Members))));
+        Assert.All(
+            plans, plan =>
+                Assert.Equal(
+                    plans[0].Groups.Select(group => string.Join(",", group.Members)),
+                    plan.Groups.Select(group => string.Join(",", group.Members))));
         Assert.All(plans, plan => Assert.Equal(plans[0].Slices, plan.Slices));
     }
 

@@ -169,7 +169,8 @@ public sealed class RegionWorldTests
     /// </summary>
     private static SimulatedRegion WithManyEvents(SimulatedWorld world, int replicas)
     {
-        var region = new SimulatedRegion(world, nodes: 6, $"shards = 1, replicas = {replicas}, group.raft {{ snapshot-after-entries = 20, trailing-entries = 5 }}");
+        var region = new SimulatedRegion(
+            world, nodes: 6, $"shards = 1, replicas = {replicas}, group.raft {{ snapshot-after-entries = 20, trailing-entries = 5 }}");
         Array.ForEach(InitialNodes, node => region.Start(node));
         region.Until(plan => plan.IsFounded, Long);
         for (var i = 0; i < ManyEvents; i++)

@@ -10,7 +10,8 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 [Trait("Category", "Slow")]
 public sealed class RejoinWorldTests
 {
-    private const string WithoutList = "akka { actor.provider = cluster, smr.regions.orders { members = [], expect-nodes = 3, replace-after = 1 h } }";
+    private const string WithoutList =
+        "akka { actor.provider = cluster, smr.regions.orders { members = [], expect-nodes = 3, replace-after = 1 h } }";
 
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 

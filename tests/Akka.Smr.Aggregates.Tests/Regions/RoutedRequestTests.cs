@@ -13,10 +13,13 @@ public sealed class RoutedRequestTests
     [InlineData(true, true, SmrOutcome.Unknown)]
     [InlineData(true, false, SmrOutcome.Rejected)]
     [InlineData(false, true, SmrOutcome.Rejected)]
-    public async Task Redirected_session_command_reports_unknown_instead_of_rejected(bool isInSession, bool wasRedirected, SmrOutcome expected)
+    public async Task Redirected_session_command_reports_unknown_instead_of_rejected(
+        bool isInSession, bool wasRedirected, SmrOutcome expected)
     {
         var asker = new TaskRequestCompletion<int>(TaskCreationOptions.None);
-        var request = new RoutedRequest(ActorRefs.Nobody, asker) { Number = 1, Slice = 0, Deadline = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
+        var request = new RoutedRequest(ActorRefs.Nobody,
+            asker)
+        { Number = 1, Slice = 0, Deadline = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
 
         if (wasRedirected)
             request.Answer(Results.Done(new WrongShard(2), default));

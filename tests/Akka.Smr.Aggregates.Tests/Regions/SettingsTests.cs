@@ -68,7 +68,10 @@ public sealed class SettingsTests
     [InlineData("shards = many", "akka.smr.regions.orders.shards = \"many\" is not a whole number")]
     [InlineData("group.request-timeout = soon", "akka.smr.regions.orders.group.request-timeout = \"soon\" is not a duration")]
     public void A_key_that_does_not_exist_or_a_value_of_the_wrong_form_is_refused(string line, string expected) =>
-        Assert.Contains(expected, Assert.Throws<ConfigurationException>(() => Read($"akka.smr.regions.orders {{ {line} }}")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            Assert.Throws<ConfigurationException>(() => Read($"akka.smr.regions.orders {{ {line} }}")).Message,
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData("members", "members = []")]
@@ -110,7 +113,10 @@ public sealed class SettingsTests
     [InlineData("orders.1")]
     [InlineData("-orders")]
     public void Invalid_region_name_or_one_that_could_be_a_shard_name_is_refused(string name) =>
-        Assert.Contains("can't be a region's name", Assert.Throws<ConfigurationException>(() => RegionSettingsValidator.CheckName(name)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "can't be a region's name",
+            Assert.Throws<ConfigurationException>(() => RegionSettingsValidator.CheckName(name)).Message,
+            StringComparison.Ordinal);
 
     private static string Read(string hocon)
     {

@@ -35,7 +35,8 @@ internal sealed class SimulatedRegion
     public IReadOnlyList<string> Nodes { get; }
 
     /// <summary>The running nodes, each with its reference to the region.</summary>
-    public IReadOnlyList<(string Node, IActorRef Region)> Refs => [.. _refs.Where(pair => _world[pair.Key].State == NodeState.Running).Select(pair => (pair.Key, pair.Value))];
+    public IReadOnlyList<(string Node, IActorRef Region)> Refs =>
+        [.. _refs.Where(pair => _world[pair.Key].State == NodeState.Running).Select(pair => (pair.Key, pair.Value))];
 
     /// <summary>The aggregate for nodes that are started from now on.</summary>
     public Props Aggregate { get; set; } = Props.Create<Ledger>();
@@ -53,10 +54,13 @@ internal sealed class SimulatedRegion
     {
         var system = _world[node].Restart(wiped);
         if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
-            Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
-        _refs[node] = Smr.Get(system).StartAggregates(Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
+            Akka.Cluster.Cluster.Get(system).Join(
+                Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
+        _refs[node] = Smr.Get(system).StartAggregates(
+            Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
         Action<object> onQuarantined = _ => _quarantined.Enqueue((node, system));
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));
+        system.EventStream.Subscribe(
+            system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));
     }
 
     /// <summary>Starts all nodes and waits until the region has bootstrapped.</summary>
@@ -88,7 +92,8 @@ internal sealed class SimulatedRegion
     /// <summary>Changes the port of all nodes, and their member lists, from their next start.</summary>
     public void MoveTo(int port)
     {
-        var moved = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.port = {port}\nakka.smr.regions.{Name}.members = {ListAt(port)}");
+        var moved = ConfigurationFactory.ParseString(
+            $"akka.remote.dot-netty.tcp.port = {port}\nakka.smr.regions.{Name}.members = {ListAt(port)}");
         foreach (var node in Nodes)
             _world[node].Reconfigure(moved);
     }
@@ -126,7 +131,9 @@ internal sealed class SimulatedRegion
             if (isRight(plan))
                 return plan;
             if (_world.Now > end)
-                throw new TimeoutException($"Seed {_world.Seed}: the plan is still {string.Join("; ", plan.Groups.Select(Describe))}; {string.Join("; ", plan.Handovers)}.");
+                throw new TimeoutException(
+                    $"Seed {_world.Seed}: the plan is still {string.Join("; ", plan.Groups.Select(Describe))}; "
+                    + $"{string.Join("; ", plan.Handovers)}.");
             RunFor(TimeSpan.FromMilliseconds(500));
         }
     }
@@ -188,14 +195,16 @@ internal sealed class SimulatedRegion
     }
 
     /// <summary>Returns the status of a group as reported by a node.</summary>
-    public GroupStatus StatusOf(int group, string node) => _world.RunUntil(Smr.Get(_world[node].System).Status($"{Name}.{group}"), TimeSpan.FromMinutes(1));
+    public GroupStatus StatusOf(int group, string node) =>
+        _world.RunUntil(Smr.Get(_world[node].System).Status($"{Name}.{group}"), TimeSpan.FromMinutes(1));
 
     /// <summary>Returns all events so far, in the order in which a projection receives them. No writes may be in progress.</summary>
     public List<AggregateEvent> Events(string? through = null)
     {
         var merger = new FeedMerger(new Dictionary<int, long>(), static _ => true);
         var shards = RunAdmin(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
-        return [.. shards.SelectMany(shard => merger.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
+        return [.. shards.SelectMany(shard => merger.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(
+            static read => read.Happened)];
     }
 
     private FeedPage FeedOf(int shard, string node)
@@ -204,7 +213,9 @@ internal sealed class SimulatedRegion
         while (PageOf(shard, node, after: feed.Events.Count).Events is { IsEmpty: false } events)
         {
             while (EventBytes.TryRead(ref events, out _, out var payload))
-                feed.With(new RegionEvent(shard, feed.Events.Count + 1, (AggregateEvent)UserPayload.Decode(_world[node].System.Serialization, payload)!));
+                feed.With(
+                    new RegionEvent(
+                        shard, feed.Events.Count + 1, (AggregateEvent)UserPayload.Decode(_world[node].System.Serialization, payload)!));
         }
 
         return feed;
@@ -223,11 +234,14 @@ internal sealed class SimulatedRegion
         from at in Refs
         where HasReplica(number, at.Node)
         let status = StatusOf(number, at.Node)
-        select $"{at.Node} is {status.Role} among {string.Join(",", status.Members.Select(static member => member.Name))} ({status.FaultKind})");
+        select $"{at.Node} is {status.Role} among {string.Join(",", status.Members.Select(static member => member.Name))} "
+            + $"({status.FaultKind})");
 
-    private string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}: {ReplicasOf(group.Number)}";
+    private string Describe(RegionGroup group) =>
+        $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}: {ReplicasOf(group.Number)}";
 
-    private static string ListAt(int port) => $"""["n1=akka.tcp://sim@n1:{port}", "n2=akka.tcp://sim@n2:{port}", "n3=akka.tcp://sim@n3:{port}"]""";
+    private static string ListAt(int port) =>
+        $"""["n1=akka.tcp://sim@n1:{port}", "n2=akka.tcp://sim@n2:{port}", "n3=akka.tcp://sim@n3:{port}"]""";
 
     private Config ConfigurationOf(string node, string more) => ConfigurationFactory.ParseString($$"""
         akka.smr {

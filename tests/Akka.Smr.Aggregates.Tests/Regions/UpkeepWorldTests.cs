@@ -17,10 +17,14 @@ public sealed class UpkeepWorldTests
 
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
-    public void Groups_converge_on_the_plan_and_lose_nothing_under_random_operations_and_faults(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Groups_converge_on_the_plan_and_lose_nothing_under_random_operations_and_faults(ulong seed) =>
+        SimulatedWorld.Run(seed, world =>
     {
         var random = world.RandomOf("upkeep");
-        var region = new SimulatedRegion(world, nodes: 4 + random.Next(3), $"group.raft {{ sleep-after = 1 s, snapshot-after-entries = {random.Pick([10, 300])}, trailing-entries = 5 }}");
+        var region = new SimulatedRegion(
+            world,
+            nodes: 4 + random.Next(3),
+            $"group.raft {{ sleep-after = 1 s, snapshot-after-entries = {random.Pick([10, 300])}, trailing-entries = 5 }}");
         var turmoil = new NemesisFaultInjector(world, node => region.Start(node.Name), () => random.Pick(region.Nodes));
         foreach (var node in region.Nodes)
             region.Start(node);
@@ -98,7 +102,8 @@ public sealed class UpkeepWorldTests
 
         bool IsHealthy(RegionGroup group, string node) =>
             region.HasReplica(group.Number, node)
-            && region.StatusOf(group.Number, node) is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0, Leader: not null } status
+            && region.StatusOf(group.Number,
+                node) is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0, Leader: not null } status
             && status.Members.Select(member => member.Name).Order().SequenceEqual(group.Members.Order());
     }
 }

@@ -39,7 +39,10 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
         _isUnanswered = true;
         var number = Written + 1;
         if (region.Refs.Count > 0)
-            region.Tell(_random.Pick(region.Refs).Node, new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)), answer => OnAnswer(attempt, number, answer));
+            region.Tell(
+                _random.Pick(region.Refs).Node,
+                new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)),
+                answer => OnAnswer(attempt, number, answer));
         world.After(RetryTimeout, $"{id} waits", () =>
         {
             if (attempt == _attempt)

@@ -43,7 +43,8 @@ internal static class CodeFixRunner
         foreach (var diagnostic in diagnostics)
         {
             CodeAction? offered = null;
-            var context = new CodeFixContext(project.GetDocument(diagnostic.Location.SourceTree)!, diagnostic, (action, _) => offered ??= action, CancellationToken.None);
+            var context = new CodeFixContext(project.GetDocument(diagnostic.Location.SourceTree)!, diagnostic, (action, _) =>
+                offered ??= action, CancellationToken.None);
             await new StateMachineCodeFix().RegisterCodeFixesAsync(context);
             if (offered is not null)
                 return offered;

@@ -47,5 +47,8 @@ internal static class Handler
 
     /// <summary>Creates a project with a command handler that contains these statements.</summary>
     public static UserProject Of(string statements) =>
-        new(("Machine.cs", Machine.Replace("BODY", statements.Contains("return", StringComparison.Ordinal) ? statements : statements + "\nreturn null;", StringComparison.Ordinal)));
+        new(("Machine.cs", Machine.Replace(
+            "BODY",
+            statements.Contains("return", StringComparison.Ordinal) ? statements : statements + "\nreturn null;",
+            StringComparison.Ordinal)));
 }

@@ -26,7 +26,8 @@ internal sealed class UserProject
     private static readonly CSharpCompilation Empty = CSharpCompilation.Create(
         "Sample",
         [CSharpSyntaxTree.ParseText(Usings, Latest, "Usings.cs")],
-        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(path => MetadataReference.CreateFromFile(path)),
+        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(
+            path => MetadataReference.CreateFromFile(path)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable));
 
     private readonly Dictionary<string, string> _options = [];
@@ -65,33 +66,43 @@ internal sealed class UserProject
     public Task<ImmutableArray<Diagnostic>> Diagnostics() => DiagnosticsOf(Compilation, _options);
 
     /// <inheritdoc cref="Diagnostics" />
-    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsOf(Compilation compilation, Dictionary<string, string>? properties = null)
+    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsOf(
+        Compilation compilation, Dictionary<string, string>? properties = null)
     {
         Exception? failure = null;
         var options = new CompilationWithAnalyzersOptions(
-            new AnalyzerOptions([], new Options(properties ?? [])), (thrown, _, _) => failure = thrown, concurrentAnalysis: true, logAnalyzerExecutionTime: false);
+            new AnalyzerOptions([], new Options(properties ?? [])), (thrown, _, _) =>
+                failure = thrown, concurrentAnalysis: true, logAnalyzerExecutionTime: false);
         var diagnostics = await compilation.WithAnalyzers([new StateMachineAnalyzer()], options).GetAnalyzerDiagnosticsAsync();
         Assert.Null(failure);
-        return [.. diagnostics.OrderBy(diagnostic => diagnostic.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(diagnostic => diagnostic.Location.SourceSpan.Start)];
+        return [.. diagnostics.OrderBy(diagnostic => diagnostic.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(
+            diagnostic => diagnostic.Location.SourceSpan.Start)];
     }
 
     /// <summary>Compares the diagnostics with the end-of-line comments, such as <c>// SMR0001 SMR0003</c>.</summary>
     public async Task AssertExpectedDiagnostics()
     {
         Compiles();
-        var expected = Files.SelectMany(file => file.Text.Split('\n').SelectMany((line, at) => ExpectedIds(line).Select(id => $"{file.Name}:{at + 1} {id}"))).ToList();
+        var expected = Files.SelectMany(file =>
+            file.Text.Split('\n').SelectMany((line, at) => ExpectedIds(line).Select(id => $"{file.Name}:{at + 1} {id}"))).ToList();
         var unexpected = new List<string>();
         foreach (var diagnostic in await Diagnostics())
         {
-            if (!expected.Remove($"{diagnostic.Location.SourceTree!.FilePath}:{diagnostic.Location.GetLineSpan().StartLinePosition.Line + 1} {diagnostic.Id}"))
+            if (!expected.Remove(
+                $"{diagnostic.Location.SourceTree!.FilePath}:{diagnostic.Location.GetLineSpan().StartLinePosition.Line + 1} "
+                + $"{diagnostic.Id}"))
                 unexpected.Add(diagnostic.ToString());
         }
 
-        Assert.True(expected.Count + unexpected.Count == 0, $"Missing diagnostics:\n{string.Join("\n", expected)}\nUnexpected diagnostics:\n{string.Join("\n", unexpected)}");
+        Assert.True(
+            expected.Count + unexpected.Count == 0,
+            $"Missing diagnostics:\n{string.Join("\n", expected)}\nUnexpected diagnostics:\n{string.Join("\n", unexpected)}");
     }
 
     private static string[] ExpectedIds(string line) =>
-        line.LastIndexOf("// SMR", StringComparison.Ordinal) is > 0 and var at ? line[(at + 3)..].Split(' ', StringSplitOptions.RemoveEmptyEntries) : [];
+        line.LastIndexOf("// SMR", StringComparison.Ordinal) is > 0 and var at
+            ? line[(at + 3)..].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            : [];
 
     private sealed class Options(Dictionary<string, string> values) : AnalyzerConfigOptionsProvider
     {
@@ -104,6 +115,7 @@ internal sealed class UserProject
 
     private sealed class Values(Dictionary<string, string> values) : AnalyzerConfigOptions
     {
-        public override bool TryGetValue(string key, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out string? value) => values.TryGetValue(key, out value);
+        public override bool TryGetValue(string key, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out string? value) =>
+            values.TryGetValue(key, out value);
     }
 }

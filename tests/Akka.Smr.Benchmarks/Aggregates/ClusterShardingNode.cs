@@ -12,7 +12,8 @@ internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(opt
     {
         JoinPeers(system, options);
         return ClusterSharding.Get(system).Start(
-            "slot", static id => Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), new SlotExtractor(options.Shards));
+            "slot", static id =>
+                Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), new SlotExtractor(options.Shards));
     }
 
     /// <summary>Maps ids to shards by modulo, so that a thousand slots start a thousand shards.</summary>
@@ -24,6 +25,7 @@ internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(opt
 
         public string? ShardId(object message) => null;
 
-        public string ShardId(string entityId, object? messageHint = null) => (int.Parse(entityId, CultureInfo.InvariantCulture) % shards).ToString(CultureInfo.InvariantCulture);
+        public string ShardId(string entityId, object? messageHint = null) =>
+            (int.Parse(entityId, CultureInfo.InvariantCulture) % shards).ToString(CultureInfo.InvariantCulture);
     }
 }

@@ -44,7 +44,8 @@ internal sealed class DotNextNode : RivalNode
             LowerElectionTimeout = 1_000,
             UpperElectionTimeout = 2_000,
         };
-        var members = ((InMemoryClusterConfigurationStorage<EndPoint>)configuration.ConfigurationStorage!).CreateInitialConfigurationBuilder();
+        var members = ((InMemoryClusterConfigurationStorage<EndPoint>)configuration.ConfigurationStorage!)
+            .CreateInitialConfigurationBuilder();
         foreach (var port in options.PortsByName().Values)
             members.Add(new IPEndPoint(IPAddress.Loopback, port));
         members.Build();
@@ -80,9 +81,11 @@ internal sealed class DotNextNode : RivalNode
     /// In the library's log, a leader waits for its own flush before it commits, but a follower acknowledges entries before flushing them,
     /// and no setting changes that. This class makes the method by which a follower appends entries wait for the flush.
     /// </summary>
-    private sealed class FlushedLog(WriteAheadLog.Options options, IStateMachine machine) : WriteAheadLog(options, machine), IPersistentState
+    private sealed class FlushedLog(WriteAheadLog.Options options, IStateMachine machine)
+        : WriteAheadLog(options, machine), IPersistentState
     {
-        async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
+        async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+            ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
         {
             await AppendAsync(entries, startIndex, skipCommitted, token);
             await FlushAsync(token);

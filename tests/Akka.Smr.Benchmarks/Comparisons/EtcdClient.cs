@@ -19,10 +19,11 @@ internal sealed class EtcdClient : IDisposable
     private static readonly MediaTypeHeaderValue Grpc = new("application/grpc");
     private readonly HttpClient _http;
 
-    public EtcdClient(Uri endpoint) => _http = new HttpClient(new SocketsHttpHandler { EnableMultipleHttp2Connections = true, UseProxy = false })
-    {
-        BaseAddress = endpoint,
-    };
+    public EtcdClient(Uri endpoint) =>
+        _http = new HttpClient(new SocketsHttpHandler { EnableMultipleHttp2Connections = true, UseProxy = false })
+        {
+            BaseAddress = endpoint,
+        };
 
     /// <summary>Builds the request that sets a key.</summary>
     public static byte[] Putting(string key, byte[] value) => Framed(Encoding.UTF8.GetBytes(key), value);
@@ -39,7 +40,9 @@ internal sealed class EtcdClient : IDisposable
     private async Task Call(string method, byte[] message)
     {
         // HttpClient's default version applies only to the requests that it creates itself.
-        using var request = new HttpRequestMessage(HttpMethod.Post, method) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+        using var request = new HttpRequestMessage(HttpMethod.Post,
+            method)
+        { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
         request.Content = new ByteArrayContent(message);
         request.Content.Headers.ContentType = Grpc;
         request.Headers.TE.Add(new TransferCodingWithQualityHeaderValue("trailers"));

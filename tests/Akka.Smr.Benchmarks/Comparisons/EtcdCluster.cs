@@ -20,7 +20,8 @@ internal sealed class EtcdCluster : IRival
     private readonly Processes _processes;
     private readonly Uri[] _peers;
 
-    private EtcdCluster(Processes processes, IReadOnlyList<Uri> all) => (_processes, Endpoints, _peers) = (processes, [.. all.Take(Nodes)], [.. all.Skip(Nodes)]);
+    private EtcdCluster(Processes processes, IReadOnlyList<Uri> all) =>
+        (_processes, Endpoints, _peers) = (processes, [.. all.Take(Nodes)], [.. all.Skip(Nodes)]);
 
     /// <summary>The client endpoints.</summary>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -48,10 +49,12 @@ internal sealed class EtcdCluster : IRival
         }
     }
 
-    public Task<Row> Write(Measurement measurement, int clients, int bytes) => EtcdLoad.Measure(this, RowNames.EtcdWrites, clients, bytes, measurement);
+    public Task<Row> Write(Measurement measurement, int clients, int bytes) =>
+        EtcdLoad.Measure(this, RowNames.EtcdWrites, clients, bytes, measurement);
 
     /// <summary>Measures linearizable reads.</summary>
-    public Task<Row> Read(Measurement measurement, int clients, int bytes) => EtcdLoad.Measure(this, RowNames.EtcdReads, clients, bytes, measurement);
+    public Task<Row> Read(Measurement measurement, int clients, int bytes) =>
+        EtcdLoad.Measure(this, RowNames.EtcdReads, clients, bytes, measurement);
 
     public void Dispose() => _processes.Dispose();
 

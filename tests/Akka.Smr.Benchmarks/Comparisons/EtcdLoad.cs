@@ -13,12 +13,15 @@ internal static class EtcdLoad
         var sampler = new Sampler();
         try
         {
-            await using var all = new TaskClients(clients, client => RequestsOf(connections[client % connections.Length], name, client, bytes), sampler);
+            await using var all = new TaskClients(
+                clients, client => RequestsOf(connections[client % connections.Length], name, client, bytes), sampler);
             await Task.Delay(measurement.WarmUp);
             sampler.Take();
             await Task.Delay(measurement.Time);
             var (latencies, failures, seconds, _) = sampler.Take();
-            return new Row(name, clients, bytes, latencies.Total / seconds, latencies.Quantile(0.5), latencies.Quantile(0.99)) { Failures = failures };
+            return new Row(
+                name, clients, bytes, latencies.Total / seconds, latencies.Quantile(0.5), latencies.Quantile(0.99))
+            { Failures = failures };
         }
         finally
         {

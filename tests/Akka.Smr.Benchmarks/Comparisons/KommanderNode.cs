@@ -42,7 +42,8 @@ internal sealed class KommanderNode : RivalNode
         Console.SetOut(TextWriter.Null);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(server => server.Listen(IPAddress.Loopback, options.Port, static listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(
+            server => server.Listen(IPAddress.Loopback, options.Port, static listen => listen.Protocols = HttpProtocols.Http2));
         var others = options.PortsByName().Values.Where(port => port != options.Port).Select(port => new RaftNode(EndpointAt(port)));
         var raft = new RaftManager(
             new RaftConfiguration
@@ -91,7 +92,8 @@ internal sealed class KommanderNode : RivalNode
         if (Options.Shards == 1)
             return base.RequestsOf(workload, client);
         var (command, random) = (Workload.BytesOf(workload.FirstSlot + client, workload.Bytes), new Random(workload.FirstSlot + client));
-        var led = Enumerable.Range(Partition, Options.Shards).Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port)).ToArray();
+        var led = Enumerable.Range(Partition, Options.Shards)
+            .Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port)).ToArray();
         return led.Length > 0
             ? () => Write(led[random.Next(led.Length)], command)
             : throw new InvalidOperationException($"{Options.Name} leads no partition, so its clients have nothing to write to.");

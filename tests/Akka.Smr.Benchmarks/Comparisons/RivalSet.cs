@@ -43,7 +43,8 @@ internal sealed class RivalSet : IDisposable
             return options.IsWanted("rivals") ? [.. Known.Keys] : options.IsWanted("etcd") ? [Etcd] : [];
         string[] names = rivals == "none" ? [] : rivals.Split(',');
         return names.FirstOrDefault(name => !Known.ContainsKey(name)) is { } unknown
-            ? throw new ArgumentException($"There is no rival called {unknown}: --rivals {string.Join(',', Known.Keys)}, some of them, or none.")
+            ? throw new ArgumentException(
+                $"There is no rival called {unknown}: --rivals {string.Join(',', Known.Keys)}, some of them, or none.")
             : names;
     }
 

@@ -14,7 +14,8 @@ internal sealed class Histogram
 
     public long Total => Counts.Sum();
 
-    public void Add(long microseconds) => Interlocked.Increment(ref Counts[Math.Min(BucketOf(Math.Max(0, microseconds)), Counts.Length - 1)]);
+    public void Add(long microseconds) =>
+        Interlocked.Increment(ref Counts[Math.Min(BucketOf(Math.Max(0, microseconds)), Counts.Length - 1)]);
 
     public void Add(Histogram other)
     {

@@ -94,6 +94,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     private IActorRef EchoAt(string? address)
     {
         var provider = ((ExtendedActorSystem)system).Provider;
-        return provider.ResolveActorRef(new RootActorPath(address is null ? provider.DefaultAddress : Address.Parse(address)) / "user" / Echo.Name);
+        return provider.ResolveActorRef(
+            new RootActorPath(address is null ? provider.DefaultAddress : Address.Parse(address)) / "user" / Echo.Name);
     }
 }

@@ -14,14 +14,16 @@ namespace Akka.Smr.Benchmarks.Load;
 /// </param>
 /// <param name="Records">The number of journal records, each of which is one transaction and one flush.</param>
 /// <param name="Compiling">The elapsed time spent in JIT compilation.</param>
-internal readonly record struct ProcessCost(double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HandedBytes, long Records, TimeSpan Compiling)
+internal readonly record struct ProcessCost(
+    double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HandedBytes, long Records, TimeSpan Compiling)
 {
     private const string WrittenLine = "write_bytes:";
     private const string HandedLine = "wchar:";
     private const string Accounts = "/proc/self/io";
 
     public static ProcessCost Now(long records) => new(
-        Environment.CpuUsage.TotalTime.TotalMicroseconds, GC.GetTotalAllocatedBytes(), Account(WrittenLine), Account(HandedLine), records, JitInfo.GetCompilationTime());
+        Environment.CpuUsage.TotalTime.TotalMicroseconds, GC.GetTotalAllocatedBytes(), Account(WrittenLine), Account(HandedLine), records,
+        JitInfo.GetCompilationTime());
 
     public static ProcessCost operator -(ProcessCost left, ProcessCost right) => new(
         left.CpuMicroseconds - right.CpuMicroseconds,

@@ -54,7 +54,8 @@ internal readonly record struct QuietTime(long From, long To)
     public static double LongestCommon(IReadOnlyList<IReadOnlyList<QuietTime>> nodes, long after) => nodes
         .Aggregate(
             (IEnumerable<QuietTime>)[new QuietTime(after, long.MaxValue)],
-            (common, node) => common.SelectMany(one => node, (one, other) => new QuietTime(Math.Max(one.From, other.From), Math.Min(one.To, other.To)))
+            (common, node) => common.SelectMany(one => node, (one, other) =>
+                new QuietTime(Math.Max(one.From, other.From), Math.Min(one.To, other.To)))
                 .Where(both => both.From < both.To))
         .Select(both => both.Milliseconds)
         .DefaultIfEmpty(0)

@@ -34,7 +34,8 @@ internal enum Target
 /// </param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
-    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0, int LedHereOf = 0)
+    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0,
+    int LedHereOf = 0)
 {
     /// <summary>Returns the endless sequence of one client's requests, which is the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client)

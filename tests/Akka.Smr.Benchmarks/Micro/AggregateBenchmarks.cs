@@ -32,7 +32,8 @@ public class AggregateBenchmarks
         for (var i = 0; i < Aggregates; i++)
             _shard.Run(new AggregateCommand($"counter-{i}", new Count(i)));
         var random = new Random(1);
-        _commands = [.. Enumerable.Range(0, Commands).Select(_ => (ReadOnlyMemory<byte>)_shard.Encode(new AggregateCommand($"counter-{random.Next(Aggregates)}", new Count(1))))];
+        _commands = [.. Enumerable.Range(0, Commands).Select(
+            _ => (ReadOnlyMemory<byte>)_shard.Encode(new AggregateCommand($"counter-{random.Next(Aggregates)}", new Count(1))))];
     }
 
     [GlobalCleanup]

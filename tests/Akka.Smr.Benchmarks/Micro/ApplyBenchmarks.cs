@@ -38,7 +38,8 @@ public class ApplyBenchmarks
 
     /// <summary>Creates the entries in advance, because that is the leader's work and not part of applying them.</summary>
     [IterationSetup]
-    public void WriteEntries() => _batches = [.. Enumerable.Range(0, Entries / Batch).Select(_ => new ApplyEntries(Several(), WantReplies: true))];
+    public void WriteEntries() =>
+        _batches = [.. Enumerable.Range(0, Entries / Batch).Select(_ => new ApplyEntries(Several(), WantReplies: true))];
 
     [GlobalCleanup]
     public void Cleanup() => _system.Terminate().Wait();
@@ -66,7 +67,8 @@ public class ApplyBenchmarks
         return entries;
     }
 
-    private Entry Next(EntryKind kind, ReadOnlyMemory<byte> payload) => new(new EntryId(new LogIndex(++_last), new Term(1)), kind, _last, _last, payload);
+    private Entry Next(EntryKind kind, ReadOnlyMemory<byte> payload) =>
+        new(new EntryId(new LogIndex(++_last), new Term(1)), kind, _last, _last, payload);
 
     private sealed record Round(ApplyEntries[] Batches) : INoSerializationVerificationNeeded
     {

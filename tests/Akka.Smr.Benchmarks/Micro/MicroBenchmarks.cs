@@ -14,7 +14,8 @@ internal static class MicroBenchmarks
 {
     private static readonly Type[] All =
     [
-        typeof(AggregateBenchmarks), typeof(AkkaBenchmarks), typeof(ApplyBenchmarks), typeof(CoreBenchmarks), typeof(PayloadBenchmarks), typeof(ProxyBenchmarks), typeof(SerializerBenchmarks),
+        typeof(AggregateBenchmarks), typeof(AkkaBenchmarks), typeof(ApplyBenchmarks), typeof(CoreBenchmarks), typeof(PayloadBenchmarks),
+        typeof(ProxyBenchmarks), typeof(SerializerBenchmarks),
         typeof(StoreBenchmarks),
     ];
 

@@ -11,7 +11,11 @@ namespace Akka.Smr.Benchmarks.Micro;
 /// </summary>
 public class PayloadBenchmarks
 {
-    private static readonly Deposit Command = new("NL91ABNA0417164300", 125.50m, new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), new DateTimeOffset(2024, 5, 1, 12, 0, 0, TimeSpan.Zero));
+    private static readonly Deposit Command = new(
+        "NL91ABNA0417164300",
+        125.50m,
+        new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11),
+        new DateTimeOffset(2024, 5, 1, 12, 0, 0, TimeSpan.Zero));
 
     private ActorSystem _system = null!;
     private byte[] _bytes = null!;

@@ -96,6 +96,7 @@ public class ProxyBenchmarks
                 Sender.Tell(new ReplyBatch([.. batch.Requests.Select(Done)], _address, "n1", TimeSpan.Zero));
         }
 
-        private Reply Done(Request request) => new(request.Id, ReplyKind.Done, new EntryId(new LogIndex(++_index), new Term(1)), RefusalReason.None, UserPayload.NullPayload);
+        private Reply Done(Request request) =>
+            new(request.Id, ReplyKind.Done, new EntryId(new LogIndex(++_index), new Term(1)), RefusalReason.None, UserPayload.NullPayload);
     }
 }

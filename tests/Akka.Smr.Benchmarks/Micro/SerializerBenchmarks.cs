@@ -29,7 +29,8 @@ public class SerializerBenchmarks
         var payload = new byte[128];
         _serializer = new SmrSerializer((ExtendedActorSystem)_system);
         _batch = new CommandBatch([.. Enumerable.Range(1, Many).Select(id => new Request(id, EntryKind.SessionCommand, payload))]);
-        var entries = Enumerable.Range(1, Many).Select(index => new Entry(new EntryId(new LogIndex(index), new Term(1)), EntryKind.SessionCommand, index, index, payload));
+        var entries = Enumerable.Range(1, Many).Select(
+            index => new Entry(new EntryId(new LogIndex(index), new Term(1)), EntryKind.SessionCommand, index, index, payload));
         var (from, to) = (new Identity(new MemberId(1), new StorageId(101)), new Identity(new MemberId(2), new StorageId(102)));
         var group = new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 1);
         _append = new Envelope(group, from, to, new Term(1), new AppendEntries(1, EntryId.Zero, LogIndex.Zero, entries.ToArray()));

@@ -25,7 +25,8 @@ internal sealed class Deployment : IDisposable
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
     /// <summary>Bootstraps a group and waits until it serves.</summary>
-    public static Task<Deployment> Start(string parentFolder, int nodes = 3, params string[] settings) => Start(NodeKind.Group, parentFolder, nodes, settings);
+    public static Task<Deployment> Start(string parentFolder, int nodes = 3, params string[] settings) =>
+        Start(NodeKind.Group, parentFolder, nodes, settings);
 
     /// <summary>Starts nodes of any kind and waits until they serve.</summary>
     public static async Task<Deployment> Start(NodeKind kind, string parentFolder, int nodes, params string[] settings)
@@ -68,13 +69,15 @@ internal sealed class Deployment : IDisposable
     /// <summary>Waits until all nodes are healthy, have applied all committed entries and agree on a leader. Returns the leader.</summary>
     public async Task<NodeProcess> WaitForLeader()
     {
-        using var timeout = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? WaitTimeout : RivalWaitTimeout);
+        using var timeout = new CancellationTokenSource(
+            _kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? WaitTimeout : RivalWaitTimeout);
         using var timer = new PeriodicTimer(Interval);
         do
         {
             var all = await Task.WhenAll(_nodes.Select(node => node.Status()));
             var leader = Array.FindIndex(all, status => status.Role == NodeStatus.LeaderRole);
-            if (leader >= 0 && all.All(status => status.IsHealthy && status.Leader == _nodes[leader].Options.Name && status.Applied == all[leader].Commit))
+            if (leader >= 0 && all.All(
+                status => status.IsHealthy && status.Leader == _nodes[leader].Options.Name && status.Applied == all[leader].Commit))
                 return _nodes[leader];
         }
         while (await timer.WaitForNextTickAsync(timeout.Token));
@@ -113,7 +116,8 @@ internal sealed class Deployment : IDisposable
     public Task Reach(int slots, NodeProcess? killed = null) => Task.WhenAll(_nodes.Where(node => node != killed).Select(
         node => node.Ask<bool>(new NodeRequest(Verb.Reach, new Workload(Target.Group, 1, Slots: slots), killed?.Options.Name ?? ""))));
 
-    public static Task StopLoad(IEnumerable<NodeProcess> nodes) => Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Stop))));
+    public static Task StopLoad(IEnumerable<NodeProcess> nodes) =>
+        Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Stop))));
 
     /// <summary>Returns each node's results and resource use since its last sample.</summary>
     public static Task<LoadSample[]> Samples(IEnumerable<NodeProcess> nodes) =>
@@ -126,5 +130,6 @@ internal sealed class Deployment : IDisposable
             node.Dispose();
     }
 
-    private NodeOptions OptionsOf(string name, int port, bool joins) => new(_kind, name, port, _peers, Path.Combine(_processes.Folder, name), joins, _settings);
+    private NodeOptions OptionsOf(string name, int port, bool joins) =>
+        new(_kind, name, port, _peers, Path.Combine(_processes.Folder, name), joins, _settings);
 }

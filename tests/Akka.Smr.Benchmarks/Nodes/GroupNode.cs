@@ -49,7 +49,8 @@ internal sealed class GroupNode : PlainNode
         try
         {
             var status = await _client.Status();
-            return new NodeStatus(status.Role, status.Leader, status.Term, status.CommitIndex, status.AppliedIndex, status.SnapshotIndex, status.IsHealthy);
+            return new NodeStatus(
+                status.Role, status.Leader, status.Term, status.CommitIndex, status.AppliedIndex, status.SnapshotIndex, status.IsHealthy);
         }
         catch (SmrRejectedException)
         {

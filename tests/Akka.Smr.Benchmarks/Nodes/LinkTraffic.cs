@@ -18,14 +18,18 @@ internal readonly partial record struct LinkTraffic(double Payload, double Packe
     /// <summary>The total bytes on the wire, including headers.</summary>
     public double Bytes => Payload + (Packets * HeaderBytes);
 
-    public static LinkTraffic operator -(LinkTraffic left, LinkTraffic right) => new(left.Payload - right.Payload, left.Packets - right.Packets);
+    public static LinkTraffic operator -(LinkTraffic left, LinkTraffic right) =>
+        new(left.Payload - right.Payload, left.Packets - right.Packets);
 
     public static LinkTraffic operator /(LinkTraffic traffic, double divisor) => new(traffic.Payload / divisor, traffic.Packets / divisor);
 
     public static async Task<LinkTraffic> Of(IEnumerable<NodeProcess> nodes)
     {
-        var ends = nodes.Select(node => string.Create(CultureInfo.InvariantCulture, $"sport = :{node.Options.Port} or dport = :{node.Options.Port}"));
-        var start = new ProcessStartInfo("ss", ["-tinHO", "state", "established", $"( {string.Join(" or ", ends)} )"]) { RedirectStandardOutput = true };
+        var ends = nodes.Select(
+            node => string.Create(CultureInfo.InvariantCulture, $"sport = :{node.Options.Port} or dport = :{node.Options.Port}"));
+        var start = new ProcessStartInfo(
+            "ss", ["-tinHO", "state", "established", $"( {string.Join(" or ", ends)} )"])
+        { RedirectStandardOutput = true };
         using var process = Process.Start(start)!;
         var text = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
@@ -34,7 +38,8 @@ internal readonly partial record struct LinkTraffic(double Payload, double Packe
         return new LinkTraffic(Sum(BytesSent(), text), Sum(PacketsSent(), text));
     }
 
-    private static double Sum(Regex number, string text) => number.Matches(text).Sum(match => double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+    private static double Sum(Regex number, string text) =>
+        number.Matches(text).Sum(match => double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
 
     [GeneratedRegex(@"\bbytes_sent:(\d+)")]
     private static partial Regex BytesSent();

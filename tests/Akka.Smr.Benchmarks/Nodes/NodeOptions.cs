@@ -12,7 +12,8 @@ namespace Akka.Smr.Benchmarks.Nodes;
 /// <param name="Settings">
 /// Lines of HOCON. Those that begin with "akka." apply to the actor system, and the others go into the group's section.
 /// </param>
-internal sealed record NodeOptions(NodeKind Kind, string Name, int Port, string Peers, string Folder, bool Joins, IReadOnlyList<string> Settings)
+internal sealed record NodeOptions(
+    NodeKind Kind, string Name, int Port, string Peers, string Folder, bool Joins, IReadOnlyList<string> Settings)
 {
     public const string SystemName = "bench";
 
@@ -40,5 +41,6 @@ internal sealed record NodeOptions(NodeKind Kind, string Name, int Port, string 
         [Kind.ToString(), Name, Port.ToString(CultureInfo.InvariantCulture), Peers, Folder, Joins.ToString(), .. Settings];
 
     public static NodeOptions Of(IReadOnlyList<string> args) => new(
-        Enum.Parse<NodeKind>(args[0]), args[1], int.Parse(args[2], CultureInfo.InvariantCulture), args[3], args[4], bool.Parse(args[5]), [.. args.Skip(6)]);
+        Enum.Parse<NodeKind>(args[0]), args[1], int.Parse(args[2], CultureInfo.InvariantCulture), args[3], args[4], bool.Parse(args[5]),
+        [.. args.Skip(6)]);
 }

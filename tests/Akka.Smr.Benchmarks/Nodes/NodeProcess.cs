@@ -47,7 +47,9 @@ internal sealed class NodeProcess : IDisposable
         Directory.CreateDirectory(options.Folder);
         var program = Environment.ProcessPath!;
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
-        var start = new ProcessStartInfo(program, [.. dll, Program, .. options.ToArguments()]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(
+            program, [.. dll, Program, .. options.ToArguments()])
+        { RedirectStandardInput = true, RedirectStandardOutput = true };
         return new NodeProcess(options, processes.Start(start));
     }
 

@@ -65,5 +65,6 @@ internal sealed record NodeStatus(string Role, string? Leader, long Term, long C
     public static NodeStatus Absent { get; } = new("Absent", null, 0, 0, 0, 0, false);
 
     /// <summary>Creates the status of a node that reports no log positions.</summary>
-    public static NodeStatus Of(string name, string? leader) => new(name == leader ? LeaderRole : "Follower", leader, 0, 0, 0, 0, leader is not null);
+    public static NodeStatus Of(string name, string? leader) =>
+        new(name == leader ? LeaderRole : "Follower", leader, 0, 0, 0, 0, leader is not null);
 }

@@ -61,7 +61,8 @@ internal class PlainNode : INode
     }
 
     protected static void JoinPeers(ActorSystem system, NodeOptions options) =>
-        Akka.Cluster.Cluster.Get(system).JoinSeedNodes(options.PortsByName().Values.Select(port => Address.Parse(NodeOptions.AddressAt(port))));
+        Akka.Cluster.Cluster.Get(system).JoinSeedNodes(
+            options.PortsByName().Values.Select(port => Address.Parse(NodeOptions.AddressAt(port))));
 
     public async ValueTask DisposeAsync()
     {

@@ -13,7 +13,8 @@ internal sealed class Processes : IDisposable
     private static readonly PosixSignal[] Endings = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
     private static readonly HashSet<Processes> Open = [];
 
-    private static readonly List<PosixSignalRegistration> Registrations = [.. Endings.Select(signal => PosixSignalRegistration.Create(signal, End))];
+    private static readonly List<PosixSignalRegistration> Registrations =
+        [.. Endings.Select(signal => PosixSignalRegistration.Create(signal, End))];
 
     private readonly Lock _gate = new();
     private readonly List<Process> _all = [];

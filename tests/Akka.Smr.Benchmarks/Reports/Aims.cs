@@ -37,7 +37,8 @@ internal static class Aims
                 yield return new Finding("growth: writes of five nodes to writes", five.PerSecond / row.PerSecond, "", 0.6, IsLimit: false);
         }
 
-        Row? Find(string what, int clients) => round.FirstOrDefault(row => row.What == what && row.Clients == clients && row.Bytes == smallest);
+        Row? Find(string what, int clients) =>
+            round.FirstOrDefault(row => row.What == what && row.Clients == clients && row.Bytes == smallest);
     }
 
     /// <summary>Returns the median of the same finding over several rounds.</summary>

@@ -11,9 +11,11 @@ internal static class Findings
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
     private static readonly List<Finding> Found = [];
 
-    public static void AtMost(string what, double measured, double aim, string unit = "") => Add([new Finding(what, measured, unit, aim, IsLimit: true)]);
+    public static void AtMost(string what, double measured, double aim, string unit = "") =>
+        Add([new Finding(what, measured, unit, aim, IsLimit: true)]);
 
-    public static void AtLeast(string what, double measured, double aim, string unit = "") => Add([new Finding(what, measured, unit, aim, IsLimit: false)]);
+    public static void AtLeast(string what, double measured, double aim, string unit = "") =>
+        Add([new Finding(what, measured, unit, aim, IsLimit: false)]);
 
     public static void Add(IEnumerable<Finding> findings)
     {
@@ -60,5 +62,6 @@ internal static class Findings
     }
 
     private static async Task<IReadOnlyList<Finding>> Read(string file) =>
-        JsonSerializer.Deserialize<IReadOnlyList<Finding>>(await File.ReadAllTextAsync(file), Json) ?? throw new InvalidDataException($"{file} has no findings.");
+        JsonSerializer.Deserialize<IReadOnlyList<Finding>>(await File.ReadAllTextAsync(file), Json)
+            ?? throw new InvalidDataException($"{file} has no findings.");
 }

@@ -24,7 +24,8 @@ internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows,
 
     /// <summary>A description of this machine.</summary>
     public static string ThisMachine =>
-        $"{Environment.ProcessorCount} cores ({RuntimeInformation.ProcessArchitecture}), {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
+        $"{Environment.ProcessorCount} cores ({RuntimeInformation.ProcessArchitecture}), {RuntimeInformation.OSDescription}, "
+        + $"{RuntimeInformation.FrameworkDescription}";
 
     /// <summary>The header of the table.</summary>
     public static string Head => string.Create(
@@ -49,7 +50,8 @@ internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows,
     /// <summary>Renders the report as a self-contained HTML page.</summary>
     public string ToHtml()
     {
-        using var stream = typeof(Report).Assembly.GetManifestResourceStream(Page) ?? throw new InvalidOperationException("The page is missing.");
+        using var stream = typeof(Report).Assembly.GetManifestResourceStream(Page)
+            ?? throw new InvalidOperationException("The page is missing.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd().Replace(DataMark, ToJson(), StringComparison.Ordinal);
     }

@@ -37,7 +37,8 @@ internal static class WritesTable
         {
             var its = writes.Where(row => row.What == what && row.Bytes == smallest).ToDictionary(row => row.Clients, row => row.PerSecond);
             if (its.Count > 0)
-                to.WriteLine($"| {who} | {string.Join(" | ", clients.Select(count => its.TryGetValue(count, out var perSecond) ? Shown(perSecond) : ""))} | {safe} |");
+                to.WriteLine(
+                    $"| {who} | {string.Join(" | ", clients.Select(count => its.TryGetValue(count, out var perSecond) ? Shown(perSecond) : ""))} | {safe} |");
         }
 
         foreach (var (who, why) in leftOut)

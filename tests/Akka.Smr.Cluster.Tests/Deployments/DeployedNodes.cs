@@ -65,7 +65,8 @@ internal sealed class DeployedNodes : IAsyncDisposable
 
     public void StartNode(int i)
     {
-        var config = _files.Select(Read).Aggregate(ConfigurationFactory.ParseString(NodeConfigOf(i)), (over, under) => over.WithFallback(under))
+        var config = _files.Select(Read)
+            .Aggregate(ConfigurationFactory.ParseString(NodeConfigOf(i)), (over, under) => over.WithFallback(under))
             .WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(LogPersistence.DefaultConfig);
         var system = Systems[i] = ActorSystem.Create("bank", DurableSqlite.Setup(config));
         // A group whose state machine is declared in HOCON is already running, so this only looks it up.
@@ -91,7 +92,9 @@ internal sealed class DeployedNodes : IAsyncDisposable
     public async Task<GroupStatus> AwaitLeader() => (await Polling.Until(
         "all follow one leader",
         () => Task.WhenAll(Enumerable.Range(0, Systems.Length).Where(i => Systems[i] is not null).Select(Status)),
-        all => all.All(status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)))[0]!;
+        all =>
+            all.All(status =>
+                status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)))[0]!;
 
     public async ValueTask DisposeAsync()
     {

@@ -69,6 +69,8 @@ public sealed class DeploymentTests
 
     private static string ExtraConfigOf(string files, SelfSigned tls) =>
         files.Contains("tls", StringComparison.Ordinal) ? tls.Certificate
-        : files.Contains("postgres", StringComparison.Ordinal) ? $"akka.persistence {{ journal.sql.connection-string = \"{Postgres}\", snapshot-store.sql.connection-string = \"{Postgres}\" }}"
+        : files.Contains("postgres", StringComparison.Ordinal)
+            ? $"akka.persistence {{ journal.sql.connection-string = \"{Postgres}\", snapshot-store.sql.connection-string = "
+                + $"\"{Postgres}\" }}"
         : "";
 }

@@ -58,7 +58,8 @@ public sealed class DurableSqliteTests : IDisposable
     [Fact]
     public void Database_that_may_lose_a_commit_causes_a_warning()
     {
-        var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File}\"").WithFallback(DeployedNodes.Read("sqlite"));
+        var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File}\"").WithFallback(
+            DeployedNodes.Read("sqlite"));
         var settings = GroupSettings.Create("accounts", config);
         Assert.Empty(SqliteHeader.Warnings(config, settings));
 
@@ -85,7 +86,8 @@ public sealed class DurableSqliteTests : IDisposable
             """);
         Assert.Contains("plugin-id", Assert.Throws<ConfigurationException>(() => DurableSqlite.Options(config)).Message);
 
-        var apart = ConfigurationFactory.ParseString("akka.persistence.journal.other.plugin-id = akka.persistence.journal.other").WithFallback(config);
+        var apart = ConfigurationFactory.ParseString("akka.persistence.journal.other.plugin-id = akka.persistence.journal.other")
+            .WithFallback(config);
         Assert.True(DurableSqlite.Options(apart).TryGetDataOptionsFor("akka.persistence.journal.other", out _));
     }
 
@@ -98,7 +100,8 @@ public sealed class DurableSqliteTests : IDisposable
 
     private DataOptions Options(string plugin)
     {
-        var config = ConfigurationFactory.ParseString($"{plugin}.connection-string = \"Data Source={File}\"").WithFallback(DeployedNodes.Read("sqlite"));
+        var config = ConfigurationFactory.ParseString($"{plugin}.connection-string = \"Data Source={File}\"").WithFallback(
+            DeployedNodes.Read("sqlite"));
         Assert.True(DurableSqlite.Options(config).TryGetDataOptionsFor(plugin, out var options));
         return options!;
     }
@@ -109,7 +112,13 @@ public sealed class DurableSqliteTests : IDisposable
         var living = Path.Combine(_folder.FullName, "living.db");
         using var connection = new SqliteConnection($"Data Source={living};Pooling=False");
         connection.Open();
-        foreach (var statement in new[] { "PRAGMA journal_mode = WAL", "CREATE TABLE record (number INTEGER)", "PRAGMA wal_checkpoint(TRUNCATE)", "INSERT INTO record VALUES (1)" })
+        foreach (var statement in new[]
+        {
+            "PRAGMA journal_mode = WAL",
+            "CREATE TABLE record (number INTEGER)",
+            "PRAGMA wal_checkpoint(TRUNCATE)",
+            "INSERT INTO record VALUES (1)"
+        })
             Run(connection, statement);
         System.IO.File.Copy(living, File);
         System.IO.File.Copy($"{living}-wal", $"{File}-wal");

@@ -38,7 +38,8 @@ public sealed class StateMachineTests
             for (var i = 0; i < Payments; i++)
             {
                 var number = i + 1;
-                await Polling.Until("a payment is asked for", () => client.Execute<Balance>(new PayOut(1), "payments", number), asked => asked.IsDone);
+                await Polling.Until(
+                    "a payment is asked for", () => client.Execute<Balance>(new PayOut(1), "payments", number), asked => asked.IsDone);
                 if (i % 20 != 10)
                     continue;
 
@@ -49,7 +50,8 @@ public sealed class StateMachineTests
                 processes[leader] = launcher.Start(leader, Updated(ledger));
             }
 
-            var state = await Polling.Until("all is paid", () => client.Query<PayingState>(new GetPayments()), paid => paid is { IsDone: true, Value.ToPay: 0 });
+            var state = await Polling.Until(
+                "all is paid", () => client.Query<PayingState>(new GetPayments()), paid => paid is { IsDone: true, Value.ToPay: 0 });
             Assert.Equal(new PayingState(1030 - Payments, 0, Payments), state.Value);
             Assert.Equal(Payments, ledger.GetFiles().Length);
         }

@@ -37,7 +37,8 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
     {
         foreach (var node in _nodes)
             await AwaitOutput(node, static line => line == "up");
-        return await Polling.Until("the singleton runs", () => Task.FromResult(_nodes.Find(node => RunsSingleton(node))), node => node is not null) ?? _nodes[0];
+        return await Polling.Until(
+            "the singleton runs", () => Task.FromResult(_nodes.Find(node => RunsSingleton(node))), node => node is not null) ?? _nodes[0];
     }
 
     /// <summary>Partitions the cluster into two sides that cannot reach each other.</summary>
@@ -56,7 +57,8 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
     /// <summary>Waits until a node prints a matching line, and returns the line.</summary>
     public static async Task<string> AwaitOutput(StoreProcess node, Predicate<string> matches)
     {
-        await Polling.Until("it has said so", () => Task.FromResult(node.Output), output => output.Any(line => matches(line)), TimeSpan.FromMinutes(4));
+        await Polling.Until(
+            "it has said so", () => Task.FromResult(node.Output), output => output.Any(line => matches(line)), TimeSpan.FromMinutes(4));
         return node.Output.First(line => matches(line));
     }
 
@@ -69,10 +71,12 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
 
     /// <summary>Returns true if the node's latest singleton message reports that the singleton is running.</summary>
     public static bool RunsSingleton(StoreProcess node) =>
-        node.Output.LastOrDefault(line => line.StartsWith("alone", StringComparison.Ordinal) || line.StartsWith("stopped", StringComparison.Ordinal))?[0] == 'a';
+        node.Output.LastOrDefault(
+            line => line.StartsWith("alone", StringComparison.Ordinal) || line.StartsWith("stopped", StringComparison.Ordinal))?[0] == 'a';
 
     /// <summary>Asserts that two instances of the singleton never ran at the same time.</summary>
-    public void AssertNoDuplicateSingleton() => Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.StartsWith("twice", StringComparison.Ordinal));
+    public void AssertNoDuplicateSingleton() =>
+        Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.StartsWith("twice", StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {

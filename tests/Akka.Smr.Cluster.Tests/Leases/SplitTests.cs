@@ -20,7 +20,8 @@ public sealed class SplitTests
         var majority = leaseMembers.Except([isolated]).ToArray();
         await nodes.Split([isolated, 3, 4], majority);
         await nodes.AwaitExit(isolated, 3, 4);
-        await Polling.Until("the singleton runs on the other side", () => majority.Any(i => LeaseClusterProcesses.RunsSingleton(nodes[i])), TimeSpan.FromMinutes(2));
+        await Polling.Until("the singleton runs on the other side", () =>
+            majority.Any(i => LeaseClusterProcesses.RunsSingleton(nodes[i])), TimeSpan.FromMinutes(2));
         nodes.AssertNoDuplicateSingleton();
 
         // After this partition neither side has a majority of the three members.
@@ -38,7 +39,8 @@ public sealed class SplitTests
         var others = Enumerable.Range(0, 3).Select(i => nodes[i]).Where(node => node != holder).ToList();
 
         await holder.Pause();
-        await Polling.Until("another has taken its place", () => others.Exists(node => node.Output.Any(line => line.StartsWith("wrote", StringComparison.Ordinal))), TimeSpan.FromMinutes(2));
+        await Polling.Until("another has taken its place", () =>
+            others.Exists(node => node.Output.Any(line => line.StartsWith("wrote", StringComparison.Ordinal))), TimeSpan.FromMinutes(2));
         Assert.DoesNotContain(holder.Output, line => line.StartsWith("refused", StringComparison.Ordinal));
 
         // The paused singleton still exists. No lease can prevent that.

@@ -22,7 +22,8 @@ public sealed class ExitCodeTests
         $"UPDATE journal SET message = zeroblob(length(message)) WHERE sequence_number = ({LastRecord}) / 2",
     ];
 
-    private const string FirstPiece = "(SELECT MIN(sequence_number) FROM snapshot WHERE persistence_id LIKE '%-snap-%') AND persistence_id LIKE '%-snap-%'";
+    private const string FirstPiece =
+        "(SELECT MIN(sequence_number) FROM snapshot WHERE persistence_id LIKE '%-snap-%') AND persistence_id LIKE '%-snap-%'";
 
     private static readonly string[] SnapshotCorruptions =
     [
@@ -68,7 +69,8 @@ public sealed class ExitCodeTests
         try
         {
             var akka = $"127.0.0.1:{FreePorts.Take(1)[0]}";
-            await using var process = new StoreProcess("--node", "n1", "--http", http, "--akka", akka, "--data", folder.FullName, "--peers", $"n1={akka}");
+            await using var process = new StoreProcess(
+                "--node", "n1", "--http", http, "--akka", akka, "--data", folder.FullName, "--peers", $"n1={akka}");
 
             Assert.Equal(2, await process.WaitForExit(Polling.DefaultTimeout));
             Assert.Contains(process.Output, line => line.Contains(words, StringComparison.Ordinal));
@@ -177,7 +179,8 @@ public sealed class ExitCodeTests
         for (var i = 0; i < 20; i++)
             await StoreGroup.Execute(node, new { op = "incr", key = "k" });
         // The high-water mark is stored separately from the records, and slightly later.
-        await Polling.Until("the high-water mark is near the end", () => Number(SnapshotsOf(node), HighWaterMark) > Number(JournalOf(node), LastRecord) / 2 + 3);
+        await Polling.Until("the high-water mark is near the end", () =>
+            Number(SnapshotsOf(node), HighWaterMark) > Number(JournalOf(node), LastRecord) / 2 + 3);
         await node.Process.Kill();
         var intact = Directory.GetFiles(node.Folder).ToDictionary(file => file, File.ReadAllBytes);
 

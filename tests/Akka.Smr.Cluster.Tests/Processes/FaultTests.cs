@@ -10,7 +10,8 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 [Collection(TestCollections.Processes)]
 public sealed class FaultTests
 {
-    private static readonly string[] Faults = ["""{"fail_writes":true}""", """{"reject_writes":true}""", """{"hang":true}""", """{"fail_writes":true,"fail_recovery":true}"""];
+    private static readonly string[] Faults =
+        ["""{"fail_writes":true}""", """{"reject_writes":true}""", """{"hang":true}""", """{"fail_writes":true,"fail_recovery":true}"""];
 
     [Fact]
     [Hazard("8")]

@@ -58,7 +58,9 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
         var encoded = Uri.EscapeDataString(key);
         Assert.Equal($"value of {key}", (await Node.Get($"/v1/kv?key={encoded}")).Expect(HttpStatusCode.OK).Value);
         Assert.Equal($"value of {key}", (await Node.Get($"/v1/kv/{encoded}?read=linearizable")).Expect(HttpStatusCode.OK).Value);
-        Assert.Equal($"value of {key}", (await Node.Get($"/v1/kv/{encoded.Replace("%2F", "/", StringComparison.Ordinal)}")).Expect(HttpStatusCode.OK).Value);
+        Assert.Equal(
+            $"value of {key}",
+            (await Node.Get($"/v1/kv/{encoded.Replace("%2F", "/", StringComparison.Ordinal)}")).Expect(HttpStatusCode.OK).Value);
     }
 
     [Fact]
@@ -105,13 +107,15 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     [InlineData("""{"op":"put","key":"k","value":"v","session":"s","seq":"one"}""")]
     [InlineData("""{"op":"put","key":"k","value":"v","session":"zero","seq":0}""")]
     [InlineData("""{"op":"incr","key":"k","value":"much"}""")]
-    public async Task Malformed_command_returns_400(string body) => Assert.True((await Node.Post("/v1/cmd", body)).Expect(HttpStatusCode.BadRequest).IsRefused);
+    public async Task Malformed_command_returns_400(string body) =>
+        Assert.True((await Node.Post("/v1/cmd", body)).Expect(HttpStatusCode.BadRequest).IsRefused);
 
     [Fact]
     public async Task Key_longer_than_1_KiB_is_rejected()
     {
         await Run("put", new string('k', 1024), "v");
-        Assert.True((await Node.Command(new { op = "put", key = new string('k', 1025), value = "v" })).Expect(HttpStatusCode.BadRequest).IsRefused);
+        Assert.True(
+            (await Node.Command(new { op = "put", key = new string('k', 1025), value = "v" })).Expect(HttpStatusCode.BadRequest).IsRefused);
         (await Node.Get($"/v1/kv/{new string('k', 1025)}")).Expect(HttpStatusCode.BadRequest);
     }
 
@@ -154,7 +158,10 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
         Assert.All(status.Members, member => Assert.Equal("voter", member.Kind));
         Assert.Equal(Node.Akka, status.Members.First(member => member.Name == "n2").Address);
 
-        Assert.Contains("\"checksum\"", (await Node.Get($"/v1/log?from={status.FirstLog}&to={status.LastLog}")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"checksum\"",
+            (await Node.Get($"/v1/log?from={status.FirstLog}&to={status.LastLog}")).Expect(HttpStatusCode.OK).Text,
+            StringComparison.Ordinal);
         Assert.Contains("smr_replica_term", (await Node.Get("/v1/metrics")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
         Assert.Contains("<h1>", (await Node.Get("/")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
         await StoreGroup.AwaitEqualDigests([.. fixture.Group.Nodes]);
@@ -176,39 +183,52 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     [Fact]
     public async Task Leader_leases_can_be_enabled_and_disabled()
     {
-        Assert.Contains("raft.heartbeat-interval", (await Node.Post("/v1/admin/lease", """{"duration_ms":10}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "raft.heartbeat-interval",
+            (await Node.Post("/v1/admin/lease", """{"duration_ms":10}""")).Expect(HttpStatusCode.Conflict).Text,
+            StringComparison.Ordinal);
         (await Node.Post("/v1/admin/lease", """{"duration_ms":-1}""")).Expect(HttpStatusCode.BadRequest);
 
         (await Node.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}""")).Expect(HttpStatusCode.OK);
-        await Polling.Until("the lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":{\"duration_ms\":900,\"max_drift_ms\":100}", StringComparison.Ordinal));
+        await Polling.Until("the lease is in force", () => Node.Get("/v1/status"), status =>
+            status.Text.Contains("\"lease\":{\"duration_ms\":900,\"max_drift_ms\":100}", StringComparison.Ordinal));
         await Run("put", "leased", "v");
         Assert.Equal("v", (await Node.Get("/v1/kv/leased?read=lease")).Expect(HttpStatusCode.OK).Value);
 
         (await Node.Post("/v1/admin/lease", "{}")).Expect(HttpStatusCode.OK);
-        await Polling.Until("no lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":null", StringComparison.Ordinal));
+        await Polling.Until("no lease is in force", () => Node.Get("/v1/status"), status =>
+            status.Text.Contains("\"lease\":null", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Changing_one_session_limit_leaves_the_others_unchanged()
     {
-        Assert.Contains("sessions.window-commands", (await Node.Post("/v1/admin/sessions", """{"window_commands":0}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "sessions.window-commands",
+            (await Node.Post("/v1/admin/sessions", """{"window_commands":0}""")).Expect(HttpStatusCode.Conflict).Text,
+            StringComparison.Ordinal);
         (await Node.Post("/v1/admin/sessions", """{"window_commands":-1}""")).Expect(HttpStatusCode.BadRequest);
 
         (await Node.Post("/v1/admin/sessions", """{"max_reply_bytes":1000000}""")).Expect(HttpStatusCode.OK);
         await Polling.Until(
             "the limits are in force",
             () => Node.Get("/v1/status"),
-            status => status.Text.Contains("\"sessions\":{\"max_sessions\":100000,\"window_commands\":1024,\"max_reply_bytes\":1000000,", StringComparison.Ordinal));
+            status => status.Text.Contains(
+                "\"sessions\":{\"max_sessions\":100000,\"window_commands\":1024,\"max_reply_bytes\":1000000,", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Members_are_given_priorities()
     {
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2"}}""")).Expect(HttpStatusCode.BadRequest);
-        Assert.Contains("0 to 3", (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":4}}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "0 to 3",
+            (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":4}}""")).Expect(HttpStatusCode.Conflict).Text,
+            StringComparison.Ordinal);
 
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":2}}""")).Expect(HttpStatusCode.OK);
-        await Polling.Until("n2 has it", () => Node.Get("/v1/status"), status => status.Text.Contains("\"kind\":\"voter\",\"priority\":2}", StringComparison.Ordinal));
+        await Polling.Until("n2 has it", () => Node.Get("/v1/status"), status =>
+            status.Text.Contains("\"kind\":\"voter\",\"priority\":2}", StringComparison.Ordinal));
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":0}}""")).Expect(HttpStatusCode.OK);
     }
 

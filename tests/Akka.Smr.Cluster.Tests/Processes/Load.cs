@@ -65,7 +65,9 @@ internal sealed class Load : IAsyncDisposable
         await _stop.CancelAsync();
         var added = (await Task.WhenAll(_clients)).Sum();
         foreach (var key in _history.GroupBy(operation => operation.Key))
-            Assert.True(LinearizabilityChecker.Check(key, 0UL) == Verdict.Linearizable, $"key {key.Key}:\n{string.Join('\n', key.OrderBy(operation => operation.InvokedAt))}");
+            Assert.True(
+                LinearizabilityChecker.Check(key, 0UL) == Verdict.Linearizable,
+                $"key {key.Key}:\n{string.Join('\n', key.OrderBy(operation => operation.InvokedAt))}");
         var counter = await StoreGroup.Read(_nodes[0], Counter);
         Assert.Equal(added.ToString(CultureInfo.InvariantCulture), counter);
         Assert.True(added > 0, "nobody has added anything");
@@ -116,7 +118,9 @@ internal sealed class Load : IAsyncDisposable
             _ => 0,
         };
         // A failed read has no effect, so it counts as rejected.
-        operation.Outcome = answer.IsDone ? Outcome.Done : answer.IsRefused || operation.Kind == OperationKind.Get ? Outcome.Refused : Outcome.Unknown;
+        operation.Outcome = answer.IsDone
+            ? Outcome.Done
+            : answer.IsRefused || operation.Kind == OperationKind.Get ? Outcome.Refused : Outcome.Unknown;
         if (answer.IsDone)
             Interlocked.Increment(ref _answered);
     }
@@ -128,7 +132,8 @@ internal sealed class Load : IAsyncDisposable
         for (; await ShouldContinue(); sequence++)
         {
             var command = new { op = "incr", key = Counter, session, seq = sequence };
-            await Polling.Until($"{session} adds for the {sequence}th time", () => random.Pick<StoreNode>(_nodes).Command(command), answer => answer.IsDone);
+            await Polling.Until($"{session} adds for the {sequence}th time", () =>
+                random.Pick<StoreNode>(_nodes).Command(command), answer => answer.IsDone);
             Interlocked.Increment(ref _answered);
         }
 

@@ -46,7 +46,8 @@ public sealed class MembershipTests
             await Polling.Until($"{leaver.Name} says so again", leaver.Status, IsRemoved);
         }
 
-        static bool IsRemoved(Status? status) => status is { Healthy: false, Fault: { } fault } && fault.Contains("it was removed", StringComparison.Ordinal);
+        static bool IsRemoved(Status? status) =>
+            status is { Healthy: false, Fault: { } fault } && fault.Contains("it was removed", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -63,7 +64,8 @@ public sealed class MembershipTests
             await Polling.Until(
                 "n3 is not known",
                 wiped.Status,
-                status => status is { Healthy: false, Fault: { } fault } && fault.Contains("does not know this disk", StringComparison.Ordinal));
+                status =>
+                    status is { Healthy: false, Fault: { } fault } && fault.Contains("does not know this disk", StringComparison.Ordinal));
             await wiped.Process.Kill();
         }
     }

@@ -18,7 +18,8 @@ public sealed class SmallMemoryTests
         var value = new string('x', 65_000);
         for (var round = 0; round < 500; round++)
         {
-            var answers = await Task.WhenAll(Enumerable.Range(0, 5).Select(key => node.Command(new { op = "put", key = $"k{key}", value })));
+            var answers = await Task.WhenAll(
+                Enumerable.Range(0, 5).Select(key => node.Command(new { op = "put", key = $"k{key}", value })));
             Assert.All(answers, answer => Assert.True(answer.IsDone, $"Round {round}: {answer}"));
         }
 

@@ -17,7 +17,8 @@ internal sealed class StoreGroup : IAsyncDisposable
         _extraOptions = extraOptions;
         // The fourth node is for tests that add a member.
         var ports = FreePorts.Take(8);
-        All = Enumerable.Range(0, 4).Select(i => new StoreNode($"n{i + 1}", ports[i], ports[i + 4], Path.Combine(_folder.FullName, $"n{i + 1}"))).ToArray();
+        All = Enumerable.Range(0, 4)
+            .Select(i => new StoreNode($"n{i + 1}", ports[i], ports[i + 4], Path.Combine(_folder.FullName, $"n{i + 1}"))).ToArray();
     }
 
     /// <summary>The name of the initial member that is a witness, or null for none.</summary>
@@ -59,7 +60,8 @@ internal sealed class StoreGroup : IAsyncDisposable
     }
 
     public void StartNode(StoreNode node, params string[] more) => node.Start(
-        string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")), [.. _extraOptions, .. more]);
+        string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")),
+        [.. _extraOptions, .. more]);
 
     /// <summary>Waits until one of the given nodes is the leader and the others follow it, and returns the leader.</summary>
     public async Task<StoreNode> AwaitLeader(IEnumerable<StoreNode> nodes, TimeSpan? maxWait = null)
@@ -125,7 +127,8 @@ internal sealed class StoreGroup : IAsyncDisposable
 
     /// <summary>Retries a read on a node until it succeeds.</summary>
     public static async Task<string?> Read(StoreNode node, string key) =>
-        (await Polling.Until($"{node.Name} reads {key}", () => node.Get($"/v1/kv/{key}"), answer => answer.Status == HttpStatusCode.OK)).Value;
+        (await Polling.Until(
+            $"{node.Name} reads {key}", () => node.Get($"/v1/kv/{key}"), answer => answer.Status == HttpStatusCode.OK)).Value;
 
     /// <summary>Measures the time until a command succeeds on a node.</summary>
     public static async Task<TimeSpan> TimeUntilDone(StoreNode node, object command)

@@ -7,7 +7,9 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 internal sealed class StoreNode(string name, int httpPort, int akkaPort, string folder) : IAsyncDisposable
 {
     /// <summary>The example responds within five seconds. The timeout adds a margin for busy machines.</summary>
-    private static readonly HttpClient Http = new(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(2) }) { Timeout = TimeSpan.FromSeconds(12) };
+    private static readonly HttpClient Http = new(
+        new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(2) })
+    { Timeout = TimeSpan.FromSeconds(12) };
 
     private Func<StoreProcess>? _start;
     private StoreProcess? _process;
@@ -81,11 +83,13 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     public Task<StoreResponse> Command(object command) => Post("/v1/cmd", JsonSerializer.Serialize(command));
 
-    public Task<StoreResponse> Post(string path, string body) => Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
+    public Task<StoreResponse> Post(string path, string body) =>
+        Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
 
     /// <summary>Sends the path verbatim. By default the HTTP client would remove dot segments.</summary>
     public Task<StoreResponse> Get(string path) =>
-        Send(new HttpRequestMessage(HttpMethod.Get, new Uri(Url + path, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })));
+        Send(new HttpRequestMessage(
+            HttpMethod.Get, new Uri(Url + path, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })));
 
     public async ValueTask DisposeAsync()
     {
@@ -96,7 +100,8 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     private void RestartAfterToleratedExit()
     {
-        if (_process is { HasExited: true } ended && ToleratedExitMessage is { } words && ended.Output.Any(line => line.Contains(words, StringComparison.Ordinal)))
+        if (_process is { HasExited: true } ended && ToleratedExitMessage is { } words
+            && ended.Output.Any(line => line.Contains(words, StringComparison.Ordinal)))
             _process = _start!();
     }
 
@@ -108,9 +113,12 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         {
             using (request)
             using (var response = await Http.SendAsync(request))
-                return new StoreResponse(response.StatusCode, await response.Content.ReadAsStringAsync()) { RetryAfter = response.Headers.RetryAfter?.Delta };
+                return new StoreResponse(
+                    response.StatusCode, await response.Content.ReadAsStringAsync())
+                { RetryAfter = response.Headers.RetryAfter?.Delta };
         }
-        catch (HttpRequestException failure) when (failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
+        catch (HttpRequestException failure)
+            when (failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
         {
             return StoreResponse.NotSent;
         }

@@ -56,7 +56,8 @@ internal sealed class StoreProcess : IAsyncDisposable
     public static FileInfo CurrentBuild { get; } = new(Path.Combine(AppContext.BaseDirectory, "KeyValue.dll"));
 
     /// <summary>Starts the host of <c>tests/Bank</c> with these configuration files.</summary>
-    public static StoreProcess Bank(params IEnumerable<string> files) => new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "Bank.dll")), null, files);
+    public static StoreProcess Bank(params IEnumerable<string> files) =>
+        new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "Bank.dll")), null, files);
 
     public bool HasExited => _process.HasExited;
 

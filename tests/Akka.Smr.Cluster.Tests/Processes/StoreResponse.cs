@@ -49,7 +49,8 @@ internal sealed record StoreResponse(HttpStatusCode Status, string Text)
 
 /// <summary>The response to <c>GET /v1/status</c>.</summary>
 internal sealed record Status(
-    string Node, string Role, long Term, string? Leader, long Commit, long Applied, long LastLog, long FirstLog, long SnapshotIndex, StatusMember[] Members, bool Healthy, string? Fault);
+    string Node, string Role, long Term, string? Leader, long Commit, long Applied, long LastLog, long FirstLog, long SnapshotIndex,
+    StatusMember[] Members, bool Healthy, string? Fault);
 
 /// <summary>A member in the status response.</summary>
 internal sealed record StatusMember(string Name, string Address, string Kind);

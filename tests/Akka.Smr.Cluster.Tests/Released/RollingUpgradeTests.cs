@@ -117,7 +117,9 @@ public sealed class RollingUpgradeTests
 
         for (var i = 1; i <= 20; i++)
         {
-            var index = long.Parse((await StoreGroup.Execute(group[$"n{1 + (i % 3)}"], new { op = "put", key = "key", value = $"{i}" })).Field("index")!, CultureInfo.InvariantCulture);
+            var index = long.Parse(
+                (await StoreGroup.Execute(group[$"n{1 + (i % 3)}"], new { op = "put", key = "key", value = $"{i}" })).Field("index")!,
+                CultureInfo.InvariantCulture);
             foreach (var bound in (ReadBound[])[ReadBound.AtLeast(index), ReadBound.NoOlderThan(TimeSpan.FromTicks(1))])
             {
                 var read = await client.Query<object>(get, bound);
@@ -182,7 +184,9 @@ public sealed class RollingUpgradeTests
         {
             var answers = new List<StoreResponse>();
             foreach (var node in group.Nodes)
-                answers.Add(await Polling.Until($"{node.Name} answers {command}", () => node.Command(command), answer => answer.Status is HttpStatusCode.OK or HttpStatusCode.BadRequest));
+                answers.Add(
+                    await Polling.Until($"{node.Name} answers {command}", () => node.Command(command), answer =>
+                        answer.Status is HttpStatusCode.OK or HttpStatusCode.BadRequest));
             Assert.All(answers, answer => Assert.Equal(answers[0], answer));
         }
 
@@ -191,9 +195,13 @@ public sealed class RollingUpgradeTests
 
     private static async Task AssertLeaseReadsWork(StoreGroup group, StoreNode leader)
     {
-        await Polling.Until("leases are agreed on", () => leader.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}"""), answer => answer.IsDone);
+        await Polling.Until("leases are agreed on", () =>
+            leader.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}"""), answer => answer.IsDone);
         foreach (var node in group.Nodes)
-            Assert.Equal("-5", (await Polling.Until($"{node.Name} reads under a lease", () => node.Get($"/v1/kv/{leader.Name}?read=lease"), answer => answer.IsDone)).Value);
+            Assert.Equal(
+                "-5",
+                (await Polling.Until($"{node.Name} reads under a lease", () => node.Get($"/v1/kv/{leader.Name}?read=lease"), answer =>
+                    answer.IsDone)).Value);
         await Polling.Until("leases are given up", () => leader.Post("/v1/admin/lease", "{}"), answer => answer.IsDone);
     }
 }

@@ -27,7 +27,9 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
         await Process.WriteLine(command);
         await Polling.Until($"n{number} replies to \"{command}\"", () => Process.HasExited || Replies.Length > before);
         if (Process.HasExited)
-            Assert.Fail($"n{number} exited with {await Process.WaitForExit(Polling.DefaultTimeout)} in {command}:\n{string.Join('\n', Process.Output)}");
+            Assert.Fail(
+                $"n{number} exited with {await Process.WaitForExit(Polling.DefaultTimeout)} in "
+                + $"{command}:\n{string.Join('\n', Process.Output)}");
         return Replies[before][ReplyPrefix.Length..];
     }
 

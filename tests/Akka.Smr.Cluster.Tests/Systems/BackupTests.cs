@@ -54,7 +54,8 @@ public sealed class BackupTests : IDisposable
         restored.ExtraNode.StartReplica();
         var added = await client.AddMember(restored.ExtraNode.Name, restored.ExtraNode.Address);
         Assert.True(added.IsDone, added.Detail);
-        await Polling.Until("it has all", () => restored.ExtraNode.Client.Query<Sum>(new GetSum(), ReadConsistency.Local), read => read.Value == new Sum(16));
+        await Polling.Until("it has all", () => restored.ExtraNode.Client.Query<Sum>(new GetSum(), ReadConsistency.Local), read =>
+            read.Value == new Sum(16));
     }
 
     [Fact]

@@ -47,7 +47,8 @@ public sealed class BootstrapExpectTests
             Assert.Equal(2, status.Members.Count);
 
             // A remaining node of the other partition may briefly be its leader. Commands sent in that time have an unknown outcome.
-            var refused = await Polling.Until("it is refused", () => node.Client.Execute<Sum>(new Add(1)), result => result.Outcome != SmrOutcome.Unknown);
+            var refused = await Polling.Until(
+                "it is refused", () => node.Client.Execute<Sum>(new Add(1)), result => result.Outcome != SmrOutcome.Unknown);
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
             Assert.Contains("two groups were bootstrapped", refused.Detail, StringComparison.Ordinal);
         }
@@ -69,7 +70,8 @@ public sealed class BootstrapExpectTests
         await Polling.Until(
             "all are in the cluster, and the one on an empty disk has heard that there is a group",
             () => nodes.All[2].Status(),
-            status => status is { FaultKind: ReplicaFault.NotAMember } && Akka.Cluster.Cluster.Get(nodes.All[0].System).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up) == 4);
+            status => status is { FaultKind: ReplicaFault.NotAMember } && Akka.Cluster.Cluster.Get(nodes.All[0].System).State.Members.Count(
+                member => member.Status == Akka.Cluster.MemberStatus.Up) == 4);
 
         await Polling.Until(
             "it is added", () => partition[0].Client.AddMember(nodes.All[2].Name, nodes.All[2].Address), added => added.IsDone);

@@ -31,7 +31,9 @@ public sealed class BoundedReadTests
         await using var nodes = await TestNodes.Start("remote");
         var last = nodes.All[0];
         var written = await last.Client.Execute<Sum>(new Add(3));
-        Assert.Equal(new Sum(3), (await last.Client.Query<Sum>(new GetSum(), ReadBound.NoOlderThan(Hour).And(ReadBound.AtLeast(written.Index)))).Value);
+        Assert.Equal(
+            new Sum(3),
+            (await last.Client.Query<Sum>(new GetSum(), ReadBound.NoOlderThan(Hour).And(ReadBound.AtLeast(written.Index)))).Value);
         await Task.WhenAll(nodes.Members.Where(node => node != last).Select(node => node.System.Terminate()));
 
         // Reads that need a leader wait for one without blocking other reads.

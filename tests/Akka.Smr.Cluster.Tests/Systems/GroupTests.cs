@@ -83,7 +83,8 @@ public sealed class GroupTests
         await nodes.AwaitLeader(nodes.All.Where(node => node != leaver));
         await AddOneAndExpect(nodes.ExtraNode, 2);
         var left = await leader.Status();
-        Assert.Equal(nodes.All.Where(node => node != leaver).Select(node => node.Name), left!.Members.Select(member => member.Name).Order());
+        Assert.Equal(
+            nodes.All.Where(node => node != leaver).Select(node => node.Name), left!.Members.Select(member => member.Name).Order());
     }
 
     [Fact]
@@ -174,7 +175,9 @@ public sealed class GroupTests
             "the node has left the cluster",
             () => Akka.Cluster.Cluster.Get(leader.System).State.Members.All(member => member.Address.ToString() != downed.Address));
         await AddOneAndExpect(leader, 1);
-        Assert.Equal(["n1", "n2", "n3"], (await leader.Status())!.Members.Where(member => member.Kind == "voter").Select(member => member.Name).Order());
+        Assert.Equal(
+            ["n1", "n2", "n3"],
+            (await leader.Status())!.Members.Where(member => member.Kind == "voter").Select(member => member.Name).Order());
     }
 
     [Fact]
@@ -202,7 +205,8 @@ public sealed class GroupTests
 
     private static Task UntilAllAreUp(TestNodes nodes) => Polling.Until(
         "all three are members of one cluster",
-        () => nodes.Members.All(node => Akka.Cluster.Cluster.Get(node.System).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up) == 3));
+        () => nodes.Members.All(node =>
+            Akka.Cluster.Cluster.Get(node.System).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up) == 3));
 
     /// <summary>Adds one and asserts the sum. The client retries for as long as its settings allow.</summary>
     private static async Task AddOneAndExpect(TestNode node, long expected)

@@ -125,7 +125,8 @@ public sealed class MovedNodesTests
     private static async Task Add(TestNode node, long expected)
     {
         var added = await Polling.Until(
-            $"{node.Name} adds", () => node.Client.Execute<Sum>(new Add(expected == 10 ? 10 : 1)), result => result.Outcome != SmrOutcome.Rejected);
+            $"{node.Name} adds", () => node.Client.Execute<Sum>(new Add(expected == 10 ? 10 : 1)), result =>
+                result.Outcome != SmrOutcome.Rejected);
         Assert.True(added.IsDone, added.Detail);
         Assert.Equal(expected, added.Value!.Value);
     }

@@ -64,7 +64,8 @@ internal sealed class TestNodes : IAsyncDisposable
         var seen = await Polling.Until(
             $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
             () => Task.WhenAll(among.Select(node => node.Status())),
-            all => all.All(status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
+            all => all.All(
+                status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
                 && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader));
         return All.First(node => node.Name == seen[0]!.Leader);
     }

@@ -72,7 +72,8 @@ public sealed class VersionTests
         nodes.All[2].StartReplica(Newer);
         await nodes.AwaitLeader(nodes.Members);
         await AllRead(nodes, 8);
-        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
+        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests =>
+            digests.Distinct().Count() == 1);
     }
 
     [Fact]
@@ -91,7 +92,8 @@ public sealed class VersionTests
         await AllRead(nodes, 1);
         await nodes.AwaitLeader(nodes.Members);
         Assert.True(Hiccup.Read > 5, $"It was read {Hiccup.Read} times.");
-        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
+        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests =>
+            digests.Distinct().Count() == 1);
     }
 
     /// <summary>
@@ -105,7 +107,8 @@ public sealed class VersionTests
     private static async Task AllRead(TestNodes nodes, long sum)
     {
         foreach (var node in nodes.Members)
-            await Polling.Until($"{node.Name} reads {sum}", () => node.Client.Query<Sum>(new GetSum()), result => result.IsDone && result.Value == new Sum(sum));
+            await Polling.Until($"{node.Name} reads {sum}", () => node.Client.Query<Sum>(new GetSum()), result =>
+                result.IsDone && result.Value == new Sum(sum));
     }
 }
 

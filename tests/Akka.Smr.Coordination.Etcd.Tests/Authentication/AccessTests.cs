@@ -24,20 +24,24 @@ public sealed class AccessTests : IDisposable
         Assert.Equal("etcdserver: user name is empty", (await Refused(store)).Detail);
         Assert.Equal("etcdserver: invalid auth token", (await Refused(store, "made-up")).Detail);
 
-        var given = await new Auth.AuthClient(node.Channel).AuthenticateAsync(new AuthenticateRequest { Name = "shop", Password = "secret" });
+        var given = await new Auth.AuthClient(node.Channel).AuthenticateAsync(
+            new AuthenticateRequest { Name = "shop", Password = "secret" });
         Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "token", given.Token } })).Count);
         Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "authorization", given.Token } })).Count);
         Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "authorization", $"Bearer {given.Token}" } })).Count);
 
         using var watch = new Watch.WatchClient(node.Channel).Watch();
-        Assert.Equal(StatusCode.InvalidArgument, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
+        Assert.Equal(
+            StatusCode.InvalidArgument,
+            (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
     }
 
     [Fact]
     public async Task Authenticate_reports_that_authentication_is_disabled_when_there_are_no_users()
     {
         await using var node = new EtcdNode();
-        var asking = async () => await new Auth.AuthClient(node.Channel).AuthenticateAsync(new AuthenticateRequest { Name = "shop", Password = "secret" });
+        var asking = async () =>
+            await new Auth.AuthClient(node.Channel).AuthenticateAsync(new AuthenticateRequest { Name = "shop", Password = "secret" });
         Assert.Equal("etcdserver: authentication is not enabled", (await Assert.ThrowsAsync<RpcException>(asking)).Status.Detail);
     }
 
@@ -62,7 +66,10 @@ public sealed class AccessTests : IDisposable
     public async Task Etcdctl_authenticates_with_a_certificate_and_a_password()
     {
         await using var node = new EtcdNode($"users {{ shop = secret }}\n{Tls()}");
-        string[] tlsOptions = ["--cacert", _certificates.Authority, "--cert", _certificates.PathOf("client.pem"), "--key", _certificates.PathOf("client.key")];
+        string[] tlsOptions =
+        [
+            "--cacert", _certificates.Authority, "--cert", _certificates.PathOf("client.pem"), "--key", _certificates.PathOf("client.key")
+        ];
         Assert.Equal("OK\n[0]\n", await Etcdctl.Run(node.Server.Address, [.. tlsOptions, "--user", "shop:secret", "put", "a", "1"]));
         var refused = await Etcdctl.Run(node.Server.Address, [.. tlsOptions, "--user", "shop:wrong", "put", "a", "2"]);
         Assert.Contains("etcdserver: authentication failed, invalid user ID or password", refused, StringComparison.Ordinal);
@@ -72,27 +79,31 @@ public sealed class AccessTests : IDisposable
     public void Dispose() => _certificates.Dispose();
 
     private static async Task<Status> Refused(KV.KVClient store, string? token = null) =>
-        (await Assert.ThrowsAsync<RpcException>(async () => await store.RangeAsync(AnyKey(), token is null ? [] : new Metadata { { "token", token } }))).Status;
+        (await Assert.ThrowsAsync<RpcException>(
+            async () => await store.RangeAsync(AnyKey(), token is null ? [] : new Metadata { { "token", token } }))).Status;
 
     private static RangeRequest AnyKey() => new() { Key = ByteString.CopyFromUtf8("a") };
 
-    private GrpcChannel Connect(EtcdNode node, X509Certificate2? certificate) => GrpcChannel.ForAddress(node.Server.Address, new GrpcChannelOptions
-    {
-        DisposeHttpClient = true,
-        HttpHandler = new SocketsHttpHandler
+    private GrpcChannel Connect(EtcdNode node, X509Certificate2? certificate) =>
+        GrpcChannel.ForAddress(node.Server.Address, new GrpcChannelOptions
         {
-            SslOptions = new SslClientAuthenticationOptions
+            DisposeHttpClient = true,
+            HttpHandler = new SocketsHttpHandler
             {
-                CertificateChainPolicy = new X509ChainPolicy
+                SslOptions = new SslClientAuthenticationOptions
                 {
-                    TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_certificates.Authority) },
-                    RevocationMode = X509RevocationMode.NoCheck,
+                    CertificateChainPolicy = new X509ChainPolicy
+                    {
+                        TrustMode = X509ChainTrustMode.CustomRootTrust,
+                        CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_certificates.Authority) },
+                        RevocationMode = X509RevocationMode.NoCheck,
+                    },
+                    ClientCertificates = certificate is null ? null : [certificate],
                 },
-                ClientCertificates = certificate is null ? null : [certificate],
             },
-        },
-    });
+        });
 
-    private string Tls() => $"tls {{ certificate = {_certificates.Quoted("server.pem")}\n key = {_certificates.Quoted("server.key")}\n client-authorities = {_certificates.Quoted("authority.pem")} }}";
+    private string Tls() =>
+        $"tls {{ certificate = {_certificates.Quoted("server.pem")}\n key = {_certificates.Quoted("server.key")}\n client-authorities = "
+        + $"{_certificates.Quoted("authority.pem")} }}";
 }

@@ -58,7 +58,11 @@ public class ApplicationTests
         Assert.True(await leases.ResponseStream.MoveNext(CancellationToken.None));
 
         application.Lifetime.StopApplication();
-        foreach (var reading in new Func<Task>[] { () => watch.ResponseStream.MoveNext(CancellationToken.None), () => leases.ResponseStream.MoveNext(CancellationToken.None) })
+        foreach (var reading in new Func<Task>[]
+        {
+            () => watch.ResponseStream.MoveNext(CancellationToken.None),
+            () => leases.ResponseStream.MoveNext(CancellationToken.None)
+        })
         {
             var ended = await Assert.ThrowsAsync<RpcException>(reading);
             Assert.True(ended.Status is { StatusCode: StatusCode.Unavailable, Detail: "etcdserver: server stopped" }, ended.ToString());
@@ -93,7 +97,8 @@ public class ApplicationTests
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(
+            static server => server.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
         builder.Services.AddSingleton(system).AddEtcd();
         var application = builder.Build();
         var routes = application.MapEtcd();

@@ -66,7 +66,8 @@ public class UsersTests
         var audit = (await users.Authenticate("audit", "other", CancellationToken.None)).Split('.');
 
         Assert.Equal("etcdserver: user name is empty", Refusal(() => users.ValidateToken(null)).Detail);
-        string[] made = ["x", "..", token + "x", $"{parts[0]}.{parts[1]}", $"{parts[0]}.9999999999.{parts[2]}", $"{audit[0]}.{parts[1]}.{parts[2]}", $"{parts[0]}.{long.MaxValue}.{parts[2]}", "*.1.x"];
+        string[] made = ["x", "..", token + "x", $"{parts[0]}.{parts[1]}", $"{parts[0]}.9999999999.{parts[2]}",
+            $"{audit[0]}.{parts[1]}.{parts[2]}", $"{parts[0]}.{long.MaxValue}.{parts[2]}", "*.1.x"];
         Assert.All(made, text => Assert.Equal("etcdserver: invalid auth token", Refusal(() => users.ValidateToken(text)).Detail));
     }
 

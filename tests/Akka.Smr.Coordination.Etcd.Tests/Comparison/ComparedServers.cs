@@ -25,7 +25,9 @@ public sealed partial class ComparedServers : IAsyncLifetime, IAsyncDisposable, 
     private RealEtcd? _real;
 
     /// <summary>The server names for tests that check both servers. The node is always tested; etcd only if it is installed.</summary>
-    public static TheoryData<string> Each { get; } = Programs.Etcd is null || Programs.Etcdctl is null ? ["the node"] : ["the node", "etcd"];
+    public static TheoryData<string> Each { get; } = Programs.Etcd is null || Programs.Etcdctl is null
+        ? ["the node"]
+        : ["the node", "etcd"];
 
     /// <summary>The addresses of both servers, with the real etcd first.</summary>
     public Uri[] Servers => [_real!.Address, _node.Server.Address];
@@ -83,8 +85,13 @@ public sealed partial class ComparedServers : IAsyncLifetime, IAsyncDisposable, 
     public static async Task AwaitKeyCount(Uri server, string prefix, int count)
     {
         using var channel = GrpcChannel.ForAddress(server);
-        var all = new RangeRequest { Key = ByteString.CopyFromUtf8(prefix), RangeEnd = ByteString.CopyFromUtf8(prefix[..^1] + (char)(prefix[^1] + 1)) };
-        await Polling.Until($"{count} keys begin with {prefix}", async () => await new KV.KVClient(channel).RangeAsync(all), there => there.Kvs.Count == count);
+        var all = new RangeRequest
+        {
+            Key = ByteString.CopyFromUtf8(prefix),
+            RangeEnd = ByteString.CopyFromUtf8(prefix[..^1] + (char)(prefix[^1] + 1))
+        };
+        await Polling.Until($"{count} keys begin with {prefix}", async () => await new KV.KVClient(channel).RangeAsync(all), there =>
+            there.Kvs.Count == count);
     }
 
     /// <summary>Masks values that vary between runs. Lease and member ids are numbered in order of appearance.</summary>
@@ -116,7 +123,8 @@ public sealed partial class ComparedServers : IAsyncLifetime, IAsyncDisposable, 
                     input.Append(next).Append('\n');
             }
 
-            var arguments = Words().Matches(command.Replace("$LEASE", lease, StringComparison.Ordinal)).Select(static word => word.Value.Trim('\'')).ToArray();
+            var arguments = Words().Matches(command.Replace("$LEASE", lease, StringComparison.Ordinal))
+                .Select(static word => word.Value.Trim('\'')).ToArray();
             var output = await Etcdctl.Run(server, arguments, input.ToString());
             if (Granted().Match(output) is { Success: true } granted)
                 lease = granted.Groups[1].Value;

@@ -16,7 +16,8 @@ internal sealed class Etcdctl : IAsyncDisposable
     /// <param name="arguments">Global options, followed by the command.</param>
     public Etcdctl(Uri server, params string[] arguments)
     {
-        _process = Process.Start(new ProcessStartInfo(Programs.Etcdctl!, ["--endpoints", server.GetLeftPart(UriPartial.Authority), "--command-timeout=30s", .. arguments])
+        _process = Process.Start(new ProcessStartInfo(
+            Programs.Etcdctl!, ["--endpoints", server.GetLeftPart(UriPartial.Authority), "--command-timeout=30s", .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

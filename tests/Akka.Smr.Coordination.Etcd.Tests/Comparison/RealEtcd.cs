@@ -21,7 +21,8 @@ internal sealed class RealEtcd : IAsyncDisposable
             "--listen-client-urls", clients, "--advertise-client-urls", clients,
             "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers, "--initial-cluster", $"real={peers}",
         ];
-        _process = Process.Start(new ProcessStartInfo(Programs.Etcd!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
+        _process = Process.Start(
+            new ProcessStartInfo(Programs.Etcd!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
     }

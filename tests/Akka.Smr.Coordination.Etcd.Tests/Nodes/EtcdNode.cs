@@ -32,7 +32,8 @@ public sealed class EtcdNode : IAsyncLifetime, IAsyncDisposable
     internal GrpcChannel Channel { get; }
 
     /// <summary>Starts an actor system with these settings. By default it listens on a free loopback port.</summary>
-    public static ActorSystem Start(string settings, string extensions = "\"Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd\"") =>
+    public static ActorSystem Start(
+        string settings, string extensions = "\"Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd\"") =>
         ActorSystem.Create("served", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = ERROR

@@ -26,8 +26,10 @@ public class KvTests(ComparedServers servers)
         var limited = await store.RangeAsync(new RangeRequest(all) { Limit = 1 });
         Assert.Equal((2, 1, true), (limited.Count, limited.Kvs.Count, limited.More));
         Assert.Equal("k/b", (await store.RangeAsync(new RangeRequest(all) { MaxModRevision = first + 1 })).Kvs.Single().Key.ToStringUtf8());
-        Assert.Equal("k/b", (await store.RangeAsync(new RangeRequest(all) { MinCreateRevision = first + 1 })).Kvs.Single().Key.ToStringUtf8());
-        Assert.Equal(2, (await store.RangeAsync(new RangeRequest { Key = Bytes("k/"), RangeEnd = ByteString.CopyFrom(0), Limit = 2 })).Kvs.Count);
+        Assert.Equal(
+            "k/b", (await store.RangeAsync(new RangeRequest(all) { MinCreateRevision = first + 1 })).Kvs.Single().Key.ToStringUtf8());
+        Assert.Equal(
+            2, (await store.RangeAsync(new RangeRequest { Key = Bytes("k/"), RangeEnd = ByteString.CopyFrom(0), Limit = 2 })).Kvs.Count);
     }
 
     [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
@@ -36,7 +38,8 @@ public class KvTests(ComparedServers servers)
         using var channel = servers.ChannelTo(server);
         var inner = new TxnRequest
         {
-            Compare = { new Compare { Key = Bytes("n/"), RangeEnd = Bytes("n0"), Target = Compare.Types.CompareTarget.Version, Result = Compare.Types.CompareResult.Greater } },
+            Compare =
+                { new Compare { Key = Bytes("n/"), RangeEnd = Bytes("n0"), Target = Compare.Types.CompareTarget.Version, Result = Compare.Types.CompareResult.Greater } },
             Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Bytes("n/b") } } },
         };
         var outer = new TxnRequest { Success = { new RequestOp { RequestPut = Put("n/a", "1") }, new RequestOp { RequestTxn = inner } } };
@@ -56,16 +59,34 @@ public class KvTests(ComparedServers servers)
         using var channel = servers.ChannelTo(server);
         var store = new KV.KVClient(channel);
         var put = new RequestOp { RequestPut = Put("r/a", "1") };
-        var nested = new TxnRequest { Success = { Enumerable.Repeat(new RequestOp { RequestTxn = new TxnRequest { Success = { Enumerable.Repeat(put, 65) } } }, 64) } };
+        var nested = new TxnRequest
+        {
+            Success = { Enumerable.Repeat(new RequestOp { RequestTxn = new TxnRequest { Success = { Enumerable.Repeat(put, 65) } } }, 64) }
+        };
 
-        await Refused(StatusCode.InvalidArgument, "etcdserver: value is provided", store.PutAsync(new PutRequest(Put("r/a", "1")) { IgnoreValue = true }));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: lease is provided", store.PutAsync(new PutRequest(Put("r/a", "1")) { IgnoreLease = true, Lease = 1 }));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: duplicate key given in txn request", store.TxnAsync(new TxnRequest { Success = { put, put } }));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: key not found", store.TxnAsync(new TxnRequest { Success = { new RequestOp() } }));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: key is not provided", store.TxnAsync(new TxnRequest { Compare = { new Compare() } }));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: too many operations in txn request", store.TxnAsync(new TxnRequest { Success = { Enumerable.Repeat(put, 129) } }));
+        await Refused(
+            StatusCode.InvalidArgument,
+            "etcdserver: value is provided",
+            store.PutAsync(new PutRequest(Put("r/a", "1")) { IgnoreValue = true }));
+        await Refused(
+            StatusCode.InvalidArgument,
+            "etcdserver: lease is provided",
+            store.PutAsync(new PutRequest(Put("r/a", "1")) { IgnoreLease = true, Lease = 1 }));
+        await Refused(
+            StatusCode.InvalidArgument,
+            "etcdserver: duplicate key given in txn request",
+            store.TxnAsync(new TxnRequest { Success = { put, put } }));
+        await Refused(
+            StatusCode.InvalidArgument, "etcdserver: key not found", store.TxnAsync(new TxnRequest { Success = { new RequestOp() } }));
+        await Refused(
+            StatusCode.InvalidArgument, "etcdserver: key is not provided", store.TxnAsync(new TxnRequest { Compare = { new Compare() } }));
+        await Refused(
+            StatusCode.InvalidArgument,
+            "etcdserver: too many operations in txn request",
+            store.TxnAsync(new TxnRequest { Success = { Enumerable.Repeat(put, 129) } }));
         await Refused(StatusCode.InvalidArgument, "etcdserver: too many operations in txn request", store.TxnAsync(nested));
-        await Refused(StatusCode.InvalidArgument, "etcdserver: request is too large", store.PutAsync(Put("r/a", new string('x', 1600 * 1024))));
+        await Refused(
+            StatusCode.InvalidArgument, "etcdserver: request is too large", store.PutAsync(Put("r/a", new string('x', 1600 * 1024))));
         Assert.Equal(0, (await store.RangeAsync(new RangeRequest { Key = Bytes("r/a") })).Count);
     }
 
@@ -81,7 +102,8 @@ public class KvTests(ComparedServers servers)
     public async Task Request_with_hasleader_succeeds_when_a_leader_is_known(string server)
     {
         using var channel = servers.ChannelTo(server);
-        var answer = await new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = Bytes("h") }, new Metadata { { "hasleader", "true" } });
+        var answer = await new KV.KVClient(channel).RangeAsync(
+            new RangeRequest { Key = Bytes("h") }, new Metadata { { "hasleader", "true" } });
         Assert.NotEqual(0UL, answer.Header.ClusterId);
         Assert.NotEqual(0UL, answer.Header.MemberId);
         Assert.NotEqual(0UL, answer.Header.RaftTerm);

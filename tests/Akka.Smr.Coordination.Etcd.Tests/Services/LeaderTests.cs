@@ -20,7 +20,8 @@ public class LeaderTests
         var (staying, leaving) = (Start(ports, 0), Start(ports, 1));
         using var channel = GrpcChannel.ForAddress(EtcdServer.Get(staying).Address);
         var requireLeader = new Metadata { { "hasleader", "true" } };
-        await Polling.Until("somebody leads", async () => await Ask(channel, requireLeader), static status => status.StatusCode == StatusCode.OK);
+        await Polling.Until(
+            "somebody leads", async () => await Ask(channel, requireLeader), static status => status.StatusCode == StatusCode.OK);
         using var watch = new Watch.WatchClient(channel).Watch(requireLeader, DateTime.UtcNow + Polling.DefaultTimeout);
         await watch.RequestStream.WriteAsync(new WatchRequest { Create = new WatchCreateRequest() });
         Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));

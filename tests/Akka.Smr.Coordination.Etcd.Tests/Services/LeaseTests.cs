@@ -16,7 +16,8 @@ public class LeaseTests(ComparedServers servers)
     {
         using var channel = servers.ChannelTo(server);
         var client = new Lease.LeaseClient(channel);
-        var granted = await Task.WhenAll(Enumerable.Range(0, 200).Select(async i => (await client.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 100 + i })).Id));
+        var granted = await Task.WhenAll(
+            Enumerable.Range(0, 200).Select(async i => (await client.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 100 + i })).Id));
         long[] asked = [.. granted, 12345, granted[0]];
         using var stream = client.LeaseKeepAlive(deadline: DateTime.UtcNow + Polling.DefaultTimeout);
         foreach (var id in asked)
@@ -28,7 +29,9 @@ public class LeaseTests(ComparedServers servers)
             answers.Add(answer);
         Assert.Equal(asked, answers.Select(static answer => answer.Id));
         Assert.Equal([.. Enumerable.Range(100, 200), 0, 100], answers.Select(static answer => answer.Ttl));
-        Assert.All(await Task.WhenAll(granted.Select(async id => await client.LeaseRevokeAsync(new LeaseRevokeRequest { Id = id }))), static revoked => Assert.NotNull(revoked.Header));
+        Assert.All(
+            await Task.WhenAll(granted.Select(async id => await client.LeaseRevokeAsync(new LeaseRevokeRequest { Id = id }))),
+            static revoked => Assert.NotNull(revoked.Header));
     }
 
     [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
@@ -38,7 +41,8 @@ public class LeaseTests(ComparedServers servers)
         var (leases, store) = (new Lease.LeaseClient(channel), new KV.KVClient(channel));
         var lease = await leases.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 1, Id = 77 });
         Assert.Equal((77, 2, ""), (lease.Id, lease.Ttl, lease.Error));
-        var taken = await Assert.ThrowsAsync<RpcException>(async () => await leases.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 1, Id = 77 }));
+        var taken = await Assert.ThrowsAsync<RpcException>(
+            async () => await leases.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 1, Id = 77 }));
         Assert.Equal((StatusCode.FailedPrecondition, "etcdserver: lease already exists"), (taken.StatusCode, taken.Status.Detail));
 
         var key = ByteString.CopyFromUtf8("leased");
@@ -46,7 +50,8 @@ public class LeaseTests(ComparedServers servers)
         var left = await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { Id = 77, Keys = true });
         Assert.Equal((2, key), (left.GrantedTtl, left.Keys.Single()));
         Assert.Contains(77, (await leases.LeaseLeasesAsync(new LeaseLeasesRequest())).Leases.Select(static status => status.Id));
-        await Polling.Until("the key is gone", async () => (await store.RangeAsync(new RangeRequest { Key = key })).Count, static count => count == 0);
+        await Polling.Until(
+            "the key is gone", async () => (await store.RangeAsync(new RangeRequest { Key = key })).Count, static count => count == 0);
         Assert.Equal(-1, (await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { Id = 77 })).Ttl);
     }
 

@@ -51,7 +51,10 @@ public class LockAndElectionTests(ComparedServers servers)
         using var channel = servers.ChannelTo(server);
         var elections = new Election.ElectionClient(channel);
         var name = Bytes("el");
-        Assert.Equal("election: no leader", (await Assert.ThrowsAsync<RpcException>(async () => await elections.LeaderAsync(new LeaderRequest { Name = name }))).Status.Detail);
+        Assert.Equal(
+            "election: no leader",
+            (await Assert.ThrowsAsync<RpcException>(
+                async () => await elections.LeaderAsync(new LeaderRequest { Name = name }))).Status.Detail);
 
         using var observed = elections.Observe(new LeaderRequest { Name = name }, deadline: DateTime.UtcNow + Polling.DefaultTimeout);
         var (first, second) = (await Grant(channel), await Grant(channel));
@@ -67,7 +70,8 @@ public class LockAndElectionTests(ComparedServers servers)
         await elections.ResignAsync(new ResignRequest { Leader = ann.Leader });
         Assert.Equal("bob", await Next(observed));
 
-        var refused = await Assert.ThrowsAsync<RpcException>(async () => await elections.ProclaimAsync(new ProclaimRequest { Leader = ann.Leader, Value = Bytes("ann") }));
+        var refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await elections.ProclaimAsync(new ProclaimRequest { Leader = ann.Leader, Value = Bytes("ann") }));
         Assert.Equal((StatusCode.Unknown, "election: not leader"), (refused.StatusCode, refused.Status.Detail));
         await elections.ResignAsync(new ResignRequest { Leader = (await waiting).Leader });
     }
@@ -76,7 +80,8 @@ public class LockAndElectionTests(ComparedServers servers)
     public async Task Lock_with_an_unknown_lease_is_rejected(string server)
     {
         using var channel = servers.ChannelTo(server);
-        var refused = await Assert.ThrowsAsync<RpcException>(async () => await new Etcd.Protos.Lock.LockClient(channel).LockAsync(new LockRequest { Name = Bytes("ln"), Lease = 4711 }));
+        var refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await new Etcd.Protos.Lock.LockClient(channel).LockAsync(new LockRequest { Name = Bytes("ln"), Lease = 4711 }));
         Assert.Equal("etcdserver: requested lease not found", refused.Status.Detail);
     }
 
@@ -117,9 +122,11 @@ public class LockAndElectionTests(ComparedServers servers)
         return observed.ResponseStream.Current.Kv.Value.ToStringUtf8();
     }
 
-    private static async Task<long> Grant(GrpcChannel channel) => (await new Lease.LeaseClient(channel).LeaseGrantAsync(new LeaseGrantRequest { Ttl = 120 })).Id;
+    private static async Task<long> Grant(GrpcChannel channel) =>
+        (await new Lease.LeaseClient(channel).LeaseGrantAsync(new LeaseGrantRequest { Ttl = 120 })).Id;
 
-    private static Task AwaitKeyCount(GrpcChannel channel, string prefix, int count) => ComparedServers.AwaitKeyCount(new Uri($"http://{channel.Target}"), prefix, count);
+    private static Task AwaitKeyCount(GrpcChannel channel, string prefix, int count) =>
+        ComparedServers.AwaitKeyCount(new Uri($"http://{channel.Target}"), prefix, count);
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 }

@@ -27,7 +27,8 @@ public class NodeTests(ComparedServers servers)
     {
         var server = servers.Node.Server.Address;
         Assert.EndsWith("[0]\n", await Etcdctl.Run(server, ["endpoint", "health"]), StringComparison.Ordinal);
-        Assert.Contains("\"Endpoint\"", await Etcdctl.Run(server, ["endpoint", "status", "--cluster", "-w", "json"]), StringComparison.Ordinal);
+        Assert.Contains(
+            "\"Endpoint\"", await Etcdctl.Run(server, ["endpoint", "status", "--cluster", "-w", "json"]), StringComparison.Ordinal);
         Assert.Contains(", started, ", await Etcdctl.Run(server, ["member", "list"]), StringComparison.Ordinal);
     }
 
@@ -35,10 +36,15 @@ public class NodeTests(ComparedServers servers)
     public async Task Unsupported_call_returns_Unimplemented_and_names_an_alternative()
     {
         using var channel = servers.ChannelTo("the node");
-        var refused = await Assert.ThrowsAsync<RpcException>(async () => await new Etcd.Protos.Cluster.ClusterClient(channel).MemberAddAsync(new Unserved()));
+        var refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await new Etcd.Protos.Cluster.ClusterClient(channel).MemberAddAsync(new Unserved()));
         Assert.Equal(StatusCode.Unimplemented, refused.StatusCode);
-        Assert.Equal("etcdserverpb.Cluster/MemberAdd is not supported: change the group's members with SmrClient or on the dashboard.", refused.Status.Detail);
+        Assert.Equal(
+            "etcdserverpb.Cluster/MemberAdd is not supported: change the group's members with SmrClient or on the dashboard.",
+            refused.Status.Detail);
         using var snapshot = new Maintenance.MaintenanceClient(channel).Snapshot(new Unserved());
-        Assert.Equal(StatusCode.Unimplemented, (await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
+        Assert.Equal(
+            StatusCode.Unimplemented,
+            (await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
     }
 }

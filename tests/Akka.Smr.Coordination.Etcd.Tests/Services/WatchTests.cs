@@ -100,7 +100,9 @@ public class WatchTests(ComparedServers servers)
         await client.Create(new WatchCreateRequest { Key = Bytes("y/a"), WatchId = 5 });
         await client.Send(new WatchRequest { Create = new WatchCreateRequest { Key = Bytes("y/a"), WatchId = 5 } });
         var refused = await client.Next();
-        Assert.Equal((-1, true, true, "mvcc: duplicate watch ID provided on the WatchStream"), (refused.WatchId, refused.Created, refused.Canceled, refused.CancelReason));
+        Assert.Equal(
+            (-1, true, true, "mvcc: duplicate watch ID provided on the WatchStream"),
+            (refused.WatchId, refused.Created, refused.Canceled, refused.CancelReason));
     }
 
     [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
@@ -116,7 +118,8 @@ public class WatchTests(ComparedServers servers)
         while (received.Count < puts)
             received.AddRange((await client.Next()).Events);
         Assert.Equal(puts, received.Select(static change => change.Kv.Key).Distinct().Count());
-        Assert.Equal(received.Select(static change => change.Kv.ModRevision).Order(), received.Select(static change => change.Kv.ModRevision));
+        Assert.Equal(
+            received.Select(static change => change.Kv.ModRevision).Order(), received.Select(static change => change.Kv.ModRevision));
     }
 
     [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]

@@ -24,7 +24,9 @@ public class SettingsTests
             users { shop = a, "an.other" = b }
             tls { certificate = c, key = k, password = p, client-authorities = a }
             """);
-        Assert.Equal(("localhost", 1, TimeSpan.FromSeconds(2), 3072), (settings.Hostname, settings.Port, settings.TokenTimeToLive, settings.MaxRequestBytes));
+        Assert.Equal(
+            ("localhost", 1, TimeSpan.FromSeconds(2), 3072),
+            (settings.Hostname, settings.Port, settings.TokenTimeToLive, settings.MaxRequestBytes));
         Assert.Equal((4, 5, TimeSpan.FromSeconds(6)), (settings.MaxOperations, settings.MaxWatches, settings.ProgressInterval));
         Assert.Equal(new TlsSettings("c", "k", "p", "a"), settings.Tls);
         Assert.Equal("b", settings.Users["an.other"]);
@@ -63,5 +65,6 @@ public class SettingsTests
     public void Invalid_setting_is_rejected_with_its_key_in_the_error(string written, string named) =>
         Assert.Contains(named, Assert.Throws<ConfigurationException>(() => Read(written)).Message, StringComparison.Ordinal);
 
-    private static EtcdSettings Read(string written) => EtcdSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination.etcd {{ {written} }}"));
+    private static EtcdSettings Read(string written) =>
+        EtcdSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination.etcd {{ {written} }}"));
 }

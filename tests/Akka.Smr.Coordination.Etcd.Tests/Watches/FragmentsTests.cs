@@ -40,6 +40,7 @@ public class FragmentsTests
     {
         WatchId = 7,
         Header = new ResponseHeader { Revision = 5 },
-        Events = { sizes.Select(static (size, i) => new Change { Kv = new KeyValue { ModRevision = i, Value = ByteString.CopyFrom(new byte[size]) } }) },
+        Events =
+            { sizes.Select(static (size, i) => new Change { Kv = new KeyValue { ModRevision = i, Value = ByteString.CopyFrom(new byte[size]) } }) },
     };
 }

@@ -23,7 +23,9 @@ public sealed class KeyTests(CoordinationNodes nodes)
 
         var found = await nodes[1].Keys.Get(key);
         Assert.NotNull(found);
-        Assert.Equal((key, "two", first, second, 2L, 0L), (found.Key, found.Text, found.CreateRevision, found.ModRevision, found.Version, found.Session));
+        Assert.Equal(
+            (key, "two", first, second, 2L, 0L),
+            (found.Key, found.Text, found.CreateRevision, found.ModRevision, found.Version, found.Session));
         Assert.Equal("one", (await Keys.Get(key, new ReadOptions { Revision = first }))!.Text);
         Assert.True((await Keys.Get(key, new ReadOptions { KeysOnly = true }))!.Value.IsEmpty);
 
@@ -42,7 +44,8 @@ public sealed class KeyTests(CoordinationNodes nodes)
 
         var refused = await Assert.ThrowsAsync<SmrRejectedException>(() => Keys.Put(key, new byte[largest.Length + 1]));
         Assert.Equal(SmrRejection.TooLarge, refused.Reason);
-        refused = await Assert.ThrowsAsync<SmrRejectedException>(() => Keys.Transact([], [KeyOperation.Put(key, new byte[largest.Length + 1])]));
+        refused = await Assert.ThrowsAsync<SmrRejectedException>(
+            () => Keys.Transact([], [KeyOperation.Put(key, new byte[largest.Length + 1])]));
         Assert.Equal(SmrRejection.TooLarge, refused.Reason);
     }
 
@@ -65,7 +68,8 @@ public sealed class KeyTests(CoordinationNodes nodes)
         Assert.Equal(2, await Keys.Delete(KeyRange.Prefix(_prefix + "a/")));
         Assert.Equal(["a", "a\uffff", "b"], await Names(KeyRange.Prefix(_prefix)));
 
-        async Task<string[]> Names(KeyRange keys) => [.. (await Keys.List(keys)).Entries.Select(entry => entry.Key.Replace(_prefix, "", StringComparison.Ordinal))];
+        async Task<string[]> Names(KeyRange keys) =>
+            [.. (await Keys.List(keys)).Entries.Select(entry => entry.Key.Replace(_prefix, "", StringComparison.Ordinal))];
     }
 
     [Fact]
@@ -76,13 +80,15 @@ public sealed class KeyTests(CoordinationNodes nodes)
         var put = (await Keys.Get(from))!;
 
         var moved = await Keys.Transact(
-            [KeyCondition.HasValue(from, "10"), KeyCondition.ModifiedAt(from, put.ModRevision), KeyCondition.CreatedAt(from, put.CreateRevision), KeyCondition.Missing(to)],
+            [KeyCondition.HasValue(from, "10"), KeyCondition.ModifiedAt(from, put.ModRevision),
+                KeyCondition.CreatedAt(from, put.CreateRevision), KeyCondition.Missing(to)],
             [KeyOperation.Put(to, "10"), KeyOperation.Delete(from), KeyOperation.Get(KeyRange.Prefix(_prefix))]);
         Assert.True(moved.Succeeded);
         Assert.Equal([to], moved.Read.Single().Entries.Select(entry => entry.Key));
         Assert.Equal(moved.Revision, (await Keys.Get(to))!.ModRevision);
 
-        var again = await Keys.Transact([KeyCondition.Exists(from)], [KeyOperation.Delete(to)], [KeyOperation.Get(to), KeyOperation.Get(from)]);
+        var again = await Keys.Transact(
+            [KeyCondition.Exists(from)], [KeyOperation.Delete(to)], [KeyOperation.Get(to), KeyOperation.Get(from)]);
         Assert.False(again.Succeeded);
         Assert.Equal([1L, 0L], again.Read.Select(read => read.Count));
         Assert.Equal(moved.Revision, (await Keys.Get(to))!.ModRevision);
@@ -125,13 +131,15 @@ public sealed class KeyTests(CoordinationNodes nodes)
         await Assert.ThrowsAnyAsync<ArgumentException>(() => Keys.Put("half a \ud800 letter", "x"));
         await Assert.ThrowsAnyAsync<ArgumentException>(() => Keys.List(default));
         await Assert.ThrowsAnyAsync<ArgumentException>(() => Keys.Get(_prefix, new ReadOptions { Revision = -1 }));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Keys.Put(_prefix, "x", cancellationToken: new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => Keys.Put(_prefix, "x", cancellationToken: new CancellationToken(canceled: true)));
     }
 
     [Fact]
     public async Task Store_rejection_carries_an_error_code()
     {
-        var twice = await Assert.ThrowsAsync<StoreRefusedException>(() => Keys.Transact([], [KeyOperation.Put(_prefix, "1"), KeyOperation.Put(_prefix, "2")]));
+        var twice = await Assert.ThrowsAsync<StoreRefusedException>(
+            () => Keys.Transact([], [KeyOperation.Put(_prefix, "1"), KeyOperation.Put(_prefix, "2")]));
         Assert.Equal(StoreRefusedException.DuplicateKey, twice.Code);
         var early = await Assert.ThrowsAsync<StoreRefusedException>(() => Keys.Get(_prefix, new ReadOptions { Revision = long.MaxValue }));
         Assert.Equal(StoreRefusedException.FutureRevision, early.Code);

@@ -20,7 +20,8 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
     /// <summary>A hook that never completes unless it is cancelled.</summary>
     public static Task NeverReply(CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
 
-    public static Task NoLeader(CancellationToken cancellationToken) => throw new SmrRejectedException(SmrRejection.NoLeader, "Nobody leads.");
+    public static Task NoLeader(CancellationToken cancellationToken) =>
+        throw new SmrRejectedException(SmrRejection.NoLeader, "Nobody leads.");
 
     public string? OwnerOf(string lease) => Find(lease)?.Name;
 
@@ -34,7 +35,8 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
         },
         cancellationToken);
 
-    public Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken) => Answer<long?>(
+    public Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken) =>
+        Answer<long?>(
         () =>
         {
             if ((Find(lease)?.Revision ?? 0) != readAt || ((FakeSession)session).IsGone)

@@ -12,7 +12,8 @@ public sealed class LeaseHolderTests
     private const string Lease = "bank-akka-sbr";
 
     private static readonly LeaseTimes Times = new(
-        TimeToLive: TimeSpan.FromSeconds(12), TimeToStop: TimeSpan.FromSeconds(3), Acquire: TimeSpan.FromSeconds(8), Release: TimeSpan.FromSeconds(2));
+        TimeToLive: TimeSpan.FromSeconds(12), TimeToStop: TimeSpan.FromSeconds(3), Acquire: TimeSpan.FromSeconds(8),
+        Release: TimeSpan.FromSeconds(2));
 
     private readonly ManualTime _time = new();
     private readonly FakeGroup _group;

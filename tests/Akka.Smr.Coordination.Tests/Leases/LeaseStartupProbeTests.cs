@@ -10,7 +10,8 @@ namespace Akka.Smr.Coordination.Tests.Leases;
 [Hazard(76)]
 public sealed class LeaseStartupProbeTests
 {
-    private static readonly LeaseTimes Times = new(TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(2));
+    private static readonly LeaseTimes Times = new(
+        TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(2));
 
     private readonly ManualTime _time = new();
     private readonly RecordingLogAdapter _log = new();

@@ -24,7 +24,9 @@ public sealed class LeaseTimesTests
     {
         Assert.Equal(Seconds(7.5, 2.5, 4, 2), Of(lease, "", $"{Resolver}\n{further}"));
         Assert.Equal(Seconds(12, 3, 8, 2), Of("another", "", $"{Resolver}\n{further}"));
-        Assert.Equal(Seconds(12, 3, 8, 2), Of(lease, "", $"{Resolver}\n{further}\nakka.cluster.split-brain-resolver.active-strategy = keep-majority"));
+        Assert.Equal(
+            Seconds(12, 3, 8, 2),
+            Of(lease, "", $"{Resolver}\n{further}\nakka.cluster.split-brain-resolver.active-strategy = keep-majority"));
     }
 
     [Theory]

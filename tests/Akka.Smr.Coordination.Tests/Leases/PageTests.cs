@@ -26,7 +26,8 @@ public sealed partial class PageTests
         var mine = ConfigurationFactory.ParseString(shown[0].Replace(line, shown[1].TrimEnd('\n'), StringComparison.Ordinal));
 
         var port = FreePorts.Take(1)[0];
-        using var system = ActorSystem.Create("bank", mine.WithFallback(SmrLease.DefaultConfiguration).WithFallback(ConfigurationFactory.ParseString($$"""
+        using var system = ActorSystem.Create(
+            "bank", mine.WithFallback(SmrLease.DefaultConfiguration).WithFallback(ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
               actor.provider = cluster
@@ -39,7 +40,8 @@ public sealed partial class PageTests
         var resolver = new SplitBrainResolverSettings(system.Settings.Config);
         Assert.Equal(SplitBrainResolverSettings.LeaseMajorityName, resolver.DowningStrategy);
 
-        var lease = LeaseProvider.Get(system).GetLease("bank-akka-sbr", resolver.LeaseMajoritySettings.LeaseImplementation, $"127.0.0.1:{port}");
+        var lease = LeaseProvider.Get(system).GetLease(
+            "bank-akka-sbr", resolver.LeaseMajoritySettings.LeaseImplementation, $"127.0.0.1:{port}");
         Assert.IsType<SmrLease>(lease);
         Assert.True(await lease.Acquire().WaitAsync(TimeSpan.FromMinutes(1)));
         await system.Terminate();
@@ -57,7 +59,8 @@ public sealed partial class PageTests
     [Fact]
     public void Deployment_configuration_matches_the_package_defaults()
     {
-        var deployment = ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(Top, "hocon/leases.conf"))).GetConfig(SmrLease.ConfigPath);
+        var deployment = ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(Top, "hocon/leases.conf")))
+            .GetConfig(SmrLease.ConfigPath);
         var package = SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath);
         Assert.Equal(Leaves(package), Leaves(deployment));
     }
@@ -65,7 +68,8 @@ public sealed partial class PageTests
     [Fact]
     public void Documented_fencing_code_matches_the_tested_storage()
     {
-        var storage = File.ReadAllText(Path.Combine(Top, "tests/Vault/Storage.cs")) + File.ReadAllText(Path.Combine(Top, "tests/Vault/Cashier.cs"));
+        var storage = File.ReadAllText(Path.Combine(Top, "tests/Vault/Storage.cs")) + File.ReadAllText(
+            Path.Combine(Top, "tests/Vault/Cashier.cs"));
         Assert.Contains(Sql().Match(Page).Groups[1].Value, storage, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", Page, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", storage, StringComparison.Ordinal);

@@ -191,7 +191,8 @@ public sealed class ClusterLockTests
         if (acquired.IsCompletedSuccessfully)
             world.Await(acquired.Result.DisposeAsync());
         else
-            Assert.True(acquired.Exception!.InnerException is SmrRejectedException or SmrUnknownOutcomeException, acquired.Exception.ToString());
+            Assert.True(
+                acquired.Exception!.InnerException is SmrRejectedException or SmrUnknownOutcomeException, acquired.Exception.ToString());
         world.Await(world["n1"].Lock("x").Acquire());
         Assert.Single(world.Keys("x/"));
     });

@@ -35,7 +35,9 @@ public sealed class ClusterSemaphoreTests
     {
         var held = world.Await(world["n1"].Semaphore("x", 1).Acquire());
         var wrong = Assert.Throws<InvalidOperationException>(() => world.Await(world["n2"].Semaphore("x", 2).Acquire()));
-        Assert.Equal("The semaphore x is in use with a count of 1, but this caller specified 2. All concurrent users must specify the same count.", wrong.Message);
+        Assert.Equal(
+            "The semaphore x is in use with a count of 1, but this caller specified 2. All concurrent users must specify the same count.",
+            wrong.Message);
         Assert.Throws<InvalidOperationException>(() => world.Await(world["n2"].Semaphore("x", 2).TryAcquire()));
 
         // The count is also checked when there is a waiter in the queue.

@@ -19,7 +19,8 @@ public sealed class ManyClientsTests
     [Hazard(41)]
     [Theory]
     [MemberData(nameof(Played))]
-    public void Lock_and_semaphore_never_exceed_their_holder_limits_under_faults(ulong seed) => CoordinationWorld.Run(seed, world => new ContentionScenario(world).Run());
+    public void Lock_and_semaphore_never_exceed_their_holder_limits_under_faults(ulong seed) =>
+        CoordinationWorld.Run(seed, world => new ContentionScenario(world).Run());
 
     private sealed class ContentionScenario(CoordinationWorld world)
     {
@@ -44,7 +45,9 @@ public sealed class ManyClientsTests
 
             // Only killed clients may have left keys. Those are deleted when their sessions expire.
             world.AwaitKeys("x", 0);
-            Assert.True(_lock.Taken > 20 && _semaphore.Taken > 20 && _gaveUp > 10, $"{_lock.Taken} locks, {_semaphore.Taken} permits, {_gaveUp} gave up.");
+            Assert.True(
+                _lock.Taken > 20 && _semaphore.Taken > 20 && _gaveUp > 10,
+                $"{_lock.Taken} locks, {_semaphore.Taken} permits, {_gaveUp} gave up.");
         }
 
         private void StartClients(string node)
@@ -62,7 +65,8 @@ public sealed class ManyClientsTests
         }
 
         private async Task Compete(
-            string node, HolderLimitChecker checker, Func<CancellationToken, Task<HeldLock>> acquire, Func<CancellationToken, Task<HeldLock?>> tryAcquire)
+            string node, HolderLimitChecker checker, Func<CancellationToken, Task<HeldLock>> acquire,
+            Func<CancellationToken, Task<HeldLock?>> tryAcquire)
         {
             while (!_isOver)
             {
@@ -80,7 +84,8 @@ public sealed class ManyClientsTests
                     await held.DisposeAsync();
                     checker.RecordReleased(held.Token);
                 }
-                catch (Exception expected) when (expected is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
+                catch (Exception expected)
+                    when (expected is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
                 {
                     _gaveUp++;
                 }

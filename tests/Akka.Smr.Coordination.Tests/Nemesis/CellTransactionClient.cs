@@ -5,7 +5,8 @@ using Akka.Smr.TestKit;
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
 /// <summary>Runs cell transactions one at a time. Most are conditional on the values that the client last read.</summary>
-internal sealed class CellTransactionClient(Coordination coordination, CellTransactionHistory history, RevisionHistoryChecker revisions, SeededRandom random)
+internal sealed class CellTransactionClient(
+    Coordination coordination, CellTransactionHistory history, RevisionHistoryChecker revisions, SeededRandom random)
 {
     private KeyList _seen = new([], 0, 0);
 
@@ -13,7 +14,8 @@ internal sealed class CellTransactionClient(Coordination coordination, CellTrans
     {
         while (!isOver())
         {
-            await coordination.Time.Delay(random.Next(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), CancellationToken.None);
+            await coordination.Time.Delay(
+                random.Next(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(400)), CancellationToken.None);
             var transaction = Choose();
             var call = history.Invoked(transaction);
             try
@@ -22,7 +24,9 @@ internal sealed class CellTransactionClient(Coordination coordination, CellTrans
                 _seen = result.Read[0];
                 history.Returned(call, new CellTransactionResult(result.Succeeded, Cells.Of(_seen)));
                 if (result.Succeeded)
-                    revisions.Wrote(result.Revision, transaction.Written.Where(written => written.Number > 0).Select(written => (Cells.KeyOf(written.Cell), $"{written.Number}")));
+                    revisions.Wrote(
+                        result.Revision, transaction.Written.Where(written => written.Number > 0).Select(
+                            written => (Cells.KeyOf(written.Cell), $"{written.Number}")));
             }
             catch (SmrRejectedException)
             {

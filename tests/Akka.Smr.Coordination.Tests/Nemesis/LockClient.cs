@@ -12,7 +12,8 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <param name="storage">The storage to update under the lock.</param>
 /// <param name="onHeld">Called periodically while this client works under the lock.</param>
 /// <param name="random">The source of random delays.</param>
-internal sealed class LockClient(Coordination coordination, Func<Task<AcquiredLock?>> acquire, IGuardedStorage storage, Action<AcquiredLock> onHeld, SeededRandom random)
+internal sealed class LockClient(
+    Coordination coordination, Func<Task<AcquiredLock?>> acquire, IGuardedStorage storage, Action<AcquiredLock> onHeld, SeededRandom random)
 {
     public async Task Run(Func<bool> isOver)
     {
@@ -54,7 +55,9 @@ internal sealed class LockClient(Coordination coordination, Func<Task<AcquiredLo
 
     // The rejection precedes this check. If the lock is held now, it was also held at the time of the rejection.
     private static void ExpectLost(AcquiredLock holding) =>
-        Assert.False(holding.IsHeld(), $"Who holds the lock by {holding.Token} was refused, as another one came before with a greater token.");
+        Assert.False(
+            holding.IsHeld(), $"Who holds the lock by {holding.Token} was refused, as another one came before with a greater token.");
 
-    private Task RandomDelay(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
+    private Task RandomDelay(int milliseconds) =>
+        coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
 }

@@ -30,7 +30,8 @@ internal sealed class LockHolderHistory
     {
         var interval = _intervals.GetValueOrDefault(token) ?? new HoldInterval(node, token, at, at);
         Assert.True(interval.Who == node, $"{interval.Who} and {node} have the same token, {token}.");
-        _intervals[token] = interval with { First = at < interval.First ? at : interval.First, Last = at > interval.Last ? at : interval.Last };
+        _intervals[token] =
+            interval with { First = at < interval.First ? at : interval.First, Last = at > interval.Last ? at : interval.Last };
     }
 
     /// <summary>

@@ -75,7 +75,8 @@ internal sealed class NemesisFaultInjector(SimulatedWorld world, Action<Simulate
         (node, other) => Pair(node, other, links => links.Partition()),
         (node, other) => Pair(node, other, links => links.Reset()),
         (node, _) => world.Network.Around(node.Name).Loss(0.1),
-        (node, _) => world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(40)))),
+        (node, _) =>
+            world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(40)))),
         (_, _) => HealNetwork(),
         (_, _) => HealNetwork(),
         (_, _) => HealNetwork(),

@@ -100,7 +100,8 @@ internal sealed class NemesisRun
         }
 
         void AddHolder(string client, Func<Task<AcquiredLock?>> acquire) =>
-            Add(new LockClient(coordination, acquire, Records.Storage, holding => Records.Holders.Sample(_world.Now, node.Name, holding), RandomFor(client)).Run(IsOver));
+            Add(new LockClient(coordination, acquire, Records.Storage, holding =>
+                Records.Holders.Sample(_world.Now, node.Name, holding), RandomFor(client)).Run(IsOver));
 
         bool IsOver() => _isOver;
 

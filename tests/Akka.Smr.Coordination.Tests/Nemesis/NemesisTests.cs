@@ -37,7 +37,9 @@ public sealed class NemesisTests(ITestOutputHelper output)
             compacted += run.Records.Revisions.Compacted;
         }
 
-        output.WriteLine($"{done} transactions, {taken} times locked, {refused} times refused by the storage, {compacted} watches were told of a compaction");
+        output.WriteLine(
+            $"{done} transactions, {taken} times locked, {refused} times refused by the storage, {compacted} watches were told of "
+            + $"a compaction");
 
         // The run proves nothing about outcomes that never occurred.
         if (needsCoverage)

@@ -10,7 +10,8 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <param name="Version">The number of puts to the key; 0 if it was deleted.</param>
 internal sealed record ObservedChange(long Revision, string Key, string? Text, long CreateRevision, long Version)
 {
-    public static ObservedChange Of(KeyChange change) => change.IsDeletion ? new ObservedChange(change.Entry.ModRevision, change.Entry.Key, null, 0, 0) : Of(change.Entry);
+    public static ObservedChange Of(KeyChange change) =>
+        change.IsDeletion ? new ObservedChange(change.Entry.ModRevision, change.Entry.Key, null, 0, 0) : Of(change.Entry);
 
     public static ObservedChange Of(KeyEntry entry) => new(entry.ModRevision, entry.Key, entry.Text, entry.CreateRevision, entry.Version);
 }

@@ -49,7 +49,8 @@ internal sealed class RevisionHistoryChecker
         {
             Compacted++;
             if (firstLeft <= watch.Last + 1)
-                _contradictions.Add($"{watch} has ended at revision {watch.Last} since it is compacted, but the first that is left is {firstLeft}.");
+                _contradictions.Add(
+                    $"{watch} has ended at revision {watch.Last} since it is compacted, but the first that is left is {firstLeft}.");
         }
     }
 
@@ -77,7 +78,9 @@ internal sealed class RevisionHistoryChecker
             var happened = _revisions.TakeWhile(revision => revision.Key < end).SelectMany(revision => revision.Value).ToList();
             Assert.Empty(_watches.Select(watch => watch.Difference(happened)).OfType<string>());
             foreach (var (revision, key, text) in _written.Where(one => one.Revision < end))
-                Assert.True(_revisions[revision].Any(change => change.Key == key && change.Text == text), $"{key} was said to be {text} from revision {revision} on, and no watch knows of it.");
+                Assert.True(
+                    _revisions[revision].Any(change => change.Key == key && change.Text == text),
+                    $"{key} was said to be {text} from revision {revision} on, and no watch knows of it.");
             VerifyLists(happened);
         }
     }
@@ -93,7 +96,8 @@ internal sealed class RevisionHistoryChecker
         {
             for (; next < happened.Count && happened[next].Revision <= list.Revision; next++)
                 Apply(keys, happened[next]);
-            Assert.Equal(keys.Values.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)), list.Entries.Select(ObservedChange.Of));
+            Assert.Equal(
+                keys.Values.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)), list.Entries.Select(ObservedChange.Of));
         }
 
         for (; next < happened.Count; next++)
@@ -118,7 +122,9 @@ internal sealed class RevisionHistoryChecker
     private void Finish(long revision, IReadOnlyList<ObservedChange> changes)
     {
         if (!_revisions.TryAdd(revision, changes) && !_revisions[revision].SequenceEqual(changes))
-            _contradictions.Add($"Of revision {revision} one was told {string.Join(", ", _revisions[revision])}, and another {string.Join(", ", changes)}.");
+            _contradictions.Add(
+                $"Of revision {revision} one was told {string.Join(", ", _revisions[revision])}, and another "
+                + $"{string.Join(", ", changes)}.");
         while (_revisions.ContainsKey(Complete + 1))
             Complete++;
     }

@@ -26,12 +26,14 @@ internal sealed class RunRecords
         // Only killed clients may have left keys. Those are deleted when their sessions expire.
         var keys = coordination.Keys;
         var list = await keys.List(KeyRange.All);
-        for (var end = coordination.Time.Now + WaitTimeout; list.Entries.FirstOrDefault(entry => entry.Session != 0) is { } left; list = await keys.List(KeyRange.All))
+        for (var end = coordination.Time.Now
+            + WaitTimeout; list.Entries.FirstOrDefault(entry => entry.Session != 0) is { } left; list = await keys.List(KeyRange.All))
             await Wait(coordination, end, $"{left.Key} outlives its session.");
 
         Revisions.Listed("", list);
         var last = await keys.Put($"{Cells.Prefix}end", "");
-        for (var end = coordination.Time.Now + WaitTimeout; watchers.FirstOrDefault(watcher => watcher.Record is null || watcher.Record.Last < last) is { } late;)
+        for (var end = coordination.Time.Now + WaitTimeout; watchers.FirstOrDefault(
+            watcher => watcher.Record is null || watcher.Record.Last < last) is { } late;)
             await Wait(coordination, end, $"{late.Record} ends at {late.Record?.Last}, and was never told of revision {last}.");
         return last;
     }

@@ -50,5 +50,6 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
         Assert.True(await coordination.Keys.Get(key) is null || !isKnown, $"{key} has outlived its session, which was closed.");
     }
 
-    private Task RandomDelay(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
+    private Task RandomDelay(int milliseconds) =>
+        coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
 }

@@ -21,7 +21,8 @@ internal sealed class WatchRecord(string owner, string prefix, long from)
     public void Add(ObservedChange change) => _changes.Add(change);
 
     /// <summary>The delivered changes of the last revision.</summary>
-    public IReadOnlyList<ObservedChange> OfLast => [.. _changes.AsEnumerable().Reverse().TakeWhile(change => change.Revision == Last).Reverse()];
+    public IReadOnlyList<ObservedChange> OfLast =>
+        [.. _changes.AsEnumerable().Reverse().TakeWhile(change => change.Revision == Last).Reverse()];
 
     /// <summary>
     /// Describes the first difference between the delivered and the actual changes. Returns null if the delivered changes are a prefix of
@@ -30,7 +31,8 @@ internal sealed class WatchRecord(string owner, string prefix, long from)
     public string? Difference(IEnumerable<ObservedChange> happened)
     {
         var next = 0;
-        foreach (var expected in happened.Where(change => change.Revision >= from && change.Key.StartsWith(prefix, StringComparison.Ordinal)))
+        foreach (var expected in happened.Where(
+            change => change.Revision >= from && change.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
             if (next == _changes.Count)
                 return null;

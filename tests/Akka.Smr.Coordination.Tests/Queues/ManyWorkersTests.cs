@@ -14,7 +14,8 @@ public sealed class ManyWorkersTests
 
     [Theory]
     [MemberData(nameof(Played))]
-    public void No_item_is_lost_or_held_by_two_workers_under_faults(ulong seed) => CoordinationWorld.Run(seed, world => new WorkerScenario(world).Run());
+    public void No_item_is_lost_or_held_by_two_workers_under_faults(ulong seed) =>
+        CoordinationWorld.Run(seed, world => new WorkerScenario(world).Run());
 
     private sealed class WorkerScenario(CoordinationWorld world)
     {

@@ -51,7 +51,8 @@ public sealed class StoreSerializerTests : IDisposable
     {
         var put = new PutRequest { Key = Utf8Bytes("k"), Value = Utf8Bytes("v"), Lease = 7 };
         Assert.Equal(("p", "0A016B1201761807"), (_serializer.Manifest(put), Convert.ToHexString(_serializer.ToBinary(put))));
-        var part = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = Utf8Bytes("k"), ModRevision = 3 } } };
+        var part =
+            new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = Utf8Bytes("k"), ModRevision = 3 } } };
         Assert.Equal(("z", "0A0208032A050A016B1803"), (_serializer.Manifest(part), Convert.ToHexString(_serializer.ToBinary(part))));
     }
 

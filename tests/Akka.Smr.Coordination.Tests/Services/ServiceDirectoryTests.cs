@@ -12,7 +12,8 @@ public sealed class ServiceDirectoryTests
     [Fact]
     public void Instances_are_found_by_name_tag_and_health_the_nearest_first() => CoordinationWorld.Run(1, world =>
     {
-        var registrations = CoordinationWorld.Nodes.ToDictionary(node => node, node => Register(world, node, node == "n3" ? "blue" : "green"));
+        var registrations = CoordinationWorld.Nodes.ToDictionary(
+            node => node, node => Register(world, node, node == "n3" ? "blue" : "green"));
         Register(world, "n1", "green", service: "other");
         Assert.Equal(["other", "shop"], world.Await(world["n2"].Services.Names()));
 
@@ -161,7 +162,8 @@ public sealed class ServiceDirectoryTests
         world.Await(world["n2"].Services.Find("shop", query)).Instances.Select(one => one.Id);
 
     private static ServiceRegistration Register(
-        CoordinationWorld world, string node, string tag = "green", string service = "shop", string? id = null, ServiceHealth health = ServiceHealth.Passing,
+        CoordinationWorld world, string node, string tag = "green", string service = "shop", string? id = null,
+        ServiceHealth health = ServiceHealth.Passing,
         ServiceOptions? options = null) => world.Await(world[node].Services.Register(
             new ServiceInstance
             {

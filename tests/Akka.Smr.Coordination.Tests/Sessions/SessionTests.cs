@@ -45,8 +45,10 @@ public sealed class SessionTests(CoordinationNodes nodes)
     [Fact]
     public async Task Out_of_range_session_options_are_rejected()
     {
-        await Assert.ThrowsAsync<ArgumentException>(() => nodes.ClientNode.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromMilliseconds(999) }));
-        await Assert.ThrowsAsync<ArgumentException>(() => nodes.ClientNode.OpenSession(new SessionOptions { LockDelay = TimeSpan.FromSeconds(-1) }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => nodes.ClientNode.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromMilliseconds(999) }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => nodes.ClientNode.OpenSession(new SessionOptions { LockDelay = TimeSpan.FromSeconds(-1) }));
     }
 
     private static async Task Ended(Session session)

@@ -15,7 +15,8 @@ public sealed class SessionTimeTests
     [InlineData(1, 0)]
     [InlineData(2, 20_000)]
     [InlineData(3, -20_000)]
-    public void Partitioned_owner_sees_the_session_end_before_its_keys_are_deleted(ulong seed, int drift) => SimulatedWorld.Run(seed, world =>
+    public void Partitioned_owner_sees_the_session_end_before_its_keys_are_deleted(ulong seed, int drift) =>
+        SimulatedWorld.Run(seed, world =>
     {
         var nodes = new SimulatedNodes(world, "holder");
         world["holder"].Clock.Drift(drift);

@@ -29,7 +29,8 @@ internal sealed class CoordinationWorld
     /// <summary>The coordination service of a node's current incarnation.</summary>
     public Coordination this[string node] => _nodes[node];
 
-    public static void Run(ulong seed, Action<CoordinationWorld> script) => SimulatedWorld.Run(seed, world => script(new CoordinationWorld(world)));
+    public static void Run(ulong seed, Action<CoordinationWorld> script) =>
+        SimulatedWorld.Run(seed, world => script(new CoordinationWorld(world)));
 
     public void Start(string node) => _nodes.Start(node);
 
@@ -42,7 +43,8 @@ internal sealed class CoordinationWorld
     public void Await(Func<bool> condition) => World.RunUntil(condition, WaitTimeout);
 
     /// <summary>Waits for the given milliseconds plus one on the node's own clock, so a paused node waits longer.</summary>
-    public Task Delay(string node, int milliseconds) => this[node].Time.Delay(TimeSpan.FromMilliseconds(1 + milliseconds), CancellationToken.None);
+    public Task Delay(string node, int milliseconds) =>
+        this[node].Time.Delay(TimeSpan.FromMilliseconds(1 + milliseconds), CancellationToken.None);
 
     /// <summary>Returns the names of the keys with a prefix, using a linearizable read.</summary>
     public IReadOnlyList<string> Keys(string prefix, string node = "n1") =>

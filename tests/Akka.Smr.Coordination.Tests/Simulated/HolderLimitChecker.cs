@@ -34,7 +34,8 @@ internal sealed class HolderLimitChecker(CoordinationWorld world, int maxHolders
     public void Verify()
     {
         Assert.Distinct(_holders.Select(one => one.Token));
-        var working = _holders.Where(one => world.World[one.Node].State == NodeState.Running && one.IsHeld()).Select(one => $"{one.Node} with {one.Token}").ToList();
+        var working = _holders.Where(one => world.World[one.Node].State == NodeState.Running && one.IsHeld())
+            .Select(one => $"{one.Node} with {one.Token}").ToList();
         Assert.True(working.Count <= maxHolders, $"{working.Count} hold it, and {maxHolders} may: {string.Join(", ", working)}.");
     }
 }

@@ -124,9 +124,11 @@ public sealed class CacheTests
 
     private static PutRequest Write(string key) => new() { Key = Bytes(key), Value = Bytes("new") };
 
-    private RangeResponse Take(long session, string key, string end = "") => _store.Execute<RangeResponse>(new TakeCache { Session = session, Span = Span(key, end) });
+    private RangeResponse Take(long session, string key, string end = "") =>
+        _store.Execute<RangeResponse>(new TakeCache { Session = session, Span = Span(key, end) });
 
-    private long[] Recall(string key, long session = 0) => [.. _store.Execute<CacheHolders>(new RecallCache { Spans = { Span(key) }, Session = session }).Sessions];
+    private long[] Recall(string key, long session = 0) =>
+        [.. _store.Execute<CacheHolders>(new RecallCache { Spans = { Span(key) }, Session = session }).Sessions];
 
     private KeySpan[] Recalled(long session) => [.. _store.Execute<Changes>(new ReadChanges { Session = session }).Recalled];
 }

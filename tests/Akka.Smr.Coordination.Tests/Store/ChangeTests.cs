@@ -44,7 +44,9 @@ public sealed class ChangeTests
     public void Revision_is_split_only_if_it_alone_exceeds_the_page_size()
     {
         var txn = new TxnRequest();
-        txn.Success.AddRange(Enumerable.Range(0, 50).Select(i => new RequestOp { RequestPut = new PutRequest { Key = Bytes($"k{i:00}"), Value = Bytes("some text") } }));
+        txn.Success.AddRange(
+            Enumerable.Range(0, 50).Select(
+                i => new RequestOp { RequestPut = new PutRequest { Key = Bytes($"k{i:00}"), Value = Bytes("some text") } }));
         _store.Execute<TxnResponse>(txn);
         _store.Put("later", new string('x', 1000));
 

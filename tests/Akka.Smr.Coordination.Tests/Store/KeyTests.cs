@@ -43,7 +43,8 @@ public sealed class KeyTests
     [Fact]
     public void PutNext_keys_sort_in_creation_order()
     {
-        string[] made = [.. Enumerable.Range(0, 12).Select(_ => _store.Execute<CreatedKey>(new PutNext { Prefix = Bytes("q/") }).Kv.Key.ToStringUtf8())];
+        string[] made = [.. Enumerable.Range(0, 12).Select(
+            _ => _store.Execute<CreatedKey>(new PutNext { Prefix = Bytes("q/") }).Kv.Key.ToStringUtf8())];
         Assert.Equal(made.Order(StringComparer.Ordinal).Distinct(), made);
         Assert.All(made, name => Assert.Matches("^q/[0-9]{20}$", name));
     }
@@ -55,7 +56,9 @@ public sealed class KeyTests
         var past = new Dictionary<long, string[]> { [1] = [] };
         for (var i = 0; i < 5000; i++)
         {
-            var revision = random.Next(4) == 0 && _store.Delete($"{random.Next(9)}") > 0 ? _store.State.Revision : _store.Put($"{random.Next(9)}", $"{i}");
+            var revision = random.Next(4) == 0 && _store.Delete($"{random.Next(9)}") > 0
+                ? _store.State.Revision
+                : _store.Put($"{random.Next(9)}", $"{i}");
             past[revision] = _store.Read("\0", "\0");
             if (i % 1500 == 1499)
                 _store.Execute<CompactionResponse>(new CompactionRequest { Revision = revision - 1200 });

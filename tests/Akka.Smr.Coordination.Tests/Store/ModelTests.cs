@@ -91,10 +91,13 @@ public sealed class ModelTests
     private static void CheckChanges(Random random, UnreplicatedStore store, NaiveStore model, KeySpan span)
     {
         var after = random.NextInt64(Math.Max(0, model.Revision - 15), model.Revision + 1);
-        var request = new ReadChanges { AfterRevision = after, Spans = { span }, MaxBytes = random.Next(1, 200), WithPrevious = random.Next(2) == 0 };
+        var request =
+            new ReadChanges { AfterRevision = after, Spans = { span }, MaxBytes = random.Next(1, 200), WithPrevious = random.Next(2) == 0 };
         if (after + 1 < model.Compacted)
         {
-            Assert.Equal((model.Compacted, 0), store.Execute<Changes>(request) is var refused ? (refused.CompactRevision, refused.Events.Count) : default);
+            Assert.Equal(
+                (model.Compacted, 0),
+                store.Execute<Changes>(request) is var refused ? (refused.CompactRevision, refused.Events.Count) : default);
             return;
         }
 
@@ -104,14 +107,20 @@ public sealed class ModelTests
             var page = store.Execute<Changes>(request);
             var isCut = page.Cut > 0;
             Assert.InRange(page.UpToRevision, request.AfterRevision + (isCut ? 0 : 1), model.Revision);
-            Assert.All(page.Events, change => Assert.InRange(change.Kv.ModRevision, request.AfterRevision + 1, page.UpToRevision + (isCut ? 1 : 0)));
+            Assert.All(page.Events, change =>
+                Assert.InRange(change.Kv.ModRevision, request.AfterRevision + 1, page.UpToRevision + (isCut ? 1 : 0)));
             delivered.AddRange(page.Events);
             (request.AfterRevision, request.Skip) = (page.UpToRevision, page.Cut);
         }
 
         var expected = model.Changes.Where(change =>
-            change.Kv.ModRevision > after && NaiveRules.IsIn(change.Kv.Key.ToStringUtf8(), span.Key.ToStringUtf8(), span.RangeEnd.ToStringUtf8()));
-        Assert.Equal(expected.Select(change => AsDelivered(change, request.WithPrevious && change.Kv.ModRevision > model.Compacted && change.CalculateSize() <= request.MaxBytes)), delivered);
+            change.Kv.ModRevision > after
+                && NaiveRules.IsIn(change.Kv.Key.ToStringUtf8(), span.Key.ToStringUtf8(), span.RangeEnd.ToStringUtf8()));
+        Assert.Equal(
+            expected.Select(
+                change =>
+                    AsDelivered(change, request.WithPrevious && change.Kv.ModRevision > model.Compacted
+                        && change.CalculateSize() <= request.MaxBytes)), delivered);
     }
 
     private static Protos.Event AsDelivered(Protos.Event change, bool withPrevious)

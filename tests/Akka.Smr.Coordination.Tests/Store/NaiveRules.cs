@@ -13,10 +13,13 @@ internal static class NaiveRules
         end.Length == 0 ? key == from : string.CompareOrdinal(key, from) >= 0 && (end == "\0" || string.CompareOrdinal(key, end) < 0);
 
     public static string? ValidationError(PutRequest put) =>
-        put.IgnoreValue && !put.Value.IsEmpty ? StoreError.ValueProvided : put.IgnoreLease && put.Lease != 0 ? StoreError.LeaseProvided : null;
+        put.IgnoreValue && !put.Value.IsEmpty
+            ? StoreError.ValueProvided
+            : put.IgnoreLease && put.Lease != 0 ? StoreError.LeaseProvided : null;
 
     public static string? ValidationError(TxnRequest txn) =>
-        AllIn(txn).Where(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestPut).Select(operation => ValidationError(operation.RequestPut))
+        AllIn(txn).Where(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestPut)
+            .Select(operation => ValidationError(operation.RequestPut))
             .FirstOrDefault(error => error is not null)
         ?? (ExecutionPaths(txn).Any(HasDuplicateKey) ? StoreError.DuplicateKey : null);
 
@@ -65,16 +68,20 @@ internal static class NaiveRules
     }
 
     private static IEnumerable<RequestOp> AllIn(TxnRequest txn) =>
-        txn.Success.Concat(txn.Failure).SelectMany(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn ? AllIn(operation.RequestTxn) : [operation]);
+        txn.Success.Concat(txn.Failure).SelectMany(
+            operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn ? AllIn(operation.RequestTxn) : [operation]);
 
     /// <summary>Returns every sequence of operations that the transaction could execute, for any outcome of its conditions.</summary>
-    private static IEnumerable<RequestOp[]> ExecutionPaths(TxnRequest txn) => ExecutionPaths([.. txn.Success]).Concat(ExecutionPaths([.. txn.Failure]));
+    private static IEnumerable<RequestOp[]> ExecutionPaths(TxnRequest txn) =>
+        ExecutionPaths([.. txn.Success]).Concat(ExecutionPaths([.. txn.Failure]));
 
     private static IEnumerable<RequestOp[]> ExecutionPaths(RequestOp[] operations)
     {
         if (operations.Length == 0)
             return [[]];
-        var first = operations[0].RequestCase == RequestOp.RequestOneofCase.RequestTxn ? ExecutionPaths(operations[0].RequestTxn) : [[operations[0]]];
+        var first = operations[0].RequestCase == RequestOp.RequestOneofCase.RequestTxn
+            ? ExecutionPaths(operations[0].RequestTxn)
+            : [[operations[0]]];
         return first.SelectMany(path => ExecutionPaths(operations[1..]).Select(rest => (RequestOp[])[.. path, .. rest]));
     }
 
@@ -91,5 +98,6 @@ internal static class NaiveRules
 
     private static bool Touches(RequestOp operation, ByteString key) =>
         operation.RequestPut is { } put ? put.Key == key
-            : operation.RequestDeleteRange is { } deletion && IsIn(key.ToStringUtf8(), deletion.Key.ToStringUtf8(), deletion.RangeEnd.ToStringUtf8());
+            : operation.RequestDeleteRange is { } deletion
+                && IsIn(key.ToStringUtf8(), deletion.Key.ToStringUtf8(), deletion.RangeEnd.ToStringUtf8());
 }

@@ -37,7 +37,8 @@ internal sealed class NaiveSessions
     /// <summary>Removes and returns the session whose keys are due for deletion first, or null if none is due.</summary>
     public long? TakeDue(long ticks)
     {
-        var due = _all.Where(session => session.DiesAt + session.LockDelay <= ticks).OrderBy(session => (session.DiesAt + session.LockDelay, session.Id)).ToList();
+        var due = _all.Where(session => session.DiesAt + session.LockDelay <= ticks)
+            .OrderBy(session => (session.DiesAt + session.LockDelay, session.Id)).ToList();
         return due.Count == 0 ? null : Close(due[0].Id);
     }
 }

@@ -64,7 +64,8 @@ internal sealed class NaiveStore
     private long Now => _changing.Count == 0 ? Revision : Revision + 1;
 
     private static List<KeyValue> In(IEnumerable<KeyValue> keys, ByteString key, ByteString end) =>
-        [.. keys.Where(entry => NaiveRules.IsIn(entry.Key.ToStringUtf8(), key.ToStringUtf8(), end.ToStringUtf8())).OrderBy(entry => entry.Key.ToStringUtf8(), StringComparer.Ordinal)];
+        [.. keys.Where(entry => NaiveRules.IsIn(entry.Key.ToStringUtf8(), key.ToStringUtf8(), end.ToStringUtf8())).OrderBy(
+            entry => entry.Key.ToStringUtf8(), StringComparer.Ordinal)];
 
     private static string? PutValidationError(PutRequest put) => NaiveRules.ValidationError(put);
 
@@ -74,7 +75,9 @@ internal sealed class NaiveStore
             : null;
 
     private string? RangeError(RangeRequest range) =>
-        range.Revision > Revision ? StoreError.FutureRevision : range.Revision > 0 && range.Revision < Compacted ? StoreError.Compacted : null;
+        range.Revision > Revision
+            ? StoreError.FutureRevision
+            : range.Revision > 0 && range.Revision < Compacted ? StoreError.Compacted : null;
 
     private PutResponse Put(PutRequest put)
     {
@@ -147,7 +150,8 @@ internal sealed class NaiveStore
 
         IEnumerable<RequestOp> Chosen(TxnRequest part) => Holds(part) ? part.Success : part.Failure;
 
-        bool Holds(TxnRequest part) => part.Compare.All(condition => NaiveRules.Holds(In(before, condition.Key, condition.RangeEnd), condition));
+        bool Holds(TxnRequest part) =>
+            part.Compare.All(condition => NaiveRules.Holds(In(before, condition.Key, condition.RangeEnd), condition));
 
         TxnResponse Do(TxnRequest part)
         {
@@ -157,7 +161,8 @@ internal sealed class NaiveStore
                 answer.Responses.Add(operation.RequestCase switch
                 {
                     RequestOp.RequestOneofCase.RequestPut => new ResponseOp { ResponsePut = Put(operation.RequestPut) },
-                    RequestOp.RequestOneofCase.RequestDeleteRange => new ResponseOp { ResponseDeleteRange = Delete(operation.RequestDeleteRange) },
+                    RequestOp.RequestOneofCase.RequestDeleteRange =>
+                        new ResponseOp { ResponseDeleteRange = Delete(operation.RequestDeleteRange) },
                     RequestOp.RequestOneofCase.RequestRange => new ResponseOp { ResponseRange = Range(operation.RequestRange) },
                     _ => new ResponseOp { ResponseTxn = Do(operation.RequestTxn) },
                 });
@@ -180,7 +185,8 @@ internal sealed class NaiveStore
 
     private long[] End(long id)
     {
-        foreach (var entry in _keys.Where(entry => entry.Lease == id).OrderBy(entry => entry.Key.ToStringUtf8(), StringComparer.Ordinal).ToList())
+        foreach (var entry in _keys.Where(entry => entry.Lease == id).OrderBy(entry => entry.Key.ToStringUtf8(), StringComparer.Ordinal)
+            .ToList())
             Delete(new DeleteRangeRequest { Key = entry.Key });
         return [];
     }

@@ -90,7 +90,8 @@ public sealed class SessionTests
         Assert.InRange(batches, 2, 10);
     }
 
-    private void Open(long id, long lockDelayMs = 0) => _store.Execute<Protos.Sessions>(new OpenSession { Id = id, TimeToLiveMs = 5000, LockDelayMs = lockDelayMs });
+    private void Open(long id, long lockDelayMs = 0) =>
+        _store.Execute<Protos.Sessions>(new OpenSession { Id = id, TimeToLiveMs = 5000, LockDelayMs = lockDelayMs });
 
     private void Advance(int seconds)
     {

@@ -17,7 +17,8 @@ public sealed class TransactionTests
     public void A_missing_key_has_no_value_but_a_version_of_0()
     {
         Assert.False(Holds(new Compare { Key = Bytes("a"), Target = CompareTarget.Value, Value = Bytes("") }));
-        Assert.False(Holds(new Compare { Key = Bytes("a"), Target = CompareTarget.Value, Result = CompareResult.NotEqual, Value = Bytes("x") }));
+        Assert.False(
+            Holds(new Compare { Key = Bytes("a"), Target = CompareTarget.Value, Result = CompareResult.NotEqual, Value = Bytes("x") }));
         Assert.True(Holds(new Compare { Key = Bytes("a"), Target = CompareTarget.Version, Version = 0 }));
     }
 
@@ -44,7 +45,9 @@ public sealed class TransactionTests
     public void Transaction_with_too_many_range_deletions_is_rejected()
     {
         var txn = new TxnRequest();
-        txn.Success.AddRange(Enumerable.Range(0, 200).Select(i => new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Bytes("a"), RangeEnd = Bytes("b") } }));
+        txn.Success.AddRange(
+            Enumerable.Range(0, 200).Select(
+                i => new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Bytes("a"), RangeEnd = Bytes("b") } }));
         Assert.Equal(StoreError.TooMany, _store.Refusal(txn));
     }
 
@@ -54,7 +57,8 @@ public sealed class TransactionTests
         _store.Put("a");
         var read = new RequestOp { RequestRange = new RangeRequest { Key = Bytes("a") } };
         Assert.Equal(2, _store.Execute<TxnResponse>(new ReadTxn { Txn = new TxnRequest { Success = { read, read } } }).Responses.Count);
-        Assert.Equal(StoreError.Invalid, _store.Refusal(new ReadTxn { Txn = new TxnRequest { Success = { read }, Failure = { Put("a") } } }));
+        Assert.Equal(
+            StoreError.Invalid, _store.Refusal(new ReadTxn { Txn = new TxnRequest { Success = { read }, Failure = { Put("a") } } }));
     }
 
     [Fact]
@@ -63,7 +67,8 @@ public sealed class TransactionTests
         _store.Put("a", "9");
         _store.Put("b", "8");
         _store.Put("c", "1");
-        var range = _store.Execute<RangeResponse>(new RangeRequest { Key = Bytes("a"), RangeEnd = Bytes("\0"), Limit = 1, SortTarget = SortTarget.Value });
+        var range = _store.Execute<RangeResponse>(
+            new RangeRequest { Key = Bytes("a"), RangeEnd = Bytes("\0"), Limit = 1, SortTarget = SortTarget.Value });
         Assert.Equal(("b=8", true, 3), (Text(Assert.Single(range.Kvs)), range.More, range.Count));
     }
 
@@ -76,7 +81,8 @@ public sealed class TransactionTests
         Assert.All(["", "no code", "Two words: no code", ": none", null], text => Assert.False(StoreError.TryParse(text, out _)));
     }
 
-    private static RequestOp Put(string key, long session = 0) => new() { RequestPut = new PutRequest { Key = Bytes(key), Value = ByteString.Empty, Lease = session } };
+    private static RequestOp Put(string key, long session = 0) =>
+        new() { RequestPut = new PutRequest { Key = Bytes(key), Value = ByteString.Empty, Lease = session } };
 
     private bool Holds(Compare condition) => _store.Execute<TxnResponse>(new TxnRequest { Compare = { condition } }).Succeeded;
 }

@@ -68,7 +68,8 @@ internal sealed class UnreplicatedStore
         Execute<PutResponse>(new PutRequest { Key = Bytes(key), Value = Bytes(value), Lease = session }).Header.Revision;
 
     /// <summary>Deletes keys and returns their number.</summary>
-    public long Delete(string key, string end = "") => Execute<DeleteRangeResponse>(new DeleteRangeRequest { Key = Bytes(key), RangeEnd = Bytes(end) }).Deleted;
+    public long Delete(string key, string end = "") =>
+        Execute<DeleteRangeResponse>(new DeleteRangeRequest { Key = Bytes(key), RangeEnd = Bytes(end) }).Deleted;
 
     /// <summary>Returns keys and their values as <c>key=value</c>.</summary>
     public string[] Read(string key, string end = "", long revision = 0) =>
@@ -81,9 +82,12 @@ internal sealed class UnreplicatedStore
     public static string Text(KeyValue entry) => $"{entry.Key.ToStringUtf8()}={entry.Value.ToStringUtf8()}";
 
     public static string Text(Protos.Event change) =>
-        change.Type == Protos.Event.Types.EventType.Put ? $"{change.Kv.ModRevision} {Text(change.Kv)}" : $"{change.Kv.ModRevision} -{change.Kv.Key.ToStringUtf8()}";
+        change.Type == Protos.Event.Types.EventType.Put
+            ? $"{change.Kv.ModRevision} {Text(change.Kv)}"
+            : $"{change.Kv.ModRevision} -{change.Kv.Key.ToStringUtf8()}";
 
     /// <summary>Replaces the state with the result of a snapshot round trip.</summary>
     public void Restore() =>
-        State = StoreParts.Split(State).Select(part => StorePart.Parser.ParseFrom(part.ToByteArray())).Aggregate(StoreState.Initial, StoreParts.Add);
+        State = StoreParts.Split(State).Select(part => StorePart.Parser.ParseFrom(part.ToByteArray())).Aggregate(
+            StoreState.Initial, StoreParts.Add);
 }

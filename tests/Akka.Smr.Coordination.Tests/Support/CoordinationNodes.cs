@@ -92,7 +92,8 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
-    private ActorSystem Create(int node) => ActorSystem.Create("coordinated", ConfigurationFactory.ParseString(_config).WithFallback(ConfigurationFactory.ParseString($$"""
+    private ActorSystem Create(int node) =>
+        ActorSystem.Create("coordinated", ConfigurationFactory.ParseString(_config).WithFallback(ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = OFF
           stdout-loglevel = OFF

@@ -33,7 +33,9 @@ public sealed class WatchTests(CoordinationNodes nodes)
         var first = await Keys.Put(_prefix, "1");
         await Keys.Put(_prefix, "2");
         await Keys.Put(_prefix, "3");
-        Assert.Equal(["1", "2", "3"], (await Take(nodes[0].Keys.Watch(_prefix, new WatchOptions { FromRevision = first }), 3)).Select(change => change.Entry.Text));
+        Assert.Equal(
+            ["1", "2", "3"],
+            (await Take(nodes[0].Keys.Watch(_prefix, new WatchOptions { FromRevision = first }), 3)).Select(change => change.Entry.Text));
         var late = await Take(nodes[1].Keys.Watch(_prefix, new WatchOptions { FromRevision = first + 1 }), 2);
         Assert.Equal(["2", "3"], late.Select(change => change.Entry.Text));
         Assert.All(late, change => Assert.Null(change.Previous));
@@ -54,7 +56,8 @@ public sealed class WatchTests(CoordinationNodes nodes)
         for (var i = 0; i < watches.Count; i++)
         {
             var changes = await watches[i];
-            Assert.Equal(changes.Select(change => change.Entry.ModRevision).Order().Distinct(), changes.Select(change => change.Entry.ModRevision));
+            Assert.Equal(
+                changes.Select(change => change.Entry.ModRevision).Order().Distinct(), changes.Select(change => change.Entry.ModRevision));
             if (i % 10 != 0)
                 Assert.Equal(["1", "2"], changes.Select(change => change.Entry.Text));
         }
@@ -128,5 +131,6 @@ public sealed class WatchTests(CoordinationNodes nodes)
         return changes;
     }
 
-    private string Show(KeyChange change) => change.Entry.Key.Replace(_prefix, "", StringComparison.Ordinal) + (change.IsDeletion ? " gone" : $"={change.Entry.Text}");
+    private string Show(KeyChange change) =>
+        change.Entry.Key.Replace(_prefix, "", StringComparison.Ordinal) + (change.IsDeletion ? " gone" : $"={change.Entry.Text}");
 }

@@ -61,7 +61,8 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
             group.System,
             static app =>
             {
-                app.MapGet("/enter", static (string role) => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "Cookies")), null, "Cookies"));
+                app.MapGet("/enter", static (string role) =>
+                    Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "Cookies")), null, "Cookies"));
                 app.MapSmr("/ops").RequireAuthorization("operators");
             },
             static services =>
@@ -123,6 +124,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
 
         Assert.StartsWith("default-src 'none';", policy, StringComparison.Ordinal);
         Assert.Contains($"<script type=\"module\" nonce=\"{nonce}\">", await first.Content.ReadAsStringAsync(), StringComparison.Ordinal);
-        Assert.DoesNotContain(nonce, (await site.Http.GetAsync("smr")).Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            nonce, (await site.Http.GetAsync("smr")).Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
     }
 }

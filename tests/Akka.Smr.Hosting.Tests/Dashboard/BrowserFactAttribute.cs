@@ -9,7 +9,8 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 /// </summary>
 public sealed class BrowserFactAttribute : FactAttribute
 {
-    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome.exe", "msedge.exe"];
+    private static readonly string[] Names =
+        ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome.exe", "msedge.exe"];
 
     public BrowserFactAttribute()
     {
@@ -32,7 +33,8 @@ public sealed class BrowserFactAttribute : FactAttribute
     {
         if (OperatingSystem.IsWindows())
             return true;
-        using var process = Process.Start(new ProcessStartInfo(file, "--version") { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using var process = Process.Start(
+            new ProcessStartInfo(file, "--version") { RedirectStandardOutput = true, RedirectStandardError = true })!;
         if (process.WaitForExit(TimeSpan.FromMinutes(1)))
             return process.ExitCode == 0;
         process.Kill();

@@ -40,7 +40,8 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await tab.Page.GetByText("Remove from the group").ClickAsync();
         await tab.Shows("It is the leader, so another member will take over.");
         await tab.Press("Remove");
-        await Polling.Until("n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
+        await Polling.Until(
+            "n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
     }
 
     [BrowserFact]
@@ -94,18 +95,22 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
         {
             await using var tab = await Tab.Open(width: 360, scheme);
-            await tab.Page.RouteAsync("**/smr/store/members", route => route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
+            await tab.Page.RouteAsync("**/smr/store/members", route =>
+                route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
             await tab.Page.GotoAsync($"{_site.Url}smr");
             await tab.Shows($"{nasty} is unhealthy.");
             Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
-            Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
+            Assert.True(
+                await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
         }
     }
 
     [BrowserFact]
     public async Task Hidden_page_stops_polling()
     {
-        const string hide = "isHidden => { Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden }); document.dispatchEvent(new Event('visibilitychange')); }";
+        const string hide =
+            "isHidden => { Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden }); "
+            + "document.dispatchEvent(new Event('visibilitychange')); }";
         await using var tab = await Tab.Open();
         await tab.Page.Clock.InstallAsync();
         await tab.Page.GotoAsync($"{_site.Url}smr");

@@ -19,12 +19,15 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     public async Task Group_list_status_log_and_digest_are_readable()
     {
         var summary = (await _site.Get("smr/groups"))["groups"]!.AsArray().Single()!;
-        Assert.Equal(("store", "Leader", "n1", true), ((string?)summary["name"], (string?)summary["role"], (string?)summary["leader"], (bool)summary["healthy"]!));
+        Assert.Equal(
+            ("store", "Leader", "n1", true),
+            ((string?)summary["name"], (string?)summary["role"], (string?)summary["leader"], (bool)summary["healthy"]!));
 
         var status = await _site.Get("smr/store/status");
         Assert.Equal(("n1", "Leader", "n1"), ((string?)status["node"], (string?)status["role"], (string?)status["leader"]));
         Assert.True((long)status["log_bytes"]! > 0);
-        Assert.Equal((long)status["first_log"]!, (long)(await _site.Get($"smr/store/log?from={status["first_log"]}"))["entries"]![0]!["index"]!);
+        Assert.Equal(
+            (long)status["first_log"]!, (long)(await _site.Get($"smr/store/log?from={status["first_log"]}"))["entries"]![0]!["index"]!);
         Assert.Equal(64, ((string)(await _site.Get("smr/store/digest"))["digest"]!).Length);
     }
 
@@ -35,7 +38,8 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
         await Polling.Until("its size is told", () => _site.Get("smr/store/status"), status => (long)status["snapshot_bytes"]! > 0);
         Assert.Equal(0, (long?)(await _site.Get("smr/store/status"))["missing_events"]);
         var events = (await _site.Get("smr/store/members"))["events"]!.AsArray();
-        Assert.Contains(events, happened => ((string)happened!["text"]!).StartsWith("A snapshot covers the log up to", StringComparison.Ordinal));
+        Assert.Contains(
+            events, happened => ((string)happened!["text"]!).StartsWith("A snapshot covers the log up to", StringComparison.Ordinal));
         Assert.Contains("choose one of n1", await Refused("snapshot?on=n9", "", HttpStatusCode.BadRequest), StringComparison.Ordinal);
     }
 
@@ -46,7 +50,10 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
         await Done("sessions", """{"window_commands":512}""");
         await Done("members", """{"prioritize":{"name":"n1","priority":2}}""");
         var status = await _site.Get("smr/store/status");
-        Assert.Equal((900, 512, 2), ((int)status["lease"]!["duration_ms"]!, (int)status["sessions"]!["window_commands"]!, (int)status["members"]![0]!["priority"]!));
+        Assert.Equal(
+            (900, 512, 2),
+            ((int)status["lease"]!["duration_ms"]!, (int)status["sessions"]!["window_commands"]!,
+                (int)status["members"]![0]!["priority"]!));
         await Done("lease", "{}");
         Assert.Null((await _site.Get("smr/store/status"))["lease"]);
     }

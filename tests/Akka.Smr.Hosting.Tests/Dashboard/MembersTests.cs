@@ -27,7 +27,9 @@ public sealed class MembersTests : IAsyncLifetime
         // A stopped learner cannot catch up, so its promotion stays pending.
         _nodes.Start("n4");
         await Polling.Until(
-            "n4 is added", () => site.Change("smr/store", "members", $$$"""{"add":{"name":"n4","address":"{{{_nodes.AddressOf("n4")}}}"}}"""), answer => answer.IsSuccessStatusCode);
+            "n4 is added", () =>
+                site.Change("smr/store", "members", $$$"""{"add":{"name":"n4","address":"{{{_nodes.AddressOf("n4")}}}"}}"""), answer =>
+                    answer.IsSuccessStatusCode);
         await _nodes.Stop("n4");
         var promotion = site.Change("smr/store", "members", """{"promote":"n4"}""");
         view = await Until(site, "n4 is to be a voter", view => Members(view).Any(member => (string?)member["becomes"] == "voter"));
@@ -43,7 +45,10 @@ public sealed class MembersTests : IAsyncLifetime
         await using var beside = await Site.Start(_nodes["n1"]);
         var refused = await beside.Change("smr/store", "transfer", "{}");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        Assert.Contains("The group has no leader. Make sure that a majority of its members are running", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains(
+            "The group has no leader. Make sure that a majority of its members are running",
+            await refused.Content.ReadAsStringAsync(),
+            StringComparison.Ordinal);
     }
 
     private static JsonObject[] Members(JsonObject view) => [.. view["members"]!.AsArray().Select(member => member!.AsObject())];

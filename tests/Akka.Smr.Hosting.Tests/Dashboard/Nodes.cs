@@ -29,7 +29,8 @@ internal sealed class Nodes : IAsyncDisposable
     public static async Task<Nodes> Bootstrap(int initialMembers, int spare = 0, string settings = "")
     {
         var nodes = new Nodes(initialMembers, spare, settings);
-        await Polling.Until("a command is done", () => Smr.Get(nodes["n1"]).Client("store").Execute<Text>(new Text("hello")), result => result.IsDone);
+        await Polling.Until(
+            "a command is done", () => Smr.Get(nodes["n1"]).Client("store").Execute<Text>(new Text("hello")), result => result.IsDone);
         return nodes;
     }
 

@@ -40,7 +40,8 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
 
     public async Task<HttpResponseMessage> Post(string path, string body, string? header = null, string? value = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body, null, "application/x-www-form-urlencoded") };
+        using var request =
+            new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body, null, "application/x-www-form-urlencoded") };
         if (header is not null)
             request.Headers.Add(header, value);
         return await Http.SendAsync(request);

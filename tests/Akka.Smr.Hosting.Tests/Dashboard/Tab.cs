@@ -30,7 +30,13 @@ internal sealed class Tab : IAsyncDisposable
     public static async Task<Tab> Open(int width = 1280, ColorScheme scheme = ColorScheme.Light)
     {
         var playwright = await Playwright.CreateAsync();
-        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = BrowserFactAttribute.Browser, Args = ["--no-sandbox", "--disable-dev-shm-usage"], Timeout = TimeoutMilliseconds });
+        var browser = await playwright.Chromium.LaunchAsync(
+            new()
+            {
+                ExecutablePath = BrowserFactAttribute.Browser,
+                Args = ["--no-sandbox", "--disable-dev-shm-usage"],
+                Timeout = TimeoutMilliseconds
+            });
         var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = scheme });
         page.SetDefaultTimeout(TimeoutMilliseconds);
         return new Tab(playwright, browser, page);

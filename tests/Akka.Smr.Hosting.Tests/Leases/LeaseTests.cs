@@ -21,7 +21,9 @@ public sealed class LeaseTests
             await hosts.Start(node, akka => akka.WithLeases(hosts.Members, hosts.FolderOf(node)));
 
         var outsider = await hosts.Start(3, akka => akka.WithLeases(hosts.Members, hosts.FolderOf(3)));
-        Assert.Equal(SmrLease.ConfigPath, new SplitBrainResolverSettings(outsider.System().Settings.Config).LeaseMajoritySettings.LeaseImplementation);
+        Assert.Equal(
+            SmrLease.ConfigPath,
+            new SplitBrainResolverSettings(outsider.System().Settings.Config).LeaseMajoritySettings.LeaseImplementation);
         var lease = LeaseProvider.Get(outsider.System()).GetLease("any", SmrLease.ConfigPath, "outsider");
         Assert.True(await lease.Acquire().WaitAsync(Polling.DefaultTimeout));
     }
@@ -42,7 +44,8 @@ public sealed class LeaseTests
 
         Assert.Equal(
             [TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3)],
-            new[] { "heartbeat-timeout", "time-to-stop", "lease-operation-timeout", "heartbeat-interval" }.Select(key => config.GetTimeSpan(key)));
+            new[] { "heartbeat-timeout", "time-to-stop", "lease-operation-timeout", "heartbeat-interval" }.Select(
+                key => config.GetTimeSpan(key)));
         Assert.Equal(typeof(SmrLease), Type.GetType(config.GetString("lease-class")));
         await host.System().Terminate();
     }
@@ -52,7 +55,10 @@ public sealed class LeaseTests
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "../../../docs/guides/coordination/leases.md"));
         var code = File.ReadAllText(Path.Combine(Folder(), "Bank.cs"));
-        Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", page, StringComparison.Ordinal);
+        Assert.Contains(
+            $"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```",
+            page,
+            StringComparison.Ordinal);
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;

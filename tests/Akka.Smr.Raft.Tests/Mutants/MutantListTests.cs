@@ -17,7 +17,8 @@ public sealed partial class MutantListTests
 
     private static string Root { get; } = FindRoot();
 
-    private static IReadOnlyList<Mutant> All { get; } = MutantList.Read(File.ReadLines(Path.Combine(Root, "tests", "mutants", MutantList.FileName)));
+    private static IReadOnlyList<Mutant> All { get; } = MutantList.Read(
+        File.ReadLines(Path.Combine(Root, "tests", "mutants", MutantList.FileName)));
 
     [Theory]
     [MemberData(nameof(Names))]

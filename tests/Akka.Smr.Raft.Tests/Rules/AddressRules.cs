@@ -18,7 +18,8 @@ public sealed class AddressRules
         var before = group[1].State.Configurations.LatestIndex;
 
         group.Change(group[1], members);
-        var sent = group.InFlight.Count(envelope => envelope.To == group[2].Identity && envelope.Body is AppendEntries { Entries.IsEmpty: false });
+        var sent = group.InFlight.Count(
+            envelope => envelope.To == group[2].Identity && envelope.Body is AppendEntries { Entries.IsEmpty: false });
         group.Settle();
 
         // The entry is sent immediately to the up-to-date follower. In a new replication session, the follower would be probed first.

@@ -64,11 +64,13 @@ public sealed class ElectionRules
         }));
         for (var term = 1; term <= 40; term++)
         {
-            var timeouts = Enumerable.Range(1, 5).Select(number => TimeoutOf(configuration, number, new Term(term), options with { Seed = (ulong)(term * number) })).ToArray();
+            var timeouts = Enumerable.Range(1, 5).Select(number =>
+                TimeoutOf(configuration, number, new Term(term), options with { Seed = (ulong)(term * number) })).ToArray();
             first.Add(Array.IndexOf(timeouts, timeouts.Min()));
             var sorted = timeouts.Order().ToArray();
             for (var i = 1; i < sorted.Length; i++)
-                Assert.True(sorted[i] - sorted[i - 1] >= part * 0.75, $"In term {term} two timeouts are {sorted[i] - sorted[i - 1]} apart.");
+                Assert.True(
+                    sorted[i] - sorted[i - 1] >= part * 0.75, $"In term {term} two timeouts are {sorted[i] - sorted[i - 1]} apart.");
         }
 
         Assert.Equal(5, first.Count);
@@ -82,14 +84,16 @@ public sealed class ElectionRules
         for (var term = 1; term <= 10; term++)
         {
             group.Inject(group[5], group[1], term, new Heartbeat(1, 0, LogIndex.Zero, 0));
-            Assert.Equal(CampaignOrder.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Order);
+            Assert.Equal(
+                CampaignOrder.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Order);
         }
     }
 
     [Fact]
     public void Member_with_the_highest_priority_is_first_in_the_campaign_order()
     {
-        var configuration = Configuration.Create(Enumerable.Range(1, 4).Select(number => new Member(TestGroup.Named(number), MemberRole.Voter, Priority: (byte)(number - 1))));
+        var configuration = Configuration.Create(
+            Enumerable.Range(1, 4).Select(number => new Member(TestGroup.Named(number), MemberRole.Voter, Priority: (byte)(number - 1))));
         for (var term = 1; term <= 10; term++)
             Assert.Equal([3, 2, 1, 0], Enumerable.Range(1, 4).Select(number => TurnOf(configuration, number, new Term(term)).Position));
     }

@@ -17,7 +17,9 @@ public sealed class IdentityRules
         var vote = new RequestVote(EntryId.Zero, false);
 
         group.Receive(new Envelope(group.Id with { Epoch = 2 }, group[1].Identity, group[2].Identity, new Term(5), vote));
-        group.Receive(new Envelope(new GroupId(new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9), 1), group[1].Identity, group[2].Identity, new Term(5), vote));
+        group.Receive(
+            new Envelope(
+                new GroupId(new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9), 1), group[1].Identity, group[2].Identity, new Term(5), vote));
 
         Assert.Equal(Term.Zero, group[2].Replica.Term);
         Assert.Equal(2, group[2].Replica.DroppedMessages);
@@ -30,7 +32,9 @@ public sealed class IdentityRules
     {
         var group = TestGroup.Of(3);
 
-        group[2].Step(Input.Received(new Envelope(group.Id, group[1].Identity, TestGroup.Named(2, 999), new Term(5), new RequestVote(EntryId.Zero, false))));
+        group[2].Step(
+            Input.Received(
+                new Envelope(group.Id, group[1].Identity, TestGroup.Named(2, 999), new Term(5), new RequestVote(EntryId.Zero, false))));
 
         Assert.Equal(Term.Zero, group[2].Replica.Term);
         Assert.Equal(1, group[2].Replica.DroppedMessages);

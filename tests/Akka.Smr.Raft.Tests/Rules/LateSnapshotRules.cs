@@ -17,7 +17,13 @@ public sealed class LateSnapshotRules
     public void Snapshot_below_the_compacted_prefix_is_only_acknowledged()
     {
         var group = TestGroup.WithLeader(3, Small);
-        var old = group.BootstrapSnapshot with { Id = new EntryId(new LogIndex(2), new Term(1)), Creator = group[1].Identity.Storage, Length = 1, Digest = 1 };
+        var old = group.BootstrapSnapshot with
+        {
+            Id = new EntryId(new LogIndex(2), new Term(1)),
+            Creator = group[1].Identity.Storage,
+            Length = 1,
+            Digest = 1
+        };
         for (var i = 0; i < 5; i++)
             group.Propose(group[1], "x");
         group.Settle();

@@ -33,7 +33,8 @@ public sealed class LearnerRules
     public void Learner_does_not_count_for_any_quorum()
     {
         var group = new TestGroup(Configuration.Create(
-            [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner)]));
+            [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter),
+                new(TestGroup.Named(3), MemberRole.Learner)]));
         group.StartAll();
         group.Elect(1);
         group.Isolate(group[2]);
@@ -102,7 +103,8 @@ public sealed class LearnerRules
         Assert.Equal("1:voter 2:voter 3:voter 4:learner changing", group[1].Replica.Configuration!.ToString());
         group.RunUntil(() => learner.State.Own is { IsVoter: true } && group[1].Replica.Configuration is { IsJoint: false });
 
-        Assert.Equal([ChangeOutcome.Abandoned, ChangeOutcome.Succeeded], group[1].EffectsOf(EffectKind.ChangeDone).Select(done => done.Outcome));
+        Assert.Equal(
+            [ChangeOutcome.Abandoned, ChangeOutcome.Succeeded], group[1].EffectsOf(EffectKind.ChangeDone).Select(done => done.Outcome));
         Assert.Equal("1:voter 2:voter 4:voter", group[1].Replica.Configuration!.ToString());
     }
 
@@ -139,7 +141,9 @@ public sealed class LearnerRules
         Assert.True(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2, 4, 5)), waiting));
         Assert.True(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 4)), waiting));
         Assert.False(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2)), waiting));
-        Assert.False(MembershipChange.Includes(current, new MembershipIntent([.. Voters(1, 2), new Member(TestGroup.Named(4), MemberRole.Learner)]), waiting));
+        Assert.False(
+            MembershipChange.Includes(
+                current, new MembershipIntent([.. Voters(1, 2), new Member(TestGroup.Named(4), MemberRole.Learner)]), waiting));
         Assert.False(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2, 3, 4)), waiting));
     }
 

@@ -176,7 +176,9 @@ public sealed class LeaseRules
         var options = new RaftOptions();
         var lease = new LeaseTerms(TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(1));
 
-        Assert.True(Election.ElectionTimeout.Of(options, new Election.CampaignOrder(0, 3, 0), new MemberId(1), new Term(1), 0, lease) >= lease.Duration);
+        Assert.True(
+            Election.ElectionTimeout.Of(
+                options, new Election.CampaignOrder(0, 3, 0), new MemberId(1), new Term(1), 0, lease) >= lease.Duration);
     }
 
     [Fact]

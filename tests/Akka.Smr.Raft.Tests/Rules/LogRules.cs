@@ -26,7 +26,8 @@ public sealed class LogRules
                     for (var count = random.Next(40); count > 0; count--)
                     {
                         term += random.Next(30) == 0 ? 1 : 0;
-                        var entry = new Entry(new EntryId(log.Last.Index.Next, new Term(term)), EntryKind.Command, step, 0, new byte[random.Next(5)]);
+                        var entry = new Entry(
+                            new EntryId(log.Last.Index.Next, new Term(term)), EntryKind.Command, step, 0, new byte[random.Next(5)]);
                         log.Append(entry);
                         list.Add(entry);
                     }
@@ -44,7 +45,11 @@ public sealed class LogRules
                     list.RemoveAll(entry => entry.Index <= upTo);
                     break;
                 case 6 when log.Count > 0:
-                    var slice = log.Slice(new LogIndex(log.Base.Index.Value + 1 + random.NextInt64(log.Count)), log.Last.Index, random.Next(1, 2000), long.MaxValue);
+                    var slice = log.Slice(
+                        new LogIndex(log.Base.Index.Value + 1 + random.NextInt64(log.Count)),
+                        log.Last.Index,
+                        random.Next(1, 2000),
+                        long.MaxValue);
                     kept.Add((slice, slice.ToArray()));
                     break;
                 case 7:
@@ -105,7 +110,9 @@ public sealed class LogRules
 
         var read = EntryCodec.TryRead(bytes, out var consumed)!;
         Assert.Equal(EntryCodec.SizeOf(entry), consumed);
-        Assert.Equal((entry.Id, entry.Kind, entry.ClusterTimeTicks, entry.UtcTicks, entry.Hash), (read.Id, read.Kind, read.ClusterTimeTicks, read.UtcTicks, read.Hash));
+        Assert.Equal(
+            (entry.Id, entry.Kind, entry.ClusterTimeTicks, entry.UtcTicks, entry.Hash),
+            (read.Id, read.Kind, read.ClusterTimeTicks, read.UtcTicks, read.Hash));
         Assert.Equal(entry.Payload.ToArray(), read.Payload.ToArray());
         for (var place = 0; place < consumed; place++)
         {

@@ -82,7 +82,8 @@ public sealed class MembershipRules
         var group = new TestGroup(Configuration.Create(
             [
                 new(TestGroup.Named(1), MemberRole.Voter | MemberRole.OutgoingVoter), new(TestGroup.Named(2), MemberRole.OutgoingVoter),
-                new(TestGroup.Named(3), MemberRole.OutgoingVoter), new(TestGroup.Named(4), MemberRole.Voter), new(TestGroup.Named(5), MemberRole.Voter),
+                new(TestGroup.Named(3), MemberRole.OutgoingVoter), new(TestGroup.Named(4), MemberRole.Voter),
+                new(TestGroup.Named(5), MemberRole.Voter),
             ],
             intent: intent));
         group.StartAll();
@@ -159,7 +160,11 @@ public sealed class MembershipRules
     public void A_demoted_voter_becomes_a_learner_on_leaving_joint()
     {
         var group = TestGroup.WithLeader(3);
-        group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner));
+        group.Change(
+            group[1],
+            new(TestGroup.Named(1), MemberRole.Voter),
+            new(TestGroup.Named(2), MemberRole.Voter),
+            new(TestGroup.Named(3), MemberRole.Learner));
         Assert.Equal("1:both 2:both 3:old changing", group[1].Replica.Configuration!.ToString());
 
         group.Settle();
@@ -246,7 +251,11 @@ public sealed class MembershipRules
         group.Run(TimeSpan.FromSeconds(1));
         Assert.Empty(wiped.Commands);
 
-        group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(wiped.Identity, MemberRole.Voter));
+        group.Change(
+            group[1],
+            new(TestGroup.Named(1), MemberRole.Voter),
+            new(TestGroup.Named(2), MemberRole.Voter),
+            new(wiped.Identity, MemberRole.Voter));
         group.RunUntil(() => wiped.State.Own is { IsVoter: true } && wiped.Replica.Configuration is { IsJoint: false });
 
         Assert.Equal(["a"], wiped.Commands);
@@ -267,8 +276,13 @@ public sealed class MembershipRules
     [Fact]
     public void Configuration_round_trips_and_truncated_input_is_rejected()
     {
-        var intent = new MembershipIntent([new Member(TestGroup.Named(5), MemberRole.Learner, MemberKind.Witness, 2, "somewhere")], new LeaseTerms(TimeSpan.FromSeconds(1), TimeSpan.Zero));
-        var configuration = Configuration.Create([new Member(TestGroup.Named(1), MemberRole.Voter, Address: "here"), new Member(TestGroup.Named(2), MemberRole.OutgoingVoter)], intent.Lease, intent);
+        var intent = new MembershipIntent(
+            [new Member(TestGroup.Named(5), MemberRole.Learner, MemberKind.Witness, 2, "somewhere")],
+            new LeaseTerms(TimeSpan.FromSeconds(1), TimeSpan.Zero));
+        var configuration = Configuration.Create(
+            [new Member(TestGroup.Named(1), MemberRole.Voter, Address: "here"), new Member(TestGroup.Named(2), MemberRole.OutgoingVoter)],
+            intent.Lease,
+            intent);
         var bytes = ConfigurationCodec.Encode(configuration);
 
         var read = ConfigurationCodec.TryDecode(bytes)!;

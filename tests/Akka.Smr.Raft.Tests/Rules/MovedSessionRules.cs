@@ -10,7 +10,8 @@ namespace Akka.Smr.Raft.Tests.Rules;
 public sealed class MovedSessionRules
 {
     // There is room for two replies.
-    private static readonly SessionOptions Options = new() { ExpireAfter = TimeSpan.FromTicks(100), MaxReplyBytes = 300, MaxExpiredNames = 4 };
+    private static readonly SessionOptions Options =
+        new() { ExpireAfter = TimeSpan.FromTicks(100), MaxReplyBytes = 300, MaxExpiredNames = 4 };
 
     private readonly SessionTable _from = new(Options);
     private readonly SessionTable _to = new(Options);
@@ -99,7 +100,8 @@ public sealed class MovedSessionRules
 
     private static bool IsMoved(ReadOnlySpan<byte> name) => name.StartsWith("goes"u8);
 
-    private static SessionCommand Command(string name, long sequence, long lowWater = 0) => new(0, Encoding.UTF8.GetBytes(name), sequence, lowWater, default);
+    private static SessionCommand Command(string name, long sequence, long lowWater = 0) =>
+        new(0, Encoding.UTF8.GetBytes(name), sequence, lowWater, default);
 
     private ReadOnlySpan<byte> Export(UInt128 mark = default)
     {

@@ -9,7 +9,8 @@ namespace Akka.Smr.Raft.Tests.Rules;
 /// <summary>Everything that can grow has a limit. Beyond the limit, commands are refused and are guaranteed not to run.</summary>
 public sealed class OverloadRules
 {
-    private static readonly RaftOptions Bounded = new() { MaxLogBytes = 1000, SnapshotAfterBytes = 900, MaxUncommittedBytes = 1000, TrailingEntries = 0 };
+    private static readonly RaftOptions Bounded =
+        new() { MaxLogBytes = 1000, SnapshotAfterBytes = 900, MaxUncommittedBytes = 1000, TrailingEntries = 0 };
 
     [Fact]
     public void Uncommitted_entries_are_bounded()
@@ -159,7 +160,8 @@ public sealed class OverloadRules
         var group = TestGroup.WithLeader(1, new RaftOptions { MaxCommandBytes = 10 });
         var proposals = new[]
         {
-            new Proposal(1, EntryKind.Command, new byte[5]), new Proposal(2, EntryKind.Command, new byte[11]), new Proposal(3, EntryKind.Command, new byte[5]),
+            new Proposal(1, EntryKind.Command, new byte[5]), new Proposal(2, EntryKind.Command, new byte[11]),
+            new Proposal(3, EntryKind.Command, new byte[5]),
         };
 
         group[1].Step(Input.Proposed(proposals));
@@ -175,7 +177,8 @@ public sealed class OverloadRules
     {
         var group = TestGroup.WithLeader(1);
 
-        group[1].Step(Input.Proposed(new[] { new Proposal(1, EntryKind.Configuration, new byte[5]), new Proposal(2, EntryKind.Noop, default) }));
+        group[1].Step(
+            Input.Proposed(new[] { new Proposal(1, EntryKind.Configuration, new byte[5]), new Proposal(2, EntryKind.Noop, default) }));
 
         Assert.All(group[1].EffectsOf(EffectKind.Refused), refused => Assert.Equal(RefusalReason.Invalid, refused.Reason));
         Assert.Equal(2, group[1].EffectsOf(EffectKind.Refused).Count());
@@ -206,7 +209,9 @@ public sealed class OverloadRules
 
         group[2].FinishAllWrites();
 
-        Assert.Equal(Enumerable.Range(9, 32).Select(round => (long)round), group[2].SentTo<HeartbeatResponse>(group[1]).Select(answer => answer.Round));
+        Assert.Equal(
+            Enumerable.Range(9, 32).Select(round => (long)round),
+            group[2].SentTo<HeartbeatResponse>(group[1]).Select(answer => answer.Round));
     }
 
     [Fact]
@@ -219,10 +224,13 @@ public sealed class OverloadRules
     [Fact]
     public void Every_limit_is_checked()
     {
-        foreach (var property in typeof(RaftOptions).GetProperties().Where(property => property.CanWrite && property.Name != nameof(RaftOptions.Seed)))
+        foreach (var property in typeof(RaftOptions).GetProperties().Where(
+            property => property.CanWrite && property.Name != nameof(RaftOptions.Seed)))
         {
             var options = new RaftOptions() with { };
-            property.SetValue(options, property.PropertyType == typeof(TimeSpan) ? TimeSpan.FromTicks(-1) : Convert.ChangeType(-1, property.PropertyType, null));
+            property.SetValue(
+                options,
+                property.PropertyType == typeof(TimeSpan) ? TimeSpan.FromTicks(-1) : Convert.ChangeType(-1, property.PropertyType, null));
             var failure = Assert.ThrowsAny<ArgumentException>(options.Validate);
             Assert.NotNull(failure.ParamName);
         }

@@ -17,9 +17,11 @@ public sealed class PurityRules
         foreach (var member in group.Members)
         {
             var clone = member.Replica.Clone();
-            var message = new Envelope(group.Id, group[2].Identity, member.Identity, new Term(1), new AppendResponse(1, true, new LogIndex(1), EntryId.Zero));
+            var message = new Envelope(
+                group.Id, group[2].Identity, member.Identity, new Term(1), new AppendResponse(1, true, new LogIndex(1), EntryId.Zero));
             var after = new Instant(group.Now.Monotonic + TimeSpan.FromSeconds(1));
-            var expected = member.Replica.Step(Input.Received(message), after).ToArray().Concat(member.Replica.Step(Input.TimerFired(), after).ToArray());
+            var expected = member.Replica.Step(Input.Received(message), after).ToArray().Concat(
+                member.Replica.Step(Input.TimerFired(), after).ToArray());
             var found = clone.Step(Input.Received(message), after).ToArray().Concat(clone.Step(Input.TimerFired(), after).ToArray());
 
             Assert.Equal(expected.Select(effect => effect.ToString()), found.Select(effect => effect.ToString()));
@@ -80,7 +82,9 @@ public sealed class PurityRules
                     body = new InstallSnapshot(1, group.BootstrapSnapshot);
 
                 // A leader never receives messages from another leader of its own term. Everything else is handled.
-                var term = role == RoleKind.Leader && body is AppendEntries or Heartbeat or InstallSnapshot ? 9 : group[1].Replica.Term.Value;
+                var term = role == RoleKind.Leader && body is AppendEntries or Heartbeat or InstallSnapshot
+                    ? 9
+                    : group[1].Replica.Term.Value;
                 group.Inject(group[2], group[1], term, body);
 
                 Assert.NotEqual(RoleKind.Halted, group[1].Replica.Role);

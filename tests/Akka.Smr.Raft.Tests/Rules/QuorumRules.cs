@@ -31,7 +31,8 @@ public sealed class QuorumRules
         var quorum = new Quorum(Configuration.Create(
             [
                 new(TestGroup.Named(1), MemberRole.OutgoingVoter), new(TestGroup.Named(2), MemberRole.OutgoingVoter),
-                new(TestGroup.Named(3), MemberRole.Voter), new(TestGroup.Named(4), MemberRole.Voter), new(TestGroup.Named(5), MemberRole.Learner),
+                new(TestGroup.Named(3), MemberRole.Voter), new(TestGroup.Named(4), MemberRole.Voter),
+                new(TestGroup.Named(5), MemberRole.Learner),
             ]));
 
         Assert.Equal(3, quorum.Reached([7, 9, 3, 8, 100]));

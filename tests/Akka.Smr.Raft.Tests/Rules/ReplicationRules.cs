@@ -323,8 +323,11 @@ public sealed class ReplicationRules
         var second = group.Propose(group[1], "b");
         group.Settle();
 
-        Assert.Equal([first, second], group[1].EffectsOf(EffectKind.Apply).SelectMany(apply => apply.Waiters.ToArray()).Where(waiter => waiter != 0));
-        Assert.All(group[1].EffectsOf(EffectKind.Apply), apply => Assert.True(apply.Waiters.IsEmpty || apply.Waiters.Length == apply.Entries.Length));
+        Assert.Equal(
+            [first, second],
+            group[1].EffectsOf(EffectKind.Apply).SelectMany(apply => apply.Waiters.ToArray()).Where(waiter => waiter != 0));
+        Assert.All(group[1].EffectsOf(EffectKind.Apply), apply =>
+            Assert.True(apply.Waiters.IsEmpty || apply.Waiters.Length == apply.Entries.Length));
         Assert.All(group[2].EffectsOf(EffectKind.Apply), apply => Assert.True(apply.Waiters.IsEmpty));
 
         // A new leader has its own waiter ids, and the entries that it inherits have no waiters.

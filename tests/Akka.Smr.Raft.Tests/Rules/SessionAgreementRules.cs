@@ -135,7 +135,8 @@ public sealed class SessionAgreementRules
     private static Effect Change(TestGroup group, SessionOptions sessions)
     {
         group.ClearRecorded();
-        group[1].Step(Input.ChangeRequested(1, new MembershipIntent(group[1].Replica.Configuration!.Members.ToArray()) { Sessions = sessions }));
+        group[1].Step(
+            Input.ChangeRequested(1, new MembershipIntent(group[1].Replica.Configuration!.Members.ToArray()) { Sessions = sessions }));
         group.Settle();
         return Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone));
     }
@@ -148,13 +149,15 @@ public sealed class SessionAgreementRules
         var beat = (Heartbeat)group[1].Sent.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
         group.Lose(envelope => envelope.To == group[id].Identity && envelope.Body is Heartbeat);
         group.Settle();
-        group.Inject(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
+        group.Inject(
+            group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
         group.Settle();
     }
 
     private static byte[] Written(Configuration configuration)
     {
-        var entry = new Entry(new EntryId(new LogIndex(1), new Term(1)), EntryKind.Configuration, 0, 0, ConfigurationCodec.Encode(configuration));
+        var entry = new Entry(
+            new EntryId(new LogIndex(1), new Term(1)), EntryKind.Configuration, 0, 0, ConfigurationCodec.Encode(configuration));
         var bytes = new byte[EntryCodec.SizeOf(entry)];
         EntryCodec.Write(entry, bytes);
         return bytes;

@@ -34,7 +34,8 @@ public sealed class SessionReplyRules
         Run(table, 1, 4, 10);
 
         Assert.Equal(
-            [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Execute, SessionVerdict.Replay, SessionVerdict.Replay, SessionVerdict.Execute],
+            [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Execute, SessionVerdict.Replay,
+                SessionVerdict.Replay, SessionVerdict.Execute],
             Enumerable.Range(1, 6).Select(sequence => Evaluate(table, 1, sequence)));
 
         // The same holds in the middle of a session, and for replies that are as large as the limit or larger.
@@ -43,13 +44,16 @@ public sealed class SessionReplyRules
         Run(table, 1, 7, Options.MaxReplyBytes - Overhead);
         Assert.Equal(Options.MaxReplyBytes, table.ReplyBytes);
         Assert.Equal(
-            [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Replay],
+            [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten,
+                SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Replay],
             Enumerable.Range(1, 7).Select(sequence => Evaluate(table, 1, sequence)));
 
         // Eviction does not affect the window.
         Assert.Equal(SessionVerdict.OutsideWindow, Evaluate(table, 1, 9));
         Assert.Equal(SessionVerdict.Execute, Evaluate(table, 1, 9, lowWater: 2));
-        Assert.Equal([SessionVerdict.Stale, SessionVerdict.Stale, SessionVerdict.Forgotten], Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
+        Assert.Equal(
+            [SessionVerdict.Stale, SessionVerdict.Stale, SessionVerdict.Forgotten],
+            Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
     }
 
     [Fact]
@@ -64,7 +68,8 @@ public sealed class SessionReplyRules
         Run(table, 3, 1, 10);
 
         Assert.Equal(
-            [SessionVerdict.Replay, SessionVerdict.Forgotten, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(session => Evaluate(table, session, 1)));
+            [SessionVerdict.Replay, SessionVerdict.Forgotten, SessionVerdict.Replay],
+            Enumerable.Range(1, 3).Select(session => Evaluate(table, session, 1)));
     }
 
     [Fact]
@@ -115,7 +120,8 @@ public sealed class SessionReplyRules
         {
             Run(one, 1, 2, 10);
             Assert.Equal(
-                [SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.FailureForgotten], Enumerable.Range(1, 3).Select(sequence => Evaluate(one, 2, sequence)));
+                [SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.FailureForgotten],
+                Enumerable.Range(1, 3).Select(sequence => Evaluate(one, 2, sequence)));
             Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Evaluate(one, 1, 1), Evaluate(one, 1, 2)]);
         }
 
@@ -176,7 +182,8 @@ public sealed class SessionReplyRules
         }
 
         Assert.Equal(
-            [SessionVerdict.Execute, SessionVerdict.Replay, SessionVerdict.Stale, SessionVerdict.OutsideWindow, SessionVerdict.Forgotten, SessionVerdict.FailureForgotten],
+            [SessionVerdict.Execute, SessionVerdict.Replay, SessionVerdict.Stale, SessionVerdict.OutsideWindow, SessionVerdict.Forgotten,
+                SessionVerdict.FailureForgotten],
             met.Order());
 
         void RecordAny(in SessionCommand command)
@@ -199,7 +206,9 @@ public sealed class SessionReplyRules
             Run(table, 1, 1, 1800);
             Run(table, 1, 2, words, hasFailed: true);
             Run(table, 1, 3, words, hasFailed: true);
-            Assert.Equal([SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
+            Assert.Equal(
+                [SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.Replay],
+                Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
             Assert.Equal(2 * 4096, table.ReplyBytes);
         }
     }

@@ -247,11 +247,13 @@ public sealed class SessionRules
         table.Record(Command(5, 3), new byte[100], hasFailed: true);
         table.Judge(Command(5, 2), new LogIndex(7), 7, out _);
         table.Record(Command(5, 2), new byte[] { 9 });
-        const string session = "0500000000000000" + "0000000000000000" + "0100000000000000" + "0700000000000000" + "0200000000000000" + "0002";
+        const string session = "0500000000000000" + "0000000000000000" + "0100000000000000" + "0700000000000000" + "0200000000000000"
+            + "0002";
         const string reply = "0500000000000000" + "0200000000000000" + "01" + "0100000000000000" + "09";
         const string name = "34306D553073A05AE91BABC6CC948008";
 
-        Assert.Equal("03" + "0100000000000000" + session + "0100000000000000" + reply + "0100000000000000" + name, Convert.ToHexString(Save(table)));
+        Assert.Equal(
+            "03" + "0100000000000000" + session + "0100000000000000" + reply + "0100000000000000" + name, Convert.ToHexString(Save(table)));
     }
 
     [Fact]
@@ -290,7 +292,9 @@ public sealed class SessionRules
         return writer.WrittenSpan.ToArray();
     }
 
-    private static SessionCommand Command(long session, long sequence, long lowWater = 0) => new(session, default, sequence, lowWater, default);
+    private static SessionCommand Command(long session, long sequence, long lowWater = 0) =>
+        new(session, default, sequence, lowWater, default);
 
-    private static SessionCommand Named(string name, long sequence) => new(0, System.Text.Encoding.UTF8.GetBytes(name), sequence, 0, default);
+    private static SessionCommand Named(string name, long sequence) =>
+        new(0, System.Text.Encoding.UTF8.GetBytes(name), sequence, 0, default);
 }

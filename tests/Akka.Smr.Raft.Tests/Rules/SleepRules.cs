@@ -313,7 +313,8 @@ public sealed class SleepRules
     public void Group_with_a_witness_quiesces()
     {
         var founders = TestGroup.Voters(2).Members.ToArray();
-        var group = new TestGroup(Configuration.Create([.. founders, new Member(TestGroup.Named(3), MemberRole.Voter, MemberKind.Witness)]), Sleepy);
+        var group = new TestGroup(
+            Configuration.Create([.. founders, new Member(TestGroup.Named(3), MemberRole.Voter, MemberKind.Witness)]), Sleepy);
         group.StartAll();
         group.Elect(1);
         group.Propose(group[1], "a");

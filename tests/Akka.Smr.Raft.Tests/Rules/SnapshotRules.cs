@@ -332,7 +332,8 @@ public sealed class SnapshotRules
         FinishSnapshot(single[1]);
         Assert.Equal(new LogIndex(4), single[1].State.Log.Base.Index);
 
-        single[1].Step(Input.SnapshotSendEnded(new MemberId(2), single[1].EffectsOf(EffectKind.SendSnapshot).First().Snapshot.Transfer, false));
+        single[1].Step(
+            Input.SnapshotSendEnded(new MemberId(2), single[1].EffectsOf(EffectKind.SendSnapshot).First().Snapshot.Transfer, false));
         Assert.Null(single[1].State.PinnedAt);
     }
 
@@ -362,5 +363,12 @@ public sealed class SnapshotRules
     }
 
     private static SnapshotMeta Offer(TestGroup group, long index, long term) =>
-        group.BootstrapSnapshot with { Id = StorageRules.Id(index, term), Creator = new StorageId(55), Length = 7, Digest = 99, ClusterTimeTicks = index };
+        group.BootstrapSnapshot with
+        {
+            Id = StorageRules.Id(index, term),
+            Creator = new StorageId(55),
+            Length = 7,
+            Digest = 99,
+            ClusterTimeTicks = index
+        };
 }

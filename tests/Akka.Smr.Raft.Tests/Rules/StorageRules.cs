@@ -231,9 +231,11 @@ public sealed class StorageRules
 
     internal static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 
-    internal static void Append(TestGroup group, TestMember leader, long term, EntryId previous, params (long Index, long Term)[] entries) =>
+    internal static void Append(
+        TestGroup group, TestMember leader, long term, EntryId previous, params (long Index, long Term)[] entries) =>
         group.Inject(leader, group[2], term, new AppendEntries(1, previous, LogIndex.Zero, Entries(entries)));
 
     internal static Entry[] Entries(params (long Index, long Term)[] entries) =>
-        [.. entries.Select(entry => new Entry(Id(entry.Index, entry.Term), EntryKind.Command, entry.Index, 0, new byte[] { (byte)entry.Term }))];
+        [.. entries.Select(
+            entry => new Entry(Id(entry.Index, entry.Term), EntryKind.Command, entry.Index, 0, new byte[] { (byte)entry.Term }))];
 }

@@ -38,7 +38,9 @@ public sealed class VersionRules
         group.Isolate(group[3]);
         group.Elect(1);
         Assert.Null(group[1].Replica.CommonVersion);
-        Assert.Equal((EntryCodec.Version, 0), (group[1].Replica.VersionReadBy(group[2].Identity), group[1].Replica.VersionReadBy(group[3].Identity)));
+        Assert.Equal(
+            (EntryCodec.Version, 0),
+            (group[1].Replica.VersionReadBy(group[2].Identity), group[1].Replica.VersionReadBy(group[3].Identity)));
         Assert.Null(group[2].Replica.CommonVersion);
 
         group.Heal();
@@ -99,7 +101,8 @@ public sealed class VersionRules
         var group = TestGroup.WithLeader(3);
         group.Isolate(group[1]);
         group.Elect(2);
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).EffectsOf(EffectKind.Refused)).Reason);
+        Assert.Equal(
+            RefusalReason.Invalid, Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).EffectsOf(EffectKind.Refused)).Reason);
 
         group.Run(group.Options.ElectionTimeoutMin);
         Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).EffectsOf(EffectKind.Admitted));
@@ -126,7 +129,9 @@ public sealed class VersionRules
         group.Isolate(group[3]);
         group.Run(group.Options.ElectionTimeoutMin);
 
-        Assert.Equal((EntryCodec.Version, 0), (group[1].Replica.VersionReadBy(group[2].Identity), group[1].Replica.VersionReadBy(group[3].Identity)));
+        Assert.Equal(
+            (EntryCodec.Version, 0),
+            (group[1].Replica.VersionReadBy(group[2].Identity), group[1].Replica.VersionReadBy(group[3].Identity)));
     }
 
     private static byte[] Written(Entry entry)
@@ -154,7 +159,8 @@ public sealed class VersionRules
         group.Advance(group.Options.HeartbeatInterval);
         group[1].FireTimer();
         var beat = (Heartbeat)group[1].Sent.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
-        group.Inject(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
+        group.Inject(
+            group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
         group.Lose(_ => true);
     }
 }

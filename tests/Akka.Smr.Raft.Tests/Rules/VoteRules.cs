@@ -248,7 +248,8 @@ public sealed class VoteRules
     public void Votes_count_only_from_configured_voters_with_a_matching_storage_id()
     {
         var configuration = Configuration.Create(
-            [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner)]);
+            [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter),
+                new(TestGroup.Named(3), MemberRole.Learner)]);
         var group = new TestGroup(configuration);
         group.StartAll();
         var wiped = group.AddBlank(TestGroup.Named(2, 999));

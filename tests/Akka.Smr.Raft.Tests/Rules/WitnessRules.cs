@@ -188,7 +188,11 @@ public sealed class WitnessRules
     {
         var group = Group();
 
-        group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Voter));
+        group.Change(
+            group[1],
+            new(TestGroup.Named(1), MemberRole.Voter),
+            new(TestGroup.Named(2), MemberRole.Voter),
+            new(TestGroup.Named(3), MemberRole.Voter));
 
         Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Reason);
     }
@@ -197,7 +201,8 @@ public sealed class WitnessRules
     private static TestGroup Group(RaftOptions? options = null, int data = 2)
     {
         var members = Enumerable.Range(1, data).Select(number => new Member(TestGroup.Named(number), MemberRole.Voter));
-        var group = new TestGroup(Configuration.Create(members.Append(new(TestGroup.Named(data + 1), MemberRole.Voter, MemberKind.Witness))), options);
+        var group = new TestGroup(
+            Configuration.Create(members.Append(new(TestGroup.Named(data + 1), MemberRole.Voter, MemberKind.Witness))), options);
         group.StartAll();
         group.Elect(1);
         return group;

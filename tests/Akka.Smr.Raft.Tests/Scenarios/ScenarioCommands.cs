@@ -16,7 +16,8 @@ internal static class ScenarioCommands
         group.IsQuiet = command.Verb == "quiet";
         if (group.IsQuiet)
             command = new ScenarioCommand(line["quiet ".Length..]);
-        if (!Ask(group, command) && !ScenarioSetup.Run(group, command) && !ScenarioWorld.Run(group, command) && !ScenarioViews.Run(group, command)
+        if (!Ask(group, command) && !ScenarioSetup.Run(group, command) && !ScenarioWorld.Run(group, command)
+            && !ScenarioViews.Run(group, command)
             && !group.Sessions.Run(group, command))
             throw new InvalidDataException($"Nobody knows the command '{line}'.");
         command.RequireUsed();
@@ -49,7 +50,8 @@ internal static class ScenarioCommands
             case "hint":
                 var (member, peer) = (group[command.Word()], command.Word());
                 var kind = Enum.Parse<PeerHintKind>(command.Word(), ignoreCase: true);
-                group.Step(member, Input.PeerHint(ScenarioGroup.FirstIdentity(peer).Member, kind), $"{member.Name} hears that {peer} is {kind}");
+                group.Step(
+                    member, Input.PeerHint(ScenarioGroup.FirstIdentity(peer).Member, kind), $"{member.Name} hears that {peer} is {kind}");
                 return true;
             default:
                 return false;
@@ -58,8 +60,12 @@ internal static class ScenarioCommands
 
     private static void Propose(ScenarioGroup group, ScenarioMember member, ScenarioCommand command)
     {
-        var proposals = command.Words().Select(word => new Proposal(group.NextWaiter(), EntryKind.Command, Encoding.UTF8.GetBytes(word))).ToArray();
-        group.Step(member, Input.Proposed(proposals), $"{member.Name} is asked for commands [{string.Join(' ', proposals.Select(one => one.Waiter))}]");
+        var proposals = command.Words().Select(word => new Proposal(group.NextWaiter(), EntryKind.Command, Encoding.UTF8.GetBytes(word)))
+            .ToArray();
+        group.Step(
+            member,
+            Input.Proposed(proposals),
+            $"{member.Name} is asked for commands [{string.Join(' ', proposals.Select(one => one.Waiter))}]");
     }
 
     private static void Change(ScenarioGroup group, ScenarioMember member, ScenarioCommand command)
@@ -68,6 +74,9 @@ internal static class ScenarioCommands
         var voters = command.Names("voters").Select(name => ScenarioSetup.MemberEntry(group, name, MemberRole.Voter));
         var learners = command.Names("learners").Select(name => ScenarioSetup.MemberEntry(group, name, MemberRole.Learner));
         var lease = ScenarioSetup.Lease(command);
-        group.Step(member, Input.ChangeRequested(waiter, new MembershipIntent([.. voters, .. learners], lease)), $"{member.Name} is asked for change {waiter}");
+        group.Step(
+            member,
+            Input.ChangeRequested(waiter, new MembershipIntent([.. voters, .. learners], lease)),
+            $"{member.Name} is asked for change {waiter}");
     }
 }

@@ -42,7 +42,9 @@ internal sealed class ScenarioDisk(StorageId id, SnapshotMeta? founding)
 
     /// <summary>Returns the content of a snapshot. The bootstrap snapshot is empty.</summary>
     public string Content(SnapshotMeta snapshot) =>
-        snapshot.Length == 0 ? "" : _snapshots.TryGetValue(snapshot.Transfer, out var content) ? content : throw new InvalidOperationException($"There is no {snapshot} here.");
+        snapshot.Length == 0 ? "" : _snapshots.TryGetValue(snapshot.Transfer, out var content)
+            ? content
+            : throw new InvalidOperationException($"There is no {snapshot} here.");
 
     public RecoveredState Recover()
     {

@@ -35,7 +35,8 @@ internal sealed class ScenarioGroup
     /// <summary>Messages that a command has saved for replay.</summary>
     public Dictionary<string, Envelope> SavedMessages { get; } = [];
 
-    public ScenarioMember this[string name] => _members.TryGetValue(name, out var member) ? member : throw new InvalidDataException($"There is no member {name}.");
+    public ScenarioMember this[string name] =>
+        _members.TryGetValue(name, out var member) ? member : throw new InvalidDataException($"There is no member {name}.");
 
     public long NextWaiter() => ++_waiters;
 
@@ -144,7 +145,8 @@ internal sealed class ScenarioGroup
 
     public void Heal() => _cuts.Clear();
 
-    private bool IsCut(Envelope envelope) => _cuts.Contains((ScenarioText.NameOf(envelope.From.Member), ScenarioText.NameOf(envelope.To.Member)));
+    private bool IsCut(Envelope envelope) =>
+        _cuts.Contains((ScenarioText.NameOf(envelope.From.Member), ScenarioText.NameOf(envelope.To.Member)));
 
     /// <summary>Returns the recipient of a snapshot if it is staging exactly that snapshot.</summary>
     public ScenarioMember? ReceiverOf(Identity to, SnapshotMeta meta) =>

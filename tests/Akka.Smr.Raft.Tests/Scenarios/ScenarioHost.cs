@@ -128,7 +128,10 @@ internal static class ScenarioHost
             group.Step(target, Input.SnapshotStaged(meta.Transfer), $"{target.Name} has staged {meta}");
         }
 
-        group.Step(sender, Input.SnapshotSendEnded(to.Member, meta.Transfer, arrives), $"{sender.Name} has {(arrives ? "sent" : "given up sending")} {meta} to {receiver}");
+        group.Step(
+            sender,
+            Input.SnapshotSendEnded(to.Member, meta.Transfer, arrives),
+            $"{sender.Name} has {(arrives ? "sent" : "given up sending")} {meta} to {receiver}");
         return true;
     }
 

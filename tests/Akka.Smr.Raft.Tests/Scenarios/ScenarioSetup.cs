@@ -18,7 +18,8 @@ internal static class ScenarioSetup
                 return true;
             case "join":
                 // A process with an empty disk that belongs to no group yet.
-                var member = group.Add(command.Word(), command.TryConsume("witness") ? MemberKind.Witness : MemberKind.Full, founding: null);
+                var member = group.Add(
+                    command.Word(), command.TryConsume("witness") ? MemberKind.Witness : MemberKind.Full, founding: null);
                 group.Start(member);
                 return true;
             case "write":
@@ -65,7 +66,11 @@ internal static class ScenarioSetup
         foreach (var (name, at) in names.Select((name, at) => (name, at)))
         {
             var kind = witnesses.Contains(name) ? MemberKind.Witness : MemberKind.Full;
-            lines.Add(MemberEntry(group, priorities.GetValueOrDefault(name, name), at < voters ? MemberRole.Voter : MemberRole.Learner) with { Kind = kind });
+            lines.Add(
+                MemberEntry(group, priorities.GetValueOrDefault(name, name), at < voters
+                    ? MemberRole.Voter
+                    : MemberRole.Learner) with
+                { Kind = kind });
         }
 
         var founding = SnapshotMeta.Founding(group.Id, Configuration.Create(lines, Lease(command)));
@@ -83,7 +88,8 @@ internal static class ScenarioSetup
         var member = group[command.Word()];
         var terms = command.Words().Select(term => long.Parse(term, CultureInfo.InvariantCulture)).ToArray();
         var entries = terms.Select((term, at) => new Entry(
-            new EntryId(new LogIndex(at + 1), new Term(term)), EntryKind.Command, 0, 0, System.Text.Encoding.UTF8.GetBytes($"x{at + 1}.{term}"))).ToArray();
+            new EntryId(new LogIndex(at + 1), new Term(term)), EntryKind.Command, 0, 0,
+            System.Text.Encoding.UTF8.GetBytes($"x{at + 1}.{term}"))).ToArray();
         var hard = new HardState(new Term(command.Number("term", (int)terms.Last())), Identity.None);
         member.Disk.Begin(new StorageRecord(1, hard, null, null, entries));
         member.Disk.Finish();

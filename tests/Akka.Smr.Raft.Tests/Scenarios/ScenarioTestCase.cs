@@ -4,7 +4,9 @@ using Xunit.Sdk;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>Marks the method that plays one transcript; each file becomes a test of its own, with the traits that its header names.</summary>
+/// <summary>
+/// Marks the method that plays one transcript; each file becomes a test of its own, with the traits that its header names.
+/// </summary>
 [XunitTestCaseDiscoverer("Akka.Smr.Raft.Tests.Scenarios.ScenarioDiscoverer", TestAssembly.Name)]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ScenarioAttribute : Xunit.FactAttribute;
@@ -13,10 +15,12 @@ public sealed class ScenarioAttribute : Xunit.FactAttribute;
 public sealed class ScenarioDiscoverer(IMessageSink messages) : IXunitTestCaseDiscoverer
 {
     /// <inheritdoc />
-    public IEnumerable<IXunitTestCase> Discover(ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute)
+    public IEnumerable<IXunitTestCase> Discover(
+        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute)
     {
         foreach (var file in Directory.EnumerateFiles(ScenarioFolder.Path, "*.txt").Order(StringComparer.Ordinal))
-            yield return new ScenarioTestCase(messages, testMethod, Path.GetFileNameWithoutExtension(file), string.Join(',', Transcript.Read(file).Hazards));
+            yield return new ScenarioTestCase(
+                messages, testMethod, Path.GetFileNameWithoutExtension(file), string.Join(',', Transcript.Read(file).Hazards));
     }
 }
 

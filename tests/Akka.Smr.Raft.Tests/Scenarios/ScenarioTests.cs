@@ -52,7 +52,9 @@ public sealed class ScenarioTests
         }
         catch (Exception wrong)
         {
-            throw new InvalidOperationException($"{transcript.Name} stops at '{command}' of the block at line {block.Line}, after\n{string.Join('\n', group.TakeLines())}", wrong);
+            throw new InvalidOperationException(
+                $"{transcript.Name} stops at '{command}' of the block at line {block.Line}, after\n{string.Join('\n', group.TakeLines())}",
+                wrong);
         }
     }
 }

@@ -30,7 +30,11 @@ internal static partial class ScenarioText
             : $"voters [{Names(member => member.IsVoter)}]";
         if (members.Any(member => !member.IsVoter))
             text += $" learners [{Names(member => !member.IsVoter)}]";
-        return configuration.Intent is null ? text : text + $" on the way to [{string.Join(' ', configuration.Intent.Members.Where(member => member.IsVoter).Select(member => NameOf(member.Id)))}]";
+        return configuration.Intent is null
+            ? text
+            : text
+                + $" on the way to "
+                + $"[{string.Join(' ', configuration.Intent.Members.Where(member => member.IsVoter).Select(member => NameOf(member.Id)))}]";
     }
 
     /// <summary>The effect's line, or null for what a transcript does not show.</summary>
@@ -62,13 +66,17 @@ internal static partial class ScenarioText
     };
 
     // Identities print as member/storage; a vote reads better by its letter.
-    private static string Of(object record) => Vote().Replace(record.ToString()!, match => "vote " + NameOf(new MemberId(long.Parse(match.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture))));
+    private static string Of(object record) =>
+        Vote().Replace(record.ToString()!, match =>
+            "vote " + NameOf(new MemberId(long.Parse(match.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture))));
 
-    private static string Of(ChangeOutcome outcome, RefusalReason reason) => reason == RefusalReason.None ? outcome.ToString() : $"{outcome}, {reason}";
+    private static string Of(ChangeOutcome outcome, RefusalReason reason) =>
+        reason == RefusalReason.None ? outcome.ToString() : $"{outcome}, {reason}";
 
     private static string Join(ReadOnlyMemory<long> waiters) => string.Join(' ', waiters.ToArray());
 
-    private static string Join(ReadOnlyMemory<Proposal> proposals) => string.Join(' ', proposals.ToArray().Select(proposal => proposal.Waiter));
+    private static string Join(ReadOnlyMemory<Proposal> proposals) =>
+        string.Join(' ', proposals.ToArray().Select(proposal => proposal.Waiter));
 
     [GeneratedRegex("vote ([0-9]+)/[0-9a-f]+")]
     private static partial Regex Vote();

@@ -22,7 +22,8 @@ internal static class ScenarioViews
                 return true;
             case "configuration":
                 foreach (var member in Chosen(group, command))
-                    group.WriteLine($"{member.Name}: {(member.Replica?.Configuration is { } configuration ? ScenarioText.Of(configuration) : "none")}");
+                    group.WriteLine(
+                        $"{member.Name}: {(member.Replica?.Configuration is { } configuration ? ScenarioText.Of(configuration) : "none")}");
                 return true;
             case "timers":
                 foreach (var member in Chosen(group, command).Where(member => member.Replica is not null))

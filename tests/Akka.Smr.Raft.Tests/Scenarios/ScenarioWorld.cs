@@ -166,7 +166,8 @@ internal static class ScenarioWorld
 
         for (var step = 0; step < MaxSteps; step++)
         {
-            var next = group.Links.FirstOrDefault(link => link.Value.Count > 0 && Among(link.Key.From) && Among(link.Key.To) && group.IsListening(link.Key.To));
+            var next = group.Links.FirstOrDefault(
+                link => link.Value.Count > 0 && Among(link.Key.From) && Among(link.Key.To) && group.IsListening(link.Key.To));
             if (next.Value is not null)
                 DeliverAt(group, next.Key.From, next.Key.To, 0);
             else if (!ShipAny(group, Among))
@@ -182,7 +183,8 @@ internal static class ScenarioWorld
         {
             foreach (var (to, _) in sender.Sending.ToArray())
             {
-                if (among(ScenarioText.NameOf(to.Member)) && ScenarioHost.Ship(group, sender, ScenarioText.NameOf(to.Member), arrives: true))
+                if (among(ScenarioText.NameOf(to.Member))
+                    && ScenarioHost.Ship(group, sender, ScenarioText.NameOf(to.Member), arrives: true))
                     return true;
             }
         }
@@ -288,5 +290,6 @@ internal static class ScenarioWorld
         ScenarioHost.CompletePendingWork(group, member);
     }
 
-    private static int Position(ScenarioCommand command) => command.HasWord ? int.Parse(command.Word(), CultureInfo.InvariantCulture) - 1 : 0;
+    private static int Position(ScenarioCommand command) =>
+        command.HasWord ? int.Parse(command.Word(), CultureInfo.InvariantCulture) - 1 : 0;
 }

@@ -44,7 +44,8 @@ public sealed class TestGroup
     public TestMember? Leader =>
         Members.Where(member => !member.IsDown && member.Replica.Role == RoleKind.Leader).MaxBy(member => member.Replica.Term.Value);
 
-    public static Identity Named(long member, long storage = 0) => new(new MemberId(member), new StorageId(storage == 0 ? 100 + member : storage));
+    public static Identity Named(long member, long storage = 0) =>
+        new(new MemberId(member), new StorageId(storage == 0 ? 100 + member : storage));
 
     public static Configuration Voters(int count) =>
         Configuration.Create(Enumerable.Range(1, count).Select(id => new Member(Named(id), MemberRole.Voter)));

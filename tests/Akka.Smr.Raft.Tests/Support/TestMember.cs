@@ -54,7 +54,8 @@ public sealed class TestMember
     internal RaftState State => Replica.State;
 
     public IEnumerable<string> Commands =>
-        AppliedEntries.Where(entry => entry.Kind == EntryKind.Command).Select(entry => System.Text.Encoding.UTF8.GetString(entry.Payload.Span));
+        AppliedEntries.Where(entry => entry.Kind == EntryKind.Command).Select(
+            entry => System.Text.Encoding.UTF8.GetString(entry.Payload.Span));
 
     public void ClearRecorded()
     {

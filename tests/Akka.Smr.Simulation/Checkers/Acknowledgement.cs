@@ -22,15 +22,20 @@ internal static class Acknowledgement
 
         var held = durable.TermAt(index);
         if (held < 0)
-            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index} and has only {durable.Last} durable");
+            throw new RuleViolationException(
+                nameof(Acknowledgement), $"disk {disk} acknowledges {index} and has only {durable.Last} durable");
         if (held > term)
-            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index} to the leader of term {term} and has an entry of term {held} there");
+            throw new RuleViolationException(
+                nameof(Acknowledgement),
+                $"disk {disk} acknowledges {index} to the leader of term {term} and has an entry of term {held} there");
 
         // Only the leader of a term creates its entries, so an entry of this term certainly matches the leader's.
         if (held == term || leaderTermAt is null)
             return;
         var theirs = leaderTermAt(index);
         if (held != theirs)
-            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index}@{held} to the leader of term {term}, which has term {theirs} there");
+            throw new RuleViolationException(
+                nameof(Acknowledgement),
+                $"disk {disk} acknowledges {index}@{held} to the leader of term {term}, which has term {theirs} there");
     }
 }

@@ -32,6 +32,8 @@ internal sealed class CampaignRule
     {
         var granted = _granted.GetValueOrDefault((disk, term)) | (1UL << disk);
         if (!Majority.Agrees(configuration, granted))
-            throw new RuleViolationException(nameof(CampaignRule), $"disk {disk} stands for election in term {term} by the pre-votes of {granted:b} alone, of {configuration}");
+            throw new RuleViolationException(
+                nameof(CampaignRule),
+                $"disk {disk} stands for election in term {term} by the pre-votes of {granted:b} alone, of {configuration}");
     }
 }

@@ -29,6 +29,8 @@ internal sealed class CheckQuorum(long patience)
         }
 
         if (!Majority.Agrees(configuration, heard))
-            throw new RuleViolationException(nameof(CheckQuorum), $"disk {disk} goes on leading, and has heard only {heard:b} of {configuration} for an election timeout");
+            throw new RuleViolationException(
+                nameof(CheckQuorum),
+                $"disk {disk} goes on leading, and has heard only {heard:b} of {configuration} for an election timeout");
     }
 }

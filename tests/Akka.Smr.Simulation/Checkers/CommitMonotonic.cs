@@ -19,7 +19,8 @@ internal sealed class CommitMonotonic
     public void OnInstall(int disk, long index)
     {
         if (index < _applied[disk])
-            throw new RuleViolationException(nameof(CommitMonotonic), $"disk {disk} installs a snapshot as of {index} after it applied {_applied[disk]}");
+            throw new RuleViolationException(
+                nameof(CommitMonotonic), $"disk {disk} installs a snapshot as of {index} after it applied {_applied[disk]}");
         _applied[disk] = index;
     }
 
@@ -36,7 +37,8 @@ internal sealed class CommitMonotonic
     {
         ref var claimed = ref _claimed[disk];
         if (claimed.Term == term && commit < claimed.Commit)
-            throw new RuleViolationException(nameof(CommitMonotonic), $"disk {disk} leads term {term} and its commit index goes back from {claimed.Commit} to {commit}");
+            throw new RuleViolationException(
+                nameof(CommitMonotonic), $"disk {disk} leads term {term} and its commit index goes back from {claimed.Commit} to {commit}");
         claimed = (term, commit);
     }
 }

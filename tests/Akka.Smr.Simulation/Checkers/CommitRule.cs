@@ -23,7 +23,9 @@ internal sealed class CommitRule(LogMatching entries)
         if (at.Term.Value != term)
             throw new RuleViolationException(nameof(CommitRule), $"the leader of term {term} commits {at}, an entry of another term");
         if (!IsOnQuorum(at, configuration))
-            throw new RuleViolationException(nameof(CommitRule), $"the leader of term {term} commits {at}, which is durable on {entries.DurableOn(at):b} only, of {configuration}");
+            throw new RuleViolationException(
+                nameof(CommitRule),
+                $"the leader of term {term} commits {at}, which is durable on {entries.DurableOn(at):b} only, of {configuration}");
         Proven = at.Index.Value;
     }
 
@@ -31,7 +33,8 @@ internal sealed class CommitRule(LogMatching entries)
     public void OnFollowerCommit(int disk, long index)
     {
         if (index > Proven)
-            throw new RuleViolationException(nameof(CommitRule), $"disk {disk} takes {index} for committed, and the leaders have committed {Proven}");
+            throw new RuleViolationException(
+                nameof(CommitRule), $"disk {disk} takes {index} for committed, and the leaders have committed {Proven}");
     }
 
     /// <summary>A member releases an entry for applying. The entry must be durable on that member's own disk (§10.2.1).</summary>

@@ -31,7 +31,8 @@ internal sealed class Committed
     {
         var index = entry.Index.Value;
         if (index > _entries.Count + 1)
-            throw new RuleViolationException("StateMachineSafety", $"disk {disk} applies {entry.Id}, and nobody ever applied {_entries.Count + 1}");
+            throw new RuleViolationException(
+                "StateMachineSafety", $"disk {disk} applies {entry.Id}, and nobody ever applied {_entries.Count + 1}");
         if (index == _entries.Count + 1)
         {
             _entries.Add(entry);

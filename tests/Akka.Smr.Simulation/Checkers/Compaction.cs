@@ -7,6 +7,7 @@ internal static class Compaction
     public static void OnCompact(int disk, long durableSnapshot, long upTo)
     {
         if (durableSnapshot < upTo)
-            throw new RuleViolationException(nameof(Compaction), $"disk {disk} lets go of everything up to {upTo}, and its snapshot ends at {durableSnapshot}");
+            throw new RuleViolationException(
+                nameof(Compaction), $"disk {disk} lets go of everything up to {upTo}, and its snapshot ends at {durableSnapshot}");
     }
 }

@@ -51,7 +51,8 @@ internal sealed class ConfigurationRule
     public static void OnAppend(EntryId at, EntryId waitsFor, bool isCommitted)
     {
         if (!isCommitted)
-            throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} is appended while {waitsFor} is not committed");
+            throw new RuleViolationException(
+                nameof(ConfigurationRule), $"configuration {at} is appended while {waitsFor} is not committed");
     }
 
     /// <summary>Checks the active configuration of a member that has no write in flight.</summary>
@@ -67,6 +68,7 @@ internal sealed class ConfigurationRule
             return;
         var expected = lastInLog > 0 ? lastInLog : ofBase;
         if (active != expected)
-            throw new RuleViolationException(nameof(ConfigurationRule), $"disk {disk} acts by configuration {active}, and the last in its log is {expected}");
+            throw new RuleViolationException(
+                nameof(ConfigurationRule), $"disk {disk} acts by configuration {active}, and the last in its log is {expected}");
     }
 }

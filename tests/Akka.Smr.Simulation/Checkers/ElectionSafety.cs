@@ -17,7 +17,8 @@ internal sealed class ElectionSafety
     public void Elected(long term, int disk, long incarnation)
     {
         if (!_leaders.TryAdd(term, (disk, incarnation)))
-            throw new RuleViolationException(nameof(ElectionSafety), $"term {term} has two leaders: disk {_leaders[term].Disk} and disk {disk}");
+            throw new RuleViolationException(
+                nameof(ElectionSafety), $"term {term} has two leaders: disk {_leaders[term].Disk} and disk {disk}");
         LastTerm = Math.Max(LastTerm, term);
     }
 }

@@ -20,6 +20,7 @@ internal sealed class LeaderAppendOnly
         if (truncates)
             throw new RuleViolationException(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and truncates its log");
         if (lastTerm > term)
-            throw new RuleViolationException(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and appends an entry of term {lastTerm}");
+            throw new RuleViolationException(
+                nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and appends an entry of term {lastTerm}");
     }
 }

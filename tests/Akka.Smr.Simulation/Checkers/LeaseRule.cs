@@ -16,10 +16,14 @@ internal static class LeaseRule
     public static void OnLeaseRead(int disk, long term, long lastElectedTerm, RaftConfiguration configuration, ulong free, bool hasInvited)
     {
         if (lastElectedTerm > term)
-            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while term {lastElectedTerm} has a leader");
+            throw new RuleViolationException(
+                nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while term {lastElectedTerm} has a leader");
         if (Majority.Agrees(configuration, free))
-            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while {free:b} are free to elect another, in {configuration}");
+            throw new RuleViolationException(
+                nameof(LeaseRule),
+                $"disk {disk} serves a read by its lease of term {term} while {free:b} are free to elect another, in {configuration}");
         if (hasInvited && (Majority.Voters(configuration, outgoing: false) & ~(1UL << disk)) != 0)
-            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} after it has invited an election");
+            throw new RuleViolationException(
+                nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} after it has invited an election");
     }
 }

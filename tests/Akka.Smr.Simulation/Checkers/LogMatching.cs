@@ -25,7 +25,8 @@ internal sealed class LogMatching
         if (fact.Hash != entry.Hash)
             throw new RuleViolationException(nameof(LogMatching), $"entry {entry.Id} has two contents");
         if (fact.PreviousTerm != previous.Term.Value)
-            throw new RuleViolationException(nameof(LogMatching), $"entry {entry.Id} follows both an entry of term {fact.PreviousTerm} and one of term {previous.Term}");
+            throw new RuleViolationException(
+                nameof(LogMatching), $"entry {entry.Id} follows both an entry of term {fact.PreviousTerm} and one of term {previous.Term}");
     }
 
     /// <summary>An entry that was seen has become durable on a disk.</summary>

@@ -16,7 +16,8 @@ internal sealed class MatchMonotonic
     public static void OnResponse(int leader, Envelope received, LogIndex before, LogIndex after)
     {
         if (after < before)
-            throw new RuleViolationException(nameof(MatchMonotonic), $"disk {leader} takes {received.From} back from {before} to {after} by {received}");
+            throw new RuleViolationException(
+                nameof(MatchMonotonic), $"disk {leader} takes {received.From} back from {before} to {after} by {received}");
     }
 
     /// <summary>A leader sends a heartbeat.</summary>
@@ -24,7 +25,8 @@ internal sealed class MatchMonotonic
     {
         ref var lastSent = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastSent, (leader, term, follower, session), out _);
         if (commit < lastSent)
-            throw new RuleViolationException(nameof(MatchMonotonic), $"the leader of term {term} told disk {follower} {lastSent} and then {commit}");
+            throw new RuleViolationException(
+                nameof(MatchMonotonic), $"the leader of term {term} told disk {follower} {lastSent} and then {commit}");
         lastSent = commit;
     }
 }

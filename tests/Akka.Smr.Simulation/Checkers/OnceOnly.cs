@@ -12,7 +12,8 @@ internal sealed class OnceOnly
     {
         ref var at = ref CollectionsMarshal.GetValueRefOrAddDefault(_ran, operation, out var known);
         if (known && at != index)
-            throw new RuleViolationException(nameof(OnceOnly), $"disk {disk} runs operation {operation} at {index}, and it ran at {at} already");
+            throw new RuleViolationException(
+                nameof(OnceOnly), $"disk {disk} runs operation {operation} at {index}, and it ran at {at} already");
         at = index;
     }
 

@@ -19,11 +19,13 @@ internal static class Recovery
             throw new RuleViolationException(nameof(Recovery), $"disk {disk} recovers {recovered.Snapshot}, and {snapshot} was durable");
         var count = log.LastIndex.Value - log.Base.Index.Value;
         if (recovered.Entries.Count != count)
-            throw new RuleViolationException(nameof(Recovery), $"disk {disk} recovers {recovered.Entries.Count} entries, and {count} behind {log.Base} were durable");
+            throw new RuleViolationException(
+                nameof(Recovery), $"disk {disk} recovers {recovered.Entries.Count} entries, and {count} behind {log.Base} were durable");
         foreach (var entry in recovered.Entries)
         {
             if (log.TermAt(entry.Index.Value) != entry.Term.Value)
-                throw new RuleViolationException(nameof(Recovery), $"disk {disk} recovers {entry.Id}, and term {log.TermAt(entry.Index.Value)} was durable there");
+                throw new RuleViolationException(
+                    nameof(Recovery), $"disk {disk} recovers {entry.Id}, and term {log.TermAt(entry.Index.Value)} was durable there");
         }
     }
 
@@ -32,7 +34,8 @@ internal static class Recovery
     {
         CheckInitialState(disk, "begins with", hard, durable);
         if (last != log.Last)
-            throw new RuleViolationException(nameof(Recovery), $"disk {disk} begins with a log that ends at {last}, and {log.Last} was durable");
+            throw new RuleViolationException(
+                nameof(Recovery), $"disk {disk} begins with a log that ends at {last}, and {log.Last} was durable");
     }
 
     private static void CheckInitialState(int disk, string how, HardState hard, HardState durable)

@@ -16,13 +16,15 @@ internal sealed partial class SafetyMonitor
         Stickiness.OnVoteRequest(node.Disk.Number, request, before, after);
 
     /// <summary>A leader remains leader after its timer has fired.</summary>
-    public static void OnLeaderTick(SimulatedNode node, CheckQuorum contact, long now) => contact.OnTick(node.Disk.Number, now, node.Configuration!);
+    public static void OnLeaderTick(SimulatedNode node, CheckQuorum contact, long now) =>
+        contact.OnTick(node.Disk.Number, now, node.Configuration!);
 
     private void CheckCampaign(SimulatedNode node, RoleKind role, Term term)
     {
         if (role is not (RoleKind.PreCandidate or RoleKind.Candidate))
             return;
-        var isKnownToVote = node.ConfigurationIndex > node.Replica!.CommitIndex.Value || node.Configuration?.Find(node.Disk.Identity) is { IsVoter: true };
+        var isKnownToVote = node.ConfigurationIndex > node.Replica!.CommitIndex.Value
+            || node.Configuration?.Find(node.Disk.Identity) is { IsVoter: true };
         CampaignRule.OnCampaignStarted(node.Disk.Number, node.IsStallReported, isKnownToVote);
         if (role == RoleKind.Candidate && node.CurrentMessage is not TimeoutNow)
             _campaigns.OnCandidacy(node.Disk.Number, term.Value, node.Configuration!);

@@ -99,7 +99,8 @@ internal sealed partial class SafetyMonitor
     private void CheckIsElected(SimulatedNode node, long term)
     {
         if (_elections.LeaderOf(term) != node.Disk.Number)
-            throw new RuleViolationException(nameof(ElectionSafety), $"disk {node.Disk.Number} speaks as the leader of term {term}, and was not elected");
+            throw new RuleViolationException(
+                nameof(ElectionSafety), $"disk {node.Disk.Number} speaks as the leader of term {term}, and was not elected");
     }
 
     /// <summary>A configuration entry is submitted to a disk.</summary>
@@ -141,7 +142,8 @@ internal sealed partial class SafetyMonitor
         if (disk.WrittenSnapshot is null && disk.Written.LastConfiguration == 0 && node.Replica!.Configuration is null)
             return;
         ConfigurationRule.CheckActive(
-            disk.Number, node.ConfigurationIndex, disk.Written.LastConfiguration, disk.WrittenSnapshot?.ConfigurationIndex.Value ?? 0, disk.Written.LastIndex.Value);
+            disk.Number, node.ConfigurationIndex, disk.Written.LastConfiguration, disk.WrittenSnapshot?.ConfigurationIndex.Value ?? 0,
+            disk.Written.LastIndex.Value);
     }
 
     private (long Index, RaftConfiguration? Configuration) ConfigurationBefore(SimulatedNode node, long index)

@@ -152,7 +152,8 @@ internal sealed partial class SafetyMonitor
         if (node.Replica!.Configuration is not { } since || ReferenceEquals(since, before) || _commitRule.IsOnQuorum(at, before))
             return before;
         var index = node.ConfigurationIndex;
-        var isCommitted = index <= _commitRule.Proven || _commitRule.IsOnQuorum(new EntryId(new LogIndex(index), new Term(TermAt(node, index))), before);
+        var isCommitted = index <= _commitRule.Proven
+            || _commitRule.IsOnQuorum(new EntryId(new LogIndex(index), new Term(TermAt(node, index))), before);
         return isCommitted ? since : before;
     }
 
@@ -214,7 +215,8 @@ internal sealed partial class SafetyMonitor
                 free |= 1UL << voter.Disk.Number;
         }
 
-        LeaseRule.OnLeaseRead(node.Disk.Number, node.Term.Value, _elections.LastTerm, node.Configuration!, free, node.TimeoutNowTerm == node.Term);
+        LeaseRule.OnLeaseRead(
+            node.Disk.Number, node.Term.Value, _elections.LastTerm, node.Configuration!, free, node.TimeoutNowTerm == node.Term);
     }
 
     /// <summary>A leader has applied its own no-op, or has lost leadership.</summary>

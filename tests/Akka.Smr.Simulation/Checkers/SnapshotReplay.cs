@@ -18,9 +18,11 @@ internal sealed class SnapshotReplay(SimulationParameters scene, Committed commi
     {
         var index = at.Index.Value;
         if (committed.TermAt(index) != at.Term.Value)
-            throw new RuleViolationException(nameof(SnapshotReplay), $"disk {disk} has a snapshot of {at}, and the committed term there is {committed.TermAt(index)}");
+            throw new RuleViolationException(
+                nameof(SnapshotReplay), $"disk {disk} has a snapshot of {at}, and the committed term there is {committed.TermAt(index)}");
         if (!bytes.SequenceEqual(ReplayTo(index)))
-            throw new RuleViolationException(nameof(SnapshotReplay), $"the snapshot of disk {disk} as of {index} differs from a replay of the committed log");
+            throw new RuleViolationException(
+                nameof(SnapshotReplay), $"the snapshot of disk {disk} as of {index} differs from a replay of the committed log");
     }
 
     private byte[] ReplayTo(long index)

@@ -13,7 +13,8 @@ internal static class Stickiness
     public static void OnVoteRequest(int disk, Envelope request, HardState before, HardState after)
     {
         if (request.Body is RequestVote { Force: false } && before != after)
-            throw new RuleViolationException(nameof(Stickiness), $"disk {disk} has just heard its leader, and goes from '{before}' to '{after}' for {request}");
+            throw new RuleViolationException(
+                nameof(Stickiness), $"disk {disk} has just heard its leader, and goes from '{before}' to '{after}' for {request}");
     }
 
     /// <summary>A member grants a pre-vote in the step in which the request arrived.</summary>

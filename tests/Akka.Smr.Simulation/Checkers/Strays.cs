@@ -18,7 +18,8 @@ internal static class Strays
     public static void OnReceived(int disk, Envelope envelope, in ObservableState before, in ObservableState after)
     {
         if (before != after)
-            throw new RuleViolationException(nameof(Strays), $"disk {disk} heeds {envelope} of {envelope.Group} for {envelope.To}: '{before}' becomes '{after}'");
+            throw new RuleViolationException(
+                nameof(Strays), $"disk {disk} heeds {envelope} of {envelope.Group} for {envelope.To}: '{before}' becomes '{after}'");
     }
 }
 
@@ -26,5 +27,6 @@ internal static class Strays
 internal readonly record struct ObservableState(RoleKind Role, HardState Hard, Identity Leader, EntryId Last, LogIndex Commit)
 {
     /// <summary>Captures a replica's current state.</summary>
-    public static ObservableState Of(RaftReplica replica) => new(replica.Role, replica.State.Hard, replica.Leader, replica.LastEntry, replica.CommitIndex);
+    public static ObservableState Of(RaftReplica replica) =>
+        new(replica.Role, replica.State.Hard, replica.Leader, replica.LastEntry, replica.CommitIndex);
 }

@@ -10,6 +10,7 @@ internal static class TransferRule
     public static void OnTimeoutNow(int leader, EntryId last, int target, ShadowLog durable)
     {
         if (!durable.Holds(last.Index.Value, last.Term.Value))
-            throw new RuleViolationException(nameof(TransferRule), $"disk {leader} has {last} and invites disk {target}, which has only {durable.Last} durable");
+            throw new RuleViolationException(
+                nameof(TransferRule), $"disk {leader} has {last} and invites disk {target}, which has only {durable.Last} durable");
     }
 }

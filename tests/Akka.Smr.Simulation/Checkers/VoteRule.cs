@@ -27,16 +27,19 @@ internal sealed class VoteRule
         // An entry of this term comes from the candidate, so it was already elected and this response is late.
         var isBehind = last.Term < durableLast.Term || (last.Term == durableLast.Term && last.Index < durableLast.Index);
         if (isBehind && durableLast.Term.Value < term)
-            throw new RuleViolationException(nameof(VoteRule), $"disk {disk} has {durableLast} and votes in term {term} for {candidate}, whose log ends at {last}");
+            throw new RuleViolationException(
+                nameof(VoteRule), $"disk {disk} has {durableLast} and votes in term {term} for {candidate}, whose log ends at {last}");
     }
 
     /// <summary>A vote is sent: either granted to another member, or the candidate's own vote that its request implies.</summary>
     public void OnVoteSent(int disk, long term, Identity candidate, HardState durable)
     {
         if (!_votes.TryAdd((disk, term), candidate) && _votes[(disk, term)] != candidate)
-            throw new RuleViolationException(nameof(VoteRule), $"disk {disk} votes for {_votes[(disk, term)]} and for {candidate} in term {term}");
+            throw new RuleViolationException(
+                nameof(VoteRule), $"disk {disk} votes for {_votes[(disk, term)]} and for {candidate} in term {term}");
         if (durable.Term.Value != term || durable.Vote != candidate)
-            throw new RuleViolationException(nameof(VoteRule), $"disk {disk} speaks of its vote for {candidate} in term {term}, but holds {durable}");
+            throw new RuleViolationException(
+                nameof(VoteRule), $"disk {disk} speaks of its vote for {candidate} in term {term}, but holds {durable}");
         CollectionsMarshal.GetValueRefOrAddDefault(_voters, (Majority.DiskOf(candidate), term), out _) |= 1UL << disk;
     }
 
@@ -49,7 +52,8 @@ internal sealed class VoteRule
         if (own.Term.Value == term && Majority.DiskOf(own.Vote) == disk)
             voters |= 1UL << disk;
         if (!Majority.Agrees(configuration, voters))
-            throw new RuleViolationException(nameof(VoteRule), $"disk {disk} leads term {term} by the votes of {voters:b} alone, of {configuration}");
+            throw new RuleViolationException(
+                nameof(VoteRule), $"disk {disk} leads term {term} by the votes of {voters:b} alone, of {configuration}");
     }
 
     /// <summary>A member responds to the leader of a term, which relies on that term being durable.</summary>

@@ -25,7 +25,8 @@ internal sealed class WaiterBook
         if (System.Runtime.CompilerServices.Unsafe.IsNullRef(ref position) || position != EntryId.Zero)
             throw new RuleViolationException(nameof(WaiterBook), $"waiter {waiter} is admitted at {at}, but does not wait for that");
         if (!_admitted.TryAdd(at.Index.Value, waiter))
-            throw new RuleViolationException(nameof(WaiterBook), $"waiters {_admitted[at.Index.Value]} and {waiter} are both admitted at {at.Index}");
+            throw new RuleViolationException(
+                nameof(WaiterBook), $"waiters {_admitted[at.Index.Value]} and {waiter} are both admitted at {at.Index}");
         position = at;
     }
 
@@ -51,10 +52,13 @@ internal sealed class WaiterBook
     {
         for (var i = 0; i < entries.Length; i++)
         {
-            var expected = _admitted.TryGetValue(entries[i].Index.Value, out var admitted) && _waiting[admitted] == entries[i].Id ? admitted : 0;
+            var expected = _admitted.TryGetValue(entries[i].Index.Value, out var admitted) && _waiting[admitted] == entries[i].Id
+                ? admitted
+                : 0;
             var given = waiters.IsEmpty ? 0 : waiters[i];
             if (given != expected)
-                throw new RuleViolationException(nameof(WaiterBook), $"{entries[i].Id} is handed out for waiter {given}, and {expected} waits there");
+                throw new RuleViolationException(
+                    nameof(WaiterBook), $"{entries[i].Id} is handed out for waiter {given}, and {expected} waits there");
         }
     }
 

@@ -142,9 +142,12 @@ internal sealed class SimulatedClient
         return low - 1;
     }
 
-    private static bool IsSameSession(Request left, Request right) => left.Session == right.Session && left.Name.Span.SequenceEqual(right.Name.Span);
+    private static bool IsSameSession(Request left, Request right) =>
+        left.Session == right.Session && left.Name.Span.SequenceEqual(right.Name.Span);
 
-    /// <summary>Whether a command can go into a session now. The first command under a name must be answered before the second is sent.</summary>
+    /// <summary>
+    /// Whether a command can go into a session now. The first command under a name must be answered before the second is sent.
+    /// </summary>
     private bool HasSession()
     {
         if (!_choosesNames)
@@ -185,7 +188,12 @@ internal sealed class SimulatedClient
     {
         if (_opening is not null)
             return;
-        _opening = new Request { Client = _number, Operation = new Operation { Id = -_number, Kind = OperationKind.Get, Key = 0 }, Mode = RequestMode.Open };
+        _opening = new Request
+        {
+            Client = _number,
+            Operation = new Operation { Id = -_number, Kind = OperationKind.Get, Key = 0 },
+            Mode = RequestMode.Open
+        };
         _opening.GivesUpAt = long.MaxValue;
         Send(_opening);
     }
@@ -243,7 +251,8 @@ internal sealed class SimulatedClient
     }
 
     private void StartTimer(long until, Request request, bool wasRejected) =>
-        _group.Events.Add(new SimulationEvent(until, SimulationEventKind.ClientTimer, _number, wasRejected ? 1 : 0, request.Attempt, request));
+        _group.Events.Add(
+            new SimulationEvent(until, SimulationEventKind.ClientTimer, _number, wasRejected ? 1 : 0, request.Attempt, request));
 
     private void Send(Request request)
     {

@@ -28,7 +28,8 @@ internal static class Actions
         {
             Execute(next, action);
             next.Close();
-            Checker.OnState(next, action.Kind is ActionKind.Deliver or ActionKind.Ship or ActionKind.Duplicate ? action.Other : action.Slot);
+            Checker.OnState(
+                next, action.Kind is ActionKind.Deliver or ActionKind.Ship or ActionKind.Duplicate ? action.Other : action.Slot);
         }
         catch (InvariantException broken)
         {
@@ -61,7 +62,8 @@ internal static class Actions
 
         foreach (var (receiver, meta) in world.Hosts[from].Sending)
         {
-            if (SmallWorld.SlotOf(receiver) == to && world.Hosts[to].Identity == receiver && world.Hosts[to].Staging?.Transfer == meta.Transfer)
+            if (SmallWorld.SlotOf(receiver) == to && world.Hosts[to].Identity == receiver
+                && world.Hosts[to].Staging?.Transfer == meta.Transfer)
                 into.Add(new ExplorerAction(ActionKind.Ship, from, to));
         }
     }
@@ -178,7 +180,8 @@ internal static class Actions
             case ActionKind.Propose:
                 // Each command of a slice differs from the others, as its budget runs down.
                 world.Budget = budget with { Proposals = budget.Proposals - 1 };
-                HostSteps.Step(world, slot, Input.Proposed(new[] { new Proposal(budget.Proposals, EntryKind.Command, Command(budget.Proposals)) }));
+                HostSteps.Step(
+                    world, slot, Input.Proposed(new[] { new Proposal(budget.Proposals, EntryKind.Command, Command(budget.Proposals)) }));
                 break;
             case ActionKind.Read:
                 world.Budget = budget with { Reads = budget.Reads - 1 };

@@ -51,7 +51,9 @@ internal static class Checker
     public static void OnStray(RaftReplica replica, Envelope envelope, ObservableState before)
     {
         if (envelope.To != replica.Self && ObservableState.Of(replica) != before)
-            throw new SafetyViolation("messages are for the disk that they name", $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{ObservableState.Of(replica)}'");
+            throw new SafetyViolation(
+                "messages are for the disk that they name",
+                $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{ObservableState.Of(replica)}'");
     }
 
     /// <summary>Checks that a leader's match index for a follower never decreases (§3.5).</summary>
@@ -107,7 +109,9 @@ internal static class Checker
         foreach (var read in host.Reads)
         {
             if (read.Waiter == waiter && index.Value < read.Floor)
-                throw new SafetyViolation("reads are linearizable", $"{host.Identity} serves a read at {index}, but {read.Floor} was committed when it was asked");
+                throw new SafetyViolation(
+                    "reads are linearizable",
+                    $"{host.Identity} serves a read at {index}, but {read.Floor} was committed when it was asked");
         }
     }
 
@@ -130,17 +134,20 @@ internal static class Checker
         if (disk.Hard.Term != envelope.Term)
             throw new SafetyViolation("acknowledgements are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
         var leader = world.Hosts[SmallWorld.SlotOf(envelope.To)].Replica;
-        if (!ReplicaView.Leads(leader) || ReplicaView.Term(leader) != envelope.Term || index < ReplicaView.First(leader) || index > ReplicaView.Last(leader))
+        if (!ReplicaView.Leads(leader) || ReplicaView.Term(leader) != envelope.Term || index < ReplicaView.First(leader)
+            || index > ReplicaView.Last(leader))
             return;
         var id = ReplicaView.EntryAt(leader, index).Id;
         if (!disk.Holds(id))
-            throw new SafetyViolation("acknowledgements are durable when sent", $"{envelope}, but the disk does not hold the leader's {id}");
+            throw new SafetyViolation(
+                "acknowledgements are durable when sent", $"{envelope}, but the disk does not hold the leader's {id}");
     }
 
     private static void RequireQuorum(SmallWorld world, RaftReplica replica, EntryId id, RaftConfiguration? configuration)
     {
         if (!IsOnQuorum(world, id, configuration))
-            throw new SafetyViolation("commit within a durable quorum", $"{replica.Self} commits {id}, which no quorum of {configuration} has on disk");
+            throw new SafetyViolation(
+                "commit within a durable quorum", $"{replica.Self} commits {id}, which no quorum of {configuration} has on disk");
     }
 
     private static bool IsOnQuorum(SmallWorld world, EntryId id, RaftConfiguration? configuration) =>
@@ -150,7 +157,8 @@ internal static class Checker
         HasMajority(world, configuration, counts, member => member.IsIncomingVoter)
         && (!configuration.IsJoint || HasMajority(world, configuration, counts, member => member.IsOutgoingVoter));
 
-    private static bool HasMajority(SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, Func<Member, bool> isIn)
+    private static bool HasMajority(
+        SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, Func<Member, bool> isIn)
     {
         var (counted, all) = (0, 0);
         foreach (var member in configuration.Members)
@@ -178,7 +186,8 @@ internal static class Checker
             if (term >= ReplicaView.Term(replica) || id.Index < ReplicaView.First(replica))
                 continue;
             if (id.Index > ReplicaView.Last(replica) || ReplicaView.EntryAt(replica, id.Index).Id != id)
-                throw new SafetyViolation("leader completeness", $"{replica.Self} leads term {ReplicaView.Term(replica)} without {id}, committed in term {term}");
+                throw new SafetyViolation(
+                    "leader completeness", $"{replica.Self} leads term {ReplicaView.Term(replica)} without {id}, committed in term {term}");
         }
     }
 
@@ -194,7 +203,8 @@ internal static class Checker
             if (one.Id == other.Id && one.Hash != other.Hash)
                 throw new SafetyViolation("log matching", $"{left.Self} and {right.Self} hold different entries {one.Id}");
             if (shared && one.Id != other.Id)
-                throw new SafetyViolation("log matching", $"{left.Self} has {one.Id} and {right.Self} has {other.Id} below an entry that they share");
+                throw new SafetyViolation(
+                    "log matching", $"{left.Self} has {one.Id} and {right.Self} has {other.Id} below an entry that they share");
             shared |= one.Id == other.Id;
         }
     }
@@ -224,7 +234,8 @@ internal static class Checker
 
         var inForce = ReplicaView.Configuration(replica);
         if (previous is not null && inForce?.ToString() != previous.ToString())
-            throw new SafetyViolation("configurations are in force from append", $"{replica.Self} goes by {inForce}, its log ends in {previous}");
+            throw new SafetyViolation(
+                "configurations are in force from append", $"{replica.Self} goes by {inForce}, its log ends in {previous}");
     }
 
     private static bool Follows(RaftConfiguration previous, RaftConfiguration next)

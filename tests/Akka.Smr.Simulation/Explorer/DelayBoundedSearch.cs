@@ -120,7 +120,8 @@ internal sealed class DelayBoundedSearch(Slice world, int depth, long maxSteps)
         for (var slot = 0; slot < world.Members; slot++)
         {
             var replica = world.Hosts[slot].Replica;
-            if (ReplicaView.Leads(replica) && ReplicaView.Last(replica) == ReplicaView.Commit(replica) && (world.Budget.Proposals + world.Budget.Heartbeats) % 2 == 0)
+            if (ReplicaView.Leads(replica) && ReplicaView.Last(replica) == ReplicaView.Commit(replica)
+                && (world.Budget.Proposals + world.Budget.Heartbeats) % 2 == 0)
                 return new ExplorerAction(ActionKind.Propose, slot);
             if (world.Hosts[slot].Deadline < world.Hosts[next].Deadline)
                 next = slot;

@@ -115,6 +115,7 @@ internal sealed class Encoding
             return encoding;
         }
 
-        private static long Code(Identity identity) => identity == Identity.None ? 0 : ((long)SmallWorld.SlotOf(identity) << 8) + 0x80 + (identity.Storage.Value & 0xf);
+        private static long Code(Identity identity) =>
+            identity == Identity.None ? 0 : ((long)SmallWorld.SlotOf(identity) << 8) + 0x80 + (identity.Storage.Value & 0xf);
     }
 }

@@ -32,7 +32,8 @@ internal readonly record struct ExplorerAction(ActionKind Kind, int Slot, int Ot
 {
     public override string ToString() => Kind switch
     {
-        ActionKind.Deliver or ActionKind.Drop or ActionKind.Duplicate => $"{Kind} {SmallWorld.NameOf(Slot)}->{SmallWorld.NameOf(Other)} {Position}",
+        ActionKind.Deliver or ActionKind.Drop or ActionKind.Duplicate =>
+            $"{Kind} {SmallWorld.NameOf(Slot)}->{SmallWorld.NameOf(Other)} {Position}",
         ActionKind.Ship or ActionKind.Transfer or ActionKind.Hint => $"{Kind} {SmallWorld.NameOf(Slot)}->{SmallWorld.NameOf(Other)}",
         ActionKind.Change => $"{Kind} {SmallWorld.NameOf(Slot)} {Other}",
         _ => $"{Kind} {SmallWorld.NameOf(Slot)}",

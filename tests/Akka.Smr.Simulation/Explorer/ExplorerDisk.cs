@@ -29,7 +29,8 @@ internal sealed class ExplorerDisk
 
     public static ExplorerDisk Blank(StorageId id) => new(id, 0, default, null, []);
 
-    public static ExplorerDisk Founded(StorageId id, SnapshotMeta founding) => new(id, 0, new HardState(founding.Id.Term, default), founding, []);
+    public static ExplorerDisk Founded(StorageId id, SnapshotMeta founding) =>
+        new(id, 0, new HardState(founding.Id.Term, default), founding, []);
 
     /// <summary>The disk after one more record.</summary>
     public ExplorerDisk With(StorageRecord record)

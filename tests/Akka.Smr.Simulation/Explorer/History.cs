@@ -32,7 +32,8 @@ internal sealed class History
         {
             if (known != term)
                 continue;
-            return leader == slot ? this : throw new SafetyViolation("election safety", $"term {term} is led by {SmallWorld.NameOf(leader)} and by {SmallWorld.NameOf(slot)}");
+            return leader == slot ? this : throw new SafetyViolation(
+                "election safety", $"term {term} is led by {SmallWorld.NameOf(leader)} and by {SmallWorld.NameOf(slot)}");
         }
 
         return new History(_committed, [.. _leaders, (term, slot)]);

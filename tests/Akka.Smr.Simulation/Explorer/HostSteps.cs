@@ -56,7 +56,8 @@ internal static class HostSteps
         {
             case EffectKind.Persist:
                 if (host.InFlight is not null)
-                    throw new SafetyViolation("one record in flight", $"{host.Identity} asks for {effect.Record} while {host.InFlight} is on its way");
+                    throw new SafetyViolation(
+                        "one record in flight", $"{host.Identity} asks for {effect.Record} while {host.InFlight} is on its way");
                 host.InFlight = effect.Record;
                 break;
             case EffectKind.Send:

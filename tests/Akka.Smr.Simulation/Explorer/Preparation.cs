@@ -66,7 +66,8 @@ internal sealed class Preparation(SmallWorld world)
                 return this;
             World.Budget = new Budget();
             Actions.Enabled(World, actions);
-            var at = actions.FindIndex(action => action.Kind == ActionKind.Persist ? IsIn(action.Slot) : IsIn(action.Slot) && IsIn(action.Other));
+            var at = actions.FindIndex(
+                action => action.Kind == ActionKind.Persist ? IsIn(action.Slot) : IsIn(action.Slot) && IsIn(action.Other));
             if (at < 0)
                 return this;
             World = Actions.Apply(World, actions[at]);

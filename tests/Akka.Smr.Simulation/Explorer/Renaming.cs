@@ -38,6 +38,7 @@ internal sealed class Renaming
     {
         if (items.Length <= 1)
             return [items];
-        return items.SelectMany((first, at) => Permutations([.. items[..at], .. items[(at + 1)..]]).Select(rest => (int[])[first, .. rest]));
+        return items.SelectMany(
+            (first, at) => Permutations([.. items[..at], .. items[(at + 1)..]]).Select(rest => (int[])[first, .. rest]));
     }
 }

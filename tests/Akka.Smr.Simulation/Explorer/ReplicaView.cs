@@ -27,7 +27,8 @@ internal static class ReplicaView
     /// <summary>
     /// Returns the leader's match index for a follower, or null if the replica is not leader or does not know the follower.
     /// </summary>
-    public static LogIndex? Match(RaftReplica replica, Identity follower) => (replica.CurrentRole as Leader)?.Followers.Find(follower)?.Match;
+    public static LogIndex? Match(RaftReplica replica, Identity follower) =>
+        (replica.CurrentRole as Leader)?.Followers.Find(follower)?.Match;
 
     public static string Describe(RaftReplica replica)
     {
@@ -35,6 +36,7 @@ internal static class ReplicaView
         var entries = new List<string>();
         for (var index = First(replica); index <= Last(replica); index = index.Next)
             entries.Add(EntryAt(replica, index).ToString());
-        return $"{replica.Role} term {state.Term} vote {state.Hard.Vote} commit {state.Commit} log after {state.Log.Base}: [{string.Join(", ", entries)}] durable {state.Storage.Durable}";
+        return $"{replica.Role} term {state.Term} vote {state.Hard.Vote} commit {state.Commit} log after {state.Log.Base}: "
+            + $"[{string.Join(", ", entries)}] durable {state.Storage.Durable}";
     }
 }

@@ -137,7 +137,8 @@ internal static class Slices
         Members = voters + waiting,
     };
 
-    private static MembershipIntent Intent(int[] voters) => new([.. voters.Select(slot => new Member(SmallWorld.FirstIdentity(slot), MemberRole.Voter))]);
+    private static MembershipIntent Intent(int[] voters) =>
+        new([.. voters.Select(slot => new Member(SmallWorld.FirstIdentity(slot), MemberRole.Voter))]);
 
     /// <summary>Two members are candidates in the same term, and the third has voted for neither.</summary>
     private static Preparation TwoCandidates(Preparation start) => start
@@ -157,7 +158,8 @@ internal static class Slices
         .Do(ActionKind.Timeout, C).Exchange(C, B).Exchange(C, B)
         .Expect(world => Preparation.Leads(world, C), "c leads, and nobody has its no-op").Lose()
         .Age(leadersToo: true).Do(ActionKind.Timeout, A).Exchange(A, B).Lose()
-        .Age(leadersToo: true).Do(ActionKind.Timeout, A).Exchange(A, B).Exchange(A, B).Do(ActionKind.Deliver, A, C).Do(ActionKind.Deliver, A, C)
+        .Age(leadersToo: true).Do(ActionKind.Timeout, A).Exchange(A, B).Exchange(A, B).Do(ActionKind.Deliver, A, C)
+        .Do(ActionKind.Deliver, A, C)
         .Expect(world => Preparation.Leads(world, A), "a leads again")
         .Exchange(A, B).Exchange(A, B);
 
@@ -175,7 +177,8 @@ internal static class Slices
         .Do(ActionKind.Change, A)
         .SettleUntil(world => ReplicaView.Configuration(world.Hosts[A].Replica)!.IsJoint)
         .Settle(A, C, D)
-        .Expect(world => ReplicaView.Configuration(world.Hosts[C].Replica) is { IsJoint: true }, "the strangers have the joint configuration").Lose()
+        .Expect(world =>
+            ReplicaView.Configuration(world.Hosts[C].Replica) is { IsJoint: true }, "the strangers have the joint configuration").Lose()
         .Age(leadersToo: true);
 
     /// <summary>A follower lags so far that the leader can only send it a snapshot.</summary>

@@ -17,7 +17,8 @@ internal sealed class SmallWorld
     private ulong _ownHosts;
     private int _sent;
 
-    private SmallWorld(WorldRules rules, Renaming renaming, Host[] hosts, Sent[][] links, Budget budget, History history, Encoding.Writer writer)
+    private SmallWorld(
+        WorldRules rules, Renaming renaming, Host[] hosts, Sent[][] links, Budget budget, History history, Encoding.Writer writer)
     {
         Rules = rules;
         Renaming = renaming;
@@ -54,7 +55,8 @@ internal sealed class SmallWorld
     public static Identity FirstIdentity(int slot) => new(MemberOf(slot), StorageOf(slot, 1));
 
     /// <summary>Returns the identity that a storage id belongs to, or none for the bootstrap snapshot.</summary>
-    public static Identity OwnerOf(long storage) => storage == 0 ? Identity.None : new Identity(MemberOf((int)(storage >> 4) - 10), new StorageId(storage));
+    public static Identity OwnerOf(long storage) =>
+        storage == 0 ? Identity.None : new Identity(MemberOf((int)(storage >> 4) - 10), new StorageId(storage));
 
     public static SmallWorld Bootstrap(WorldRules rules)
     {
@@ -78,7 +80,8 @@ internal sealed class SmallWorld
     }
 
     /// <summary>Returns a copy to which the next action can be applied.</summary>
-    public SmallWorld Copy() => new(Rules, Renaming, (Host[])_hosts.Clone(), (Sent[][])_links.Clone(), Budget, History, _writer) { _sent = _sent };
+    public SmallWorld Copy() =>
+        new(Rules, Renaming, (Host[])_hosts.Clone(), (Sent[][])_links.Clone(), Budget, History, _writer) { _sent = _sent };
 
     /// <summary>Returns a host that this state may modify, cloning it on first use.</summary>
     public Host Own(int slot)

@@ -14,7 +14,8 @@ public sealed class SmallWorldTests(ITestOutputHelper output)
     public void Delay_bounded_search_finds_no_safety_violation()
     {
         var search = new DelayBoundedSearch(Slices.WholeSmallWorld, Depth, MaxSteps).Run();
-        output.WriteLine($"All schedules of {Depth} steps with up to {search.CompleteDelays} delays; {search.Steps} steps; cut {search.Cut}");
+        output.WriteLine(
+            $"All schedules of {Depth} steps with up to {search.CompleteDelays} delays; {search.Steps} steps; cut {search.Cut}");
         Assert.True(search.Violation is null, search.Violation);
         Assert.True(search.CompleteDelays >= MinDelays, $"Only {search.CompleteDelays} delays were complete.");
     }

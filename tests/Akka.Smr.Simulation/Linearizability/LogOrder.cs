@@ -40,7 +40,8 @@ internal sealed class LogOrder
         for (var i = 0; i < _run.Length; i++)
         {
             var operation = _run[i];
-            if (!Register.Allows(operation, _values[i], out _values[i + 1]) || (operation.Outcome == Outcome.Done && operation.ReturnedAt < _invoked[i]))
+            if (!Register.Allows(operation, _values[i], out _values[i + 1])
+                || (operation.Outcome == Outcome.Done && operation.ReturnedAt < _invoked[i]))
                 return false;
             _invoked[i + 1] = Math.Max(_invoked[i], operation.InvokedAt);
             _placed.Add((operation, i + 1));
@@ -52,7 +53,8 @@ internal sealed class LogOrder
     /// <summary>Places each read at the earliest possible position, which constrains later reads the least.</summary>
     private bool ExplainsReads()
     {
-        foreach (var operation in _history.Where(static operation => operation.Outcome == Outcome.Done).Except(_run).OrderBy(static operation => operation.InvokedAt))
+        foreach (var operation in _history.Where(static operation => operation.Outcome == Outcome.Done).Except(_run).OrderBy(
+            static operation => operation.InvokedAt))
         {
             if (operation.Kind != OperationKind.Get)
                 return false;

@@ -48,5 +48,6 @@ internal sealed class Operation : Call<ulong>
 
     /// <inheritdoc />
     public override string ToString() =>
-        $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] #{Id} {Kind} key {Key} argument {Argument:x} expected {Expected:x} -> {(Outcome == Outcome.Done ? Result.ToString("x", null) : Outcome.ToString())}";
+        $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] #{Id} {Kind} key {Key} argument {Argument:x} expected {Expected:x} "
+        + $"-> {(Outcome == Outcome.Done ? Result.ToString("x", null) : Outcome.ToString())}";
 }

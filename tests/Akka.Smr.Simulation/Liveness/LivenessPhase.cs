@@ -73,7 +73,8 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         var term = HighestTerm();
         group.RunUntil(group.Now + (10 * _longestTimeout));
         if (HighestTerm() > term + FurtherTerms)
-            throw new RuleViolationException("TermGrowth", $"nobody can lead, and in ten timeouts the term has grown from {term} to {HighestTerm()}");
+            throw new RuleViolationException(
+                "TermGrowth", $"nobody can lead, and in ten timeouts the term has grown from {term} to {HighestTerm()}");
     }
 
     /// <summary>
@@ -110,7 +111,8 @@ internal sealed class LivenessPhase(SimulatedGroup group)
 
         // A leader that has committed may have legitimately stepped down since (seed 726895).
         if (committedIn.Value.Value > term + FurtherTerms)
-            throw new RuleViolationException("Liveness", $"{when} it took the terms from {term} to {committedIn} until something was committed");
+            throw new RuleViolationException(
+                "Liveness", $"{when} it took the terms from {term} to {committedIn} until something was committed");
     }
 
     /// <summary>
@@ -213,7 +215,14 @@ internal sealed class LivenessPhase(SimulatedGroup group)
             var leader = group.Nodes[(int)asleep.Leader.Member.Value - 1];
             var isReached = group.Network.IsOpen(node.Number, leader.Number) && group.Network.IsOpen(leader.Number, node.Number);
             if (!isReached || !leader.IsUp || leader.Role != RoleKind.Leader || leader.Term != asleep.Term)
-                node.OnEvent(new SimulationEvent(group.Now, SimulationEventKind.Hint, node.Number, 0, (asleep.Leader.Member.Value << 2) | (long)PeerHintKind.Lost, null));
+                node.OnEvent(
+                    new SimulationEvent(
+                        group.Now,
+                        SimulationEventKind.Hint,
+                        node.Number,
+                        0,
+                        (asleep.Leader.Member.Value << 2) | (long)PeerHintKind.Lost,
+                        null));
         }
     }
 
@@ -236,7 +245,8 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         for (var index = group.Monitor.Committed.LastIndex; index > after; index--)
         {
             var entry = group.Monitor.Committed[index];
-            if (entry.Kind == Raft.Log.EntryKind.Command && entry.Payload.Length == Command.Bytes && Command.Read(entry.Payload.Span).Operation <= -(number * 1_000_000))
+            if (entry.Kind == Raft.Log.EntryKind.Command && entry.Payload.Length == Command.Bytes
+                && Command.Read(entry.Payload.Span).Operation <= -(number * 1_000_000))
                 return group.Monitor.Committed.KnownIn(index);
         }
 

@@ -32,7 +32,8 @@ internal sealed class CompoundFaults(SimulatedGroup group, FaultInjector injecto
             for (var from = 0; from < count; from++)
                 injector.SlowLink(from, second, 100 * SimulationParameters.Ms, 2_500 * SimulationParameters.Ms);
         });
-        injector.Later(duration + (random.Between(100, 500) * SimulationParameters.Ms), () => group.FindLeader()?.RequestTransfer(new MemberId(first + 1)));
+        injector.Later(duration + (random.Between(100, 500) * SimulationParameters.Ms), () =>
+            group.FindLeader()?.RequestTransfer(new MemberId(first + 1)));
     }
 
     /// <summary>
@@ -71,14 +72,18 @@ internal sealed class CompoundFaults(SimulatedGroup group, FaultInjector injecto
     {
         if (group.FindLeader() is not { Configuration: { } configuration } leader)
             return;
-        var challengers = group.Nodes.FindAll(node => node != leader && configuration.Find(node.Disk.Identity) is { IsVoter: true, IsWitness: false });
+        var challengers = group.Nodes.FindAll(
+            node => node != leader && configuration.Find(node.Disk.Identity) is { IsVoter: true, IsWitness: false });
         if (challengers.Count == 0)
             return;
         var challenger = challengers[random.Below(challengers.Count)];
         var restartsAfter = DrainTime + duration;
         group.Silences++;
         injector.Later(restartsAfter + DrainTime, () => group.Silences--);
-        injector.Later(DrainTime, () => injector.CutLinks(duration, (from, to) => (from == leader.Number && to == challenger.Number) || (from == challenger.Number && to == leader.Number)));
+        injector.Later(
+            DrainTime, () =>
+                injector.CutLinks(duration, (from, to) =>
+                    (from == leader.Number && to == challenger.Number) || (from == challenger.Number && to == leader.Number)));
         injector.Later(restartsAfter, () =>
         {
             if (leader.HoldsLease)

@@ -90,7 +90,8 @@ internal sealed class FaultInjector(SimulatedGroup group)
             case SimulatorActionKind.Bridge:
                 var half = random.Next();
                 group.Coverage.Count(CoveragePoint.Bridged);
-                CutLinks(act.Duration, (from, to) => from != node.Number && to != node.Number && ((half >> from) & 1) != ((half >> to) & 1));
+                CutLinks(
+                    act.Duration, (from, to) => from != node.Number && to != node.Number && ((half >> from) & 1) != ((half >> to) & 1));
                 break;
             case SimulatorActionKind.Slow:
                 SlowNode(node, act.Duration, random.Between(20 * SimulationParameters.Ms, 300 * SimulationParameters.Ms));
@@ -103,7 +104,9 @@ internal sealed class FaultInjector(SimulatedGroup group)
                 break;
             case SimulatorActionKind.Drift:
                 group.Coverage.Count(CoveragePoint.ClockDrifted);
-                node.Drift(group.Parameters.Lease is null ? random.Between(500_000, 2_000_000) : random.Between(NodeClock.Slowest, NodeClock.Fastest));
+                node.Drift(group.Parameters.Lease is null
+                    ? random.Between(500_000, 2_000_000)
+                    : random.Between(NodeClock.Slowest, NodeClock.Fastest));
                 Later(act.Duration, () => node.Drift(group.Parameters.RateOf(node.Number)));
                 break;
             case SimulatorActionKind.Relay:
@@ -164,7 +167,9 @@ internal sealed class FaultInjector(SimulatedGroup group)
     private void SendHint(SimulatedNode node, int peer, PeerHintKind kind)
     {
         group.Coverage.Count(CoveragePoint.PeerHinted);
-        group.Events.Add(new SimulationEvent(group.Now + (5 * SimulationParameters.Ms), SimulationEventKind.Hint, node.Number, 0, ((peer + 1L) << 2) | (long)kind, null));
+        group.Events.Add(
+            new SimulationEvent(group.Now + (5 * SimulationParameters.Ms), SimulationEventKind.Hint, node.Number, 0,
+                ((peer + 1L) << 2) | (long)kind, null));
     }
 
     private void AddNoise(long duration, int loss, int doubles)

@@ -7,9 +7,12 @@ internal static class Schedule
 {
     private static readonly (SimulatorActionKind Kind, int Weight)[] Weights =
     [
-        (SimulatorActionKind.Crash, 14), (SimulatorActionKind.CrashAll, 1), (SimulatorActionKind.Wipe, 5), (SimulatorActionKind.Pause, 7), (SimulatorActionKind.Isolate, 10), (SimulatorActionKind.CutOneWay, 8),
-        (SimulatorActionKind.Partition, 7), (SimulatorActionKind.Bridge, 5), (SimulatorActionKind.Noise, 6), (SimulatorActionKind.Slow, 5), (SimulatorActionKind.StallDisk, 6), (SimulatorActionKind.FailWrite, 5),
-        (SimulatorActionKind.Drift, 5), (SimulatorActionKind.Hint, 4), (SimulatorActionKind.Change, 16), (SimulatorActionKind.Transfer, 7), (SimulatorActionKind.SleepClient, 5), (SimulatorActionKind.Relay, 5),
+        (SimulatorActionKind.Crash, 14), (SimulatorActionKind.CrashAll, 1), (SimulatorActionKind.Wipe, 5), (SimulatorActionKind.Pause, 7),
+        (SimulatorActionKind.Isolate, 10), (SimulatorActionKind.CutOneWay, 8),
+        (SimulatorActionKind.Partition, 7), (SimulatorActionKind.Bridge, 5), (SimulatorActionKind.Noise, 6), (SimulatorActionKind.Slow, 5),
+        (SimulatorActionKind.StallDisk, 6), (SimulatorActionKind.FailWrite, 5),
+        (SimulatorActionKind.Drift, 5), (SimulatorActionKind.Hint, 4), (SimulatorActionKind.Change, 16), (SimulatorActionKind.Transfer, 7),
+        (SimulatorActionKind.SleepClient, 5), (SimulatorActionKind.Relay, 5),
         (SimulatorActionKind.Usurp, 5), (SimulatorActionKind.Strays, 4), (SimulatorActionKind.Strand, 5), (SimulatorActionKind.Ballots, 6),
     ];
 
@@ -53,10 +56,16 @@ internal static class Schedule
             SimulatorActionKind.Pause => random.Between(50 * SimulationParameters.Ms, 900 * SimulationParameters.Ms),
             SimulatorActionKind.Wipe => random.Between(100 * SimulationParameters.Ms, 600 * SimulationParameters.Ms),
             SimulatorActionKind.StallDisk => random.Between(100 * SimulationParameters.Ms, 1_200 * SimulationParameters.Ms),
-            SimulatorActionKind.Drift or SimulatorActionKind.Noise or SimulatorActionKind.Strays or SimulatorActionKind.Slow => random.Between(500 * SimulationParameters.Ms, 4_000 * SimulationParameters.Ms),
+            SimulatorActionKind.Drift or SimulatorActionKind.Noise or SimulatorActionKind.Strays or SimulatorActionKind.Slow =>
+                random.Between(500 * SimulationParameters.Ms, 4_000 * SimulationParameters.Ms),
             _ => random.Between(50 * SimulationParameters.Ms, 1_500 * SimulationParameters.Ms),
         };
-        return new SimulatorAction(random.Between(300 * SimulationParameters.Ms, scene.FaultDuration - (300 * SimulationParameters.Ms)), kind, target, duration, random.Next());
+        return new SimulatorAction(
+            random.Between(300 * SimulationParameters.Ms, scene.FaultDuration - (300 * SimulationParameters.Ms)),
+            kind,
+            target,
+            duration,
+            random.Next());
     }
 
     private static SimulatorActionKind Weighted(SplitMixRandom random)

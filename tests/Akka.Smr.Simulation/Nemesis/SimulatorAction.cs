@@ -91,5 +91,6 @@ internal readonly record struct SimulatorAction(long At, SimulatorActionKind Kin
 
     /// <inheritdoc />
     public override string ToString() =>
-        $"{At / SimulationParameters.Ms,6} ms  {Kind} {(Target == Leader ? "leader" : Target)}{(Duration > 0 ? $" for {Duration / SimulationParameters.Ms} ms" : "")} salt {Salt:x}";
+        $"{At / SimulationParameters.Ms,6} ms  {Kind} "
+        + $"{(Target == Leader ? "leader" : Target)}{(Duration > 0 ? $" for {Duration / SimulationParameters.Ms} ms" : "")} salt {Salt:x}";
 }

@@ -28,7 +28,8 @@ internal static class SimulationRun
             return Idle($"only {report.Steps} steps were taken");
         return report.Done * 2 < report.Operations ? Idle($"only {report.Done} of {report.Operations} operations were completed") : report;
 
-        RunReport Idle(string message) => report with { Failure = new Failure("Effort", message, report.Steps, SimulationParameters.Of(report.Seed).FaultDuration) };
+        RunReport Idle(string message) =>
+            report with { Failure = new Failure("Effort", message, report.Steps, SimulationParameters.Of(report.Seed).FaultDuration) };
     }
 
     /// <summary>Runs a simulation with the given schedule.</summary>
@@ -64,7 +65,10 @@ internal static class SimulationRun
                 continue;
             var verdict = LinearizabilityChecker.Check(key, 0UL);
             if (verdict != Verdict.Linearizable)
-                throw new RuleViolationException("Linearizability", $"the history of key {key.Key} is {verdict}:{Environment.NewLine}{string.Join(Environment.NewLine, key.OrderBy(static operation => operation.InvokedAt))}");
+                throw new RuleViolationException(
+                    "Linearizability",
+                    $"the history of key {key.Key} is "
+                    + $"{verdict}:{Environment.NewLine}{string.Join(Environment.NewLine, key.OrderBy(static operation => operation.InvokedAt))}");
         }
     }
 }

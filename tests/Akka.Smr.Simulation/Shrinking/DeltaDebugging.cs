@@ -33,7 +33,8 @@ internal static class DeltaDebugging
         return items;
     }
 
-    private static List<T>? WithoutOnePart<T>(IReadOnlyList<T> items, int parts, Func<IReadOnlyList<T>, bool> fails, int maxAttempts, ref int attempts)
+    private static List<T>? WithoutOnePart<T>(
+        IReadOnlyList<T> items, int parts, Func<IReadOnlyList<T>, bool> fails, int maxAttempts, ref int attempts)
     {
         for (var part = 0; part < parts && attempts < maxAttempts; part++)
         {

@@ -9,7 +9,8 @@ namespace Akka.Smr.Simulation.Shrinking;
 /// <summary>A failure report: the seed, the command that reproduces it, and a small set of actions that cause it.</summary>
 internal sealed class ShrunkFailure
 {
-    private ShrunkFailure(SimulationParameters scene, Failure failure, IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> kept, Failure shrunk)
+    private ShrunkFailure(
+        SimulationParameters scene, Failure failure, IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> kept, Failure shrunk)
     {
         Seed = scene.Seed;
         Failure = failure;
@@ -34,7 +35,8 @@ internal sealed class ShrunkFailure
     public Failure Shrunk { get; }
 
     /// <summary>Looks for a small part of a schedule that breaks the same rule.</summary>
-    public static ShrunkFailure Of(SimulationParameters scene, IReadOnlyList<SimulatorAction> schedule, Failure failure, int maxAttempts = 300)
+    public static ShrunkFailure Of(
+        SimulationParameters scene, IReadOnlyList<SimulatorAction> schedule, Failure failure, int maxAttempts = 300)
     {
         var shrunk = failure;
         var kept = DeltaDebugging.Shrink(
@@ -52,16 +54,20 @@ internal sealed class ShrunkFailure
     }
 
     /// <summary>Returns the actions at the given indexes of a schedule.</summary>
-    public static IReadOnlyList<SimulatorAction> Select(IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> indexes) => [.. indexes.Select(index => schedule[index])];
+    public static IReadOnlyList<SimulatorAction> Select(IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> indexes) =>
+        [.. indexes.Select(index => schedule[index])];
 
     /// <inheritdoc />
     public override string ToString()
     {
         var text = new StringBuilder();
         text.AppendLine(CultureInfo.InvariantCulture, $"Seed {Seed} failed. {Failure}");
-        text.AppendLine(CultureInfo.InvariantCulture, $"Replay: SMR_SEED={Seed} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
+        text.AppendLine(
+            CultureInfo.InvariantCulture, $"Replay: SMR_SEED={Seed} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
         text.AppendLine(CultureInfo.InvariantCulture, $"Shrunk from {Schedule.Count} acts to {Kept.Count}, which end so: {Shrunk}");
-        text.AppendLine(CultureInfo.InvariantCulture, $"Replay: SMR_SEED={Seed} SMR_KEEP={string.Join(',', Kept)} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
+        text.AppendLine(
+            CultureInfo.InvariantCulture,
+            $"Replay: SMR_SEED={Seed} SMR_KEEP={string.Join(',', Kept)} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
         foreach (var index in Kept)
             text.AppendLine(CultureInfo.InvariantCulture, $"  [{index}] {Schedule[index]}");
         return text.ToString();

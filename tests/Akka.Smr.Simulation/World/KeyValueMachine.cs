@@ -52,12 +52,14 @@ internal sealed class KeyValueMachine
     public AppliedEntry Apply(Entry entry)
     {
         if (entry.Index.Value != Applied + 1 || entry.ClusterTimeTicks < ClusterTime)
-            throw new RuleViolationException("StateMachineSafety", $"{entry} at cluster time {entry.ClusterTimeTicks} follows {Applied} at {ClusterTime}");
+            throw new RuleViolationException(
+                "StateMachineSafety", $"{entry} at cluster time {entry.ClusterTimeTicks} follows {Applied} at {ClusterTime}");
         Applied = entry.Index.Value;
         ClusterTime = entry.ClusterTimeTicks;
         _sessions.ExpireAt(ClusterTime);
         var applied = Dispatch(entry);
-        Digest = SplitMixRandom.Mix(SplitMixRandom.Mix(Digest, entry.Hash), SplitMixRandom.Mix((ulong)applied.Kind + (applied.Ran ? 100UL : 0), applied.Value));
+        Digest = SplitMixRandom.Mix(
+            SplitMixRandom.Mix(Digest, entry.Hash), SplitMixRandom.Mix((ulong)applied.Kind + (applied.Ran ? 100UL : 0), applied.Value));
         return applied;
     }
 

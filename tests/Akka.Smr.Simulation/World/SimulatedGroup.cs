@@ -140,16 +140,30 @@ internal sealed class SimulatedGroup
     }
 
     /// <summary>Carries a request to a node, late or never.</summary>
-    public void Deliver(int node, Attempt attempt, SplitMixRandom random, long later = 0) => Deliver(SimulationEventKind.Request, node, attempt, random, later);
+    public void Deliver(int node, Attempt attempt, SplitMixRandom random, long later = 0) =>
+        Deliver(SimulationEventKind.Request, node, attempt, random, later);
 
     /// <summary>Carries an answer to its client, late or never.</summary>
-    public void Deliver(Answer answer, SplitMixRandom random) => Deliver(SimulationEventKind.Answer, answer.Request.Client, answer, random, 0);
+    public void Deliver(Answer answer, SplitMixRandom random) =>
+        Deliver(SimulationEventKind.Answer, answer.Request.Client, answer, random, 0);
 
     /// <summary>Gives a client a random operation.</summary>
     public void StartOperation(int client, SplitMixRandom random)
     {
-        var mode = random.Below(100) switch { < 55 => RequestMode.Session, < 65 => RequestMode.NoSession, < 85 => RequestMode.Read, _ => RequestMode.LeaseRead };
-        var kind = random.Below(100) switch { < 10 => OperationKind.Get, < 30 => OperationKind.Put, < 75 => OperationKind.Append, _ => OperationKind.CompareAndSet };
+        var mode = random.Below(100) switch
+        {
+            < 55 => RequestMode.Session,
+            < 65 => RequestMode.NoSession,
+            < 85 => RequestMode.Read,
+            _ => RequestMode.LeaseRead
+        };
+        var kind = random.Below(100) switch
+        {
+            < 10 => OperationKind.Get,
+            < 30 => OperationKind.Put,
+            < 75 => OperationKind.Append,
+            _ => OperationKind.CompareAndSet
+        };
         var key = random.Below(Parameters.Keys);
         var operation = new Operation
         {
@@ -193,13 +207,16 @@ internal sealed class SimulatedGroup
         }
 
         var id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
-        return SnapshotMeta.Founding(id, RaftConfiguration.Create(members, parameters.Lease, sessions: parameters.AgreesOnSessions ? parameters.Sessions : null));
+        return SnapshotMeta.Founding(
+            id, RaftConfiguration.Create(members, parameters.Lease, sessions: parameters.AgreesOnSessions ? parameters.Sessions : null));
     }
 
     private void Deliver(SimulationEventKind kind, int target, object body, SplitMixRandom random, long later)
     {
         if (IsHealed || (Silences == 0 && !random.Happens(Parameters.ClientLossPerMille)))
-            Events.Add(new SimulationEvent(Now + later + random.Between(Parameters.MinDelay, 3 * SimulationParameters.Ms), kind, target, 0, 0, body));
+            Events.Add(
+                new SimulationEvent(
+                    Now + later + random.Between(Parameters.MinDelay, 3 * SimulationParameters.Ms), kind, target, 0, 0, body));
     }
 
     private void Dispatch(in SimulationEvent simulationEvent)
@@ -225,7 +242,8 @@ internal sealed class SimulatedGroup
                 Clients[simulationEvent.Target].Pump();
                 break;
             case SimulationEventKind.ClientTimer:
-                Clients[simulationEvent.Target].OnTimer((Request)simulationEvent.Body!, simulationEvent.Number, wasRejected: simulationEvent.Incarnation == 1);
+                Clients[simulationEvent.Target].OnTimer(
+                    (Request)simulationEvent.Body!, simulationEvent.Number, wasRejected: simulationEvent.Incarnation == 1);
                 break;
             default:
                 Nodes[simulationEvent.Target].OnEvent(simulationEvent);

@@ -25,7 +25,9 @@ internal sealed class SimulatedNetwork
         for (var from = 0; from < nodes; from++)
         {
             for (var to = 0; to < nodes; to++)
-                _links[from, to] = new Link(random.Fork((ulong)((from * nodes) + to))) { MinDelay = parameters.MinDelay, MaxDelay = parameters.MaxDelay };
+                _links[from, to] = new Link(
+                    random.Fork((ulong)((from * nodes) + to)))
+                { MinDelay = parameters.MinDelay, MaxDelay = parameters.MaxDelay };
         }
     }
 

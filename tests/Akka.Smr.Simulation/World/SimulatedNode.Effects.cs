@@ -130,7 +130,8 @@ internal sealed partial class SimulatedNode
             case EffectKind.TransferDone:
                 Waiters.Answered(effect.Waiter, "TransferDone");
                 if (effect.Outcome is ChangeOutcome.Succeeded or ChangeOutcome.Abandoned)
-                    _group.Coverage.Count(effect.Outcome == ChangeOutcome.Succeeded ? CoveragePoint.TransferSucceeded : CoveragePoint.TransferAbandoned);
+                    _group.Coverage.Count(
+                        effect.Outcome == ChangeOutcome.Succeeded ? CoveragePoint.TransferSucceeded : CoveragePoint.TransferAbandoned);
                 break;
             default:
                 throw new InvalidOperationException($"A simulated node does not know what to do for {effect.Kind}.");
@@ -157,7 +158,8 @@ internal sealed partial class SimulatedNode
     private void OnDiskEvent(in SimulationEvent simulationEvent)
     {
         // The end of a stall may have scheduled the same flush a second time.
-        if (simulationEvent.Kind is SimulationEventKind.Flushed or SimulationEventKind.FlushFailed && Disk.InFlight?.Number != simulationEvent.Number)
+        if (simulationEvent.Kind is SimulationEventKind.Flushed or SimulationEventKind.FlushFailed
+            && Disk.InFlight?.Number != simulationEvent.Number)
             return;
         switch (simulationEvent.Kind)
         {
@@ -203,7 +205,9 @@ internal sealed partial class SimulatedNode
     {
         _timer++;
         if (deadline != TimeSpan.MaxValue)
-            _group.Events.Add(new SimulationEvent(Math.Max(_group.Now, Clock.World(deadline.Ticks)), SimulationEventKind.Timer, Number, Incarnation, _timer, null));
+            _group.Events.Add(
+                new SimulationEvent(
+                    Math.Max(_group.Now, Clock.World(deadline.Ticks)), SimulationEventKind.Timer, Number, Incarnation, _timer, null));
         _deadline = deadline;
     }
 
@@ -254,7 +258,8 @@ internal sealed partial class SimulatedNode
         }
 
         if (Waiters.Count > 0)
-            throw new RuleViolationException(nameof(WaiterBook), $"disk {Disk.Number} stops and leaves {Waiters.Count} waiters without an answer");
+            throw new RuleViolationException(
+                nameof(WaiterBook), $"disk {Disk.Number} stops and leaves {Waiters.Count} waiters without an answer");
         Crash();
         _group.Events.Add(new SimulationEvent(_group.Now + DownAfterFailure, SimulationEventKind.Restart, Number, 0, 0, null));
     }

@@ -60,7 +60,9 @@ internal sealed partial class SimulatedNode
             if (applied.Kind == AnswerKind.Stale)
                 _group.Coverage.Count(CoveragePoint.StaleSequence);
             if (_requests.TryGetValue(waiter, out var asked) && applied.Operation != 0 && applied.Operation != asked.Request.Operation.Id)
-                throw new RuleViolationException(nameof(WaiterBook), $"waiter {waiter} asked for operation {asked.Request.Operation.Id} and gets the reply to {applied.Operation}");
+                throw new RuleViolationException(
+                    nameof(WaiterBook),
+                    $"waiter {waiter} asked for operation {asked.Request.Operation.Id} and gets the reply to {applied.Operation}");
             Reply(waiter, applied.Kind, applied.Value, Identity.None);
         }
 
@@ -71,7 +73,8 @@ internal sealed partial class SimulatedNode
     private void TakeSnapshot(SnapshotMeta meta)
     {
         if (Machine.Applied != meta.Id.Index.Value)
-            throw new RuleViolationException("SnapshotReplay", $"disk {Disk.Number} is to take a snapshot as of {meta.Id} and has applied {Machine.Applied}");
+            throw new RuleViolationException(
+                "SnapshotReplay", $"disk {Disk.Number} is to take a snapshot as of {meta.Id} and has applied {Machine.Applied}");
         if (_random.Happens(60))
         {
             _group.Coverage.Count(CoveragePoint.SnapshotFailed);
@@ -87,7 +90,8 @@ internal sealed partial class SimulatedNode
 
     private void Install(SnapshotMeta meta)
     {
-        var bytes = Disk.Find(meta.Transfer) ?? throw new RuleViolationException("Compaction", $"disk {Disk.Number} is to install {meta} and does not have it");
+        var bytes = Disk.Find(meta.Transfer)
+            ?? throw new RuleViolationException("Compaction", $"disk {Disk.Number} is to install {meta} and does not have it");
         _group.Monitor.OnInstall(this, meta, bytes);
         Machine.Restore(bytes, meta.Configuration.Sessions);
         _group.Coverage.Count(CoveragePoint.SnapshotInstalled);

@@ -145,7 +145,9 @@ internal sealed partial class SimulatedNode
         _replica = new RaftReplica(Disk.Identity, _group.Id, Disk.Kind, recovered, options);
         SafetyMonitor.OnReplicaCreated(this, _replica);
         _leaderHeardAt = null;
-        _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null ? Clock.Local(_group.Now) + StickinessDuration(_replica.Configuration) : 0;
+        _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null
+            ? Clock.Local(_group.Now) + StickinessDuration(_replica.Configuration)
+            : 0;
         _votedUntil = 0;
         Step(Input.StartedWithOthers());
     }
@@ -331,8 +333,10 @@ internal sealed partial class SimulatedNode
     private long StickinessDuration(RaftConfiguration? configuration) =>
         Math.Max(_group.Parameters.Options.ElectionTimeoutMin.Ticks, configuration?.Lease?.Duration.Ticks ?? 0);
 
-    private CheckQuorum NoContact() => new((_group.Parameters.Options.ElectionTimeoutMin + (3 * _group.Parameters.Options.HeartbeatInterval)).Ticks);
+    private CheckQuorum NoContact() =>
+        new((_group.Parameters.Options.ElectionTimeoutMin + (3 * _group.Parameters.Options.HeartbeatInterval)).Ticks);
 
     /// <summary>Returns the leader's match index for a member, or null.</summary>
-    private LogIndex? MatchOf(Identity other) => _replica?.CurrentRole is Raft.Roles.Leader leader ? leader.Followers.Find(other)?.Match : null;
+    private LogIndex? MatchOf(Identity other) =>
+        _replica?.CurrentRole is Raft.Roles.Leader leader ? leader.Followers.Find(other)?.Match : null;
 }

@@ -82,7 +82,8 @@ internal sealed class SimulatedSnapshotTransport(SimulatedNode node, SimulatedGr
 
     private void StartSending(Identity to, SnapshotMeta meta)
     {
-        var bytes = node.Disk.Find(meta.Transfer) ?? throw new RuleViolationException("Compaction", $"disk {node.Disk.Number} is to send {meta} and does not have it");
+        var bytes = node.Disk.Find(meta.Transfer)
+            ?? throw new RuleViolationException("Compaction", $"disk {node.Disk.Number} is to send {meta} and does not have it");
         _sendings.RemoveAll(other => other.To == to);
         var sending = new Sending(to, bytes, new SnapshotSending(meta.Transfer, ChunkBytes, WindowChunks, RetryAfter, Now));
         _sendings.Add(sending);
@@ -112,17 +113,25 @@ internal sealed class SimulatedSnapshotTransport(SimulatedNode node, SimulatedGr
         if (verdict is ChunkVerdict.Write or ChunkVerdict.Complete)
             chunk.Bytes.CopyTo(_staged.AsMemory((int)chunk.Offset));
         if (verdict == ChunkVerdict.Damaged)
-            throw new RuleViolationException("SnapshotReplay", $"disk {node.Disk.Number} has received {chunk.Transfer} wrong, on wires that change nothing");
+            throw new RuleViolationException(
+                "SnapshotReplay", $"disk {node.Disk.Number} has received {chunk.Transfer} wrong, on wires that change nothing");
         if (verdict == ChunkVerdict.Foreign)
             return;
-        group.Network.Send(SimulationEventKind.Chunk, node.Number, from, new ChunkAcknowledgement(chunk.Transfer, _receiving.Received, verdict == ChunkVerdict.Gap), group.Now);
+        group.Network.Send(
+            SimulationEventKind.Chunk,
+            node.Number,
+            from,
+            new ChunkAcknowledgement(chunk.Transfer, _receiving.Received, verdict == ChunkVerdict.Gap),
+            group.Now);
         if (verdict == ChunkVerdict.Complete)
             ScheduleStaged(chunk.Transfer);
     }
 
     /// <summary>Chunks are durable a little after they came.</summary>
     private void ScheduleStaged(TransferId transfer) =>
-        group.Events.Add(new SimulationEvent(group.Now + group.Parameters.MaxFlush, SimulationEventKind.Chunk, node.Number, node.Incarnation, 0, transfer));
+        group.Events.Add(
+            new SimulationEvent(
+                group.Now + group.Parameters.MaxFlush, SimulationEventKind.Chunk, node.Number, node.Incarnation, 0, transfer));
 
     private void OnAcknowledgement(int from, ChunkAcknowledgement receipt)
     {
@@ -176,7 +185,14 @@ internal sealed class SimulatedSnapshotTransport(SimulatedNode node, SimulatedGr
     }
 
     private void ScheduleRetry(Sending sending) =>
-        group.Events.Add(new SimulationEvent(Math.Max(group.Now + 1, sending.Chunks.Deadline.Ticks), SimulationEventKind.TransferTick, node.Number, node.Incarnation, 0, sending));
+        group.Events.Add(
+            new SimulationEvent(
+                Math.Max(group.Now + 1, sending.Chunks.Deadline.Ticks),
+                SimulationEventKind.TransferTick,
+                node.Number,
+                node.Incarnation,
+                0,
+                sending));
 
     private sealed class Sending(Identity to, byte[] bytes, SnapshotSending chunks)
     {

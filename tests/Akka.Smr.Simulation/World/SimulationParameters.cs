@@ -84,7 +84,9 @@ internal sealed record SimulationParameters
     /// slowest clock ends before a vote is withheld for 200 ms on the fastest.
     /// </summary>
     public long RateOf(int node) =>
-        Lease is null ? NodeClock.Accurate : new SplitMixRandom(Seed).Fork(8).Fork((ulong)node).Pick([NodeClock.Slowest, NodeClock.Accurate, NodeClock.Fastest]);
+        Lease is null
+            ? NodeClock.Accurate
+            : new SplitMixRandom(Seed).Fork(8).Fork((ulong)node).Pick([NodeClock.Slowest, NodeClock.Accurate, NodeClock.Fastest]);
 
     /// <summary>
     /// The session limits. In most simulations the reply cache is so small that some replies are evicted while clients wait for them.
@@ -114,7 +116,9 @@ internal sealed record SimulationParameters
 
         // The lease lasts as long as the minimum election timeout, or sometimes twice as long.
         var times = seed % 4 == 2 ? 2 : 1;
-        var lease = random.Happens(450) ? new LeaseTerms(times * TimeSpan.FromMilliseconds(200), times * TimeSpan.FromMilliseconds(40)) : null;
+        var lease = random.Happens(450)
+            ? new LeaseTerms(times * TimeSpan.FromMilliseconds(200), times * TimeSpan.FromMilliseconds(40))
+            : null;
         var parameters = new SimulationParameters
         {
             Seed = seed,
@@ -157,7 +161,9 @@ internal sealed record SimulationParameters
         var options = DrawLimits(random, isTight);
 
         // Without an entry threshold for snapshots, the log reaches its size limit.
-        return options.SnapshotAfterEntries == NoThreshold ? options with { SnapshotAfterBytes = SmallLog, MaxLogBytes = SmallLog } : options;
+        return options.SnapshotAfterEntries == NoThreshold
+            ? options with { SnapshotAfterBytes = SmallLog, MaxLogBytes = SmallLog }
+            : options;
     }
 
     private static RaftOptions DrawLimits(SplitMixRandom random, bool isTight) => new()

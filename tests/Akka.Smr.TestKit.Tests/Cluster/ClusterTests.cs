@@ -98,6 +98,7 @@ public class ClusterTests
         var state = ClusterOf(world, node).State;
         return state.Unreachable.IsEmpty
             && state.Members.All(m => m.Status == MemberStatus.Up)
-            && state.Members.Select(m => m.UniqueAddress).SequenceEqual(nodes.Select(other => ClusterOf(world, other).SelfUniqueAddress).Order());
+            && state.Members.Select(m => m.UniqueAddress).SequenceEqual(
+                nodes.Select(other => ClusterOf(world, other).SelfUniqueAddress).Order());
     });
 }

@@ -16,7 +16,8 @@ public sealed record Charged(int Room, int Amount);
 public sealed record GetBooks;
 
 /// <summary>The state of the hotel. Eventually every booked room is free again, and every charge is either paid or given up.</summary>
-public sealed record Books(SortedDictionary<int, TimeSpan> BookedUntil, int Booked, int Cancelled, int Expired, int ToCharge, int Paid, int GivenUp, string? Wrong)
+public sealed record Books(
+    SortedDictionary<int, TimeSpan> BookedUntil, int Booked, int Cancelled, int Expired, int ToCharge, int Paid, int GivenUp, string? Wrong)
 {
     public static Books Empty => new([], 0, 0, 0, 0, 0, 0, null);
 }
@@ -49,7 +50,8 @@ public sealed class Hotel : StateMachineActor
         Command<Expire>(expire =>
         {
             // Detects a timer that fires early, out of order, or for a booking that no longer exists. The handler cannot observe real time.
-            if (!_books.BookedUntil.Remove(expire.Room, out var until) || until != expire.DueAt || Apply.ClusterTime < until || _books.BookedUntil.Values.Any(other => other < until))
+            if (!_books.BookedUntil.Remove(expire.Room, out var until) || until != expire.DueAt || Apply.ClusterTime < until
+                || _books.BookedUntil.Values.Any(other => other < until))
                 _books = _books with { Wrong = $"{expire} at {Apply.ClusterTime}" };
             _books = _books with { Expired = _books.Expired + 1 };
             return null;

@@ -36,7 +36,8 @@ public sealed class MessageBatchingTests
         var serializer = new SmrSerializer(SystemOf("n1"));
         Assert.Equal(4, Batches.Count());
         Assert.Equal(100, Batches.Sum(batch => batch.Messages.Count));
-        Assert.All(Batches, batch => Assert.InRange(serializer.ToBinary(batch).Length, 1, FrameBytes - Model.Settings.FrameBudget.EnvelopeBytes));
+        Assert.All(
+            Batches, batch => Assert.InRange(serializer.ToBinary(batch).Length, 1, FrameBytes - Model.Settings.FrameBudget.EnvelopeBytes));
     });
 
     [Fact]
@@ -52,7 +53,9 @@ public sealed class MessageBatchingTests
 
         _world.RunFor(While);
         Assert.Equal(Enumerable.Range(0, 300), IdsAt(Replica));
-        Assert.All(_received, received => Assert.Equal($"{SimulatedGroup.AddressOf("n1")}/system/{Proxy}#{_proxy.Path.Uid}", received.Sender.Path.ToSerializationFormat()));
+        Assert.All(
+            _received, received => Assert.Equal(
+                $"{SimulatedGroup.AddressOf("n1")}/system/{Proxy}#{_proxy.Path.Uid}", received.Sender.Path.ToSerializationFormat()));
     });
 
     [Fact]
@@ -103,8 +106,10 @@ public sealed class MessageBatchingTests
     {
         Listen(StartWithGroups("n2"), Replica);
         Listen(SystemOf("n2"), "stranger");
-        var valid = new BatchedMessage(new ActorEndpoint(Replica, 0), new ActorEndpoint(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
-        BatchedMessage[] messages = [valid with { Manifest = "X9" }, valid with { Message = [0xFF] }, valid with { To = new("stranger", 0) }, valid with { To = new("..", 0) }, valid];
+        var valid = new BatchedMessage(
+            new ActorEndpoint(Replica, 0), new ActorEndpoint(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
+        BatchedMessage[] messages = [valid with { Manifest = "X9" }, valid with { Message = [0xFF] },
+            valid with { To = new("stranger", 0) }, valid with { To = new("..", 0) }, valid];
 
         OnOtherNode(GroupPaths.Batcher).Tell(new MessageBatch(messages), _proxy);
 
@@ -151,7 +156,8 @@ public sealed class MessageBatchingTests
         return SystemOf(node);
     }
 
-    private IActorRef Listen(ExtendedActorSystem system, string name) => system.SystemActorOf(Props.Create(() => new Listener(_received)), name);
+    private IActorRef Listen(ExtendedActorSystem system, string name) =>
+        system.SystemActorOf(Props.Create(() => new Listener(_received)), name);
 
     private void Handshake()
     {
@@ -166,12 +172,15 @@ public sealed class MessageBatchingTests
         _world.RunFor(While);
     }
 
-    private void Tell(int id, int bytes = 10, string to = Replica) => MessageBatcher.Of(SystemOf("n1")).Tell(OnOtherNode(to), Numbered(id, bytes), _proxy);
+    private void Tell(int id, int bytes = 10, string to = Replica) =>
+        MessageBatcher.Of(SystemOf("n1")).Tell(OnOtherNode(to), Numbered(id, bytes), _proxy);
 
-    private IActorRef OnOtherNode(string name) => SystemOf("n1").Provider.ResolveActorRef($"{SimulatedGroup.AddressOf("n2")}/system/{name}");
+    private IActorRef OnOtherNode(string name) =>
+        SystemOf("n1").Provider.ResolveActorRef($"{SimulatedGroup.AddressOf("n2")}/system/{name}");
 
     private IEnumerable<int> IdsAt(string name) =>
-        _received.Where(received => received.By == name).Select(received => int.Parse(((DescribeGroup)received.Message).Group, CultureInfo.InvariantCulture));
+        _received.Where(received => received.By == name).Select(
+            received => int.Parse(((DescribeGroup)received.Message).Group, CultureInfo.InvariantCulture));
 
     private sealed class Listener(List<(string By, object Message, IActorRef Sender)> received) : UntypedActor
     {

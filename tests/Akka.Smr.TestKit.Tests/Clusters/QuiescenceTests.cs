@@ -70,7 +70,10 @@ public sealed class QuiescenceTests
                 cluster.RunFor(TimeSpan.FromSeconds(4));
             }
         },
-        new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.raft.sleep-after = 100 ms").WithFallback("akka.loglevel = ERROR") });
+        new SimulatedClusterSettings
+        {
+            Config = ConfigurationFactory.ParseString("akka.smr.group.raft.sleep-after = 100 ms").WithFallback("akka.loglevel = ERROR")
+        });
 
     private static SimulatedGroup Bootstrap(SimulatedWorld world)
     {
@@ -85,5 +88,6 @@ public sealed class QuiescenceTests
     private static IActorRef ReplicaOn(SimulatedWorld world, string node) =>
         ((ExtendedActorSystem)world[node].System).Provider.ResolveActorRef("akka://sim/system/smr-replica-till");
 
-    private static GroupStatus StatusOf(SimulatedWorld world, string node) => world.RunUntil(ReplicaOn(world, node).Ask<StatusReport>(GetStatus.Instance), Soon).Status;
+    private static GroupStatus StatusOf(SimulatedWorld world, string node) =>
+        world.RunUntil(ReplicaOn(world, node).Ask<StatusReport>(GetStatus.Instance), Soon).Status;
 }

@@ -61,14 +61,17 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void State_missing_from_a_snapshot_is_detected() => Fails<ForgetfulAccount>(DepositWithFaults, "ForgetfulAccount fails under seed", "DeterminismCheck.Of<ForgetfulAccount>");
+    public void State_missing_from_a_snapshot_is_detected() =>
+        Fails<ForgetfulAccount>(DepositWithFaults, "ForgetfulAccount fails under seed", "DeterminismCheck.Of<ForgetfulAccount>");
 
     [Fact]
-    public void Nondeterministic_random_values_are_detected() => Fails<RandomAccount>(DepositWithFaults, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
+    public void Nondeterministic_random_values_are_detected() =>
+        Fails<RandomAccount>(DepositWithFaults, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
 
     [Fact]
     public void Stale_read_is_detected() => Fails<Account>(
-        RunWithFaults, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") }, "which was not correct at any moment between invocation and reply");
+        RunWithFaults, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") },
+        "which was not correct at any moment between invocation and reply");
 
     [Fact]
     public void Command_applied_twice_is_detected()
@@ -77,7 +80,8 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         // looks like a new command.
         var settings = new SimulatedClusterSettings
         {
-            Config = ConfigurationFactory.ParseString("akka.smr.group.sessions { expire-after = 1 s, max-sessions = 2, max-expired-names = 2 }"),
+            Config = ConfigurationFactory.ParseString(
+                "akka.smr.group.sessions { expire-after = 1 s, max-sessions = 2, max-expired-names = 2 }"),
         };
         Fails<Account>(
             static cluster =>
@@ -100,7 +104,8 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     public void Replies_are_checked_against_a_custom_model()
     {
         SimulatedCluster.Run<Account>(seeds: 2, RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
-        Fails<Account>(RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
+        Fails<Account>(
+            RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
 
         static StateMachineModel ModelWith(decimal interest) => StateMachineModel.Of(0m, (balance, message) => message switch
         {
@@ -118,10 +123,14 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         var first = Failure<Account>(RunWithFaults, settings);
         var seed = ulong.Parse(first.Message.Split("under seed ")[1].Split(':')[0], null);
 
-        var again = Assert.Throws<SimulationException>(() => SimulatedCluster.Run<Account>(seeds: 1, RunWithFaults, settings with { FirstSeed = seed }));
+        var again = Assert.Throws<SimulationException>(
+            () => SimulatedCluster.Run<Account>(seeds: 1, RunWithFaults, settings with { FirstSeed = seed }));
 
         Assert.Equal(first.Message.Split('\n')[0], again.Message.Split('\n')[0]);
-        Assert.Contains($"dotnet test -e SMR_SEED={seed} --filter FullyQualifiedName~{nameof(Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it)}", again.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"dotnet test -e SMR_SEED={seed} --filter "
+            + $"FullyQualifiedName~{nameof(Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it)}", again.Message,
+                StringComparison.Ordinal);
     }
 
     [Fact]
@@ -134,7 +143,8 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
 
         static void Refuses<T>(string why, Action<SimulatedCluster> script, SimulatedClusterSettings? settings = null)
             where T : Exception =>
-            Assert.Contains(why, Assert.Throws<T>(() => SimulatedCluster.Run<Account>(1, script, settings)).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                why, Assert.Throws<T>(() => SimulatedCluster.Run<Account>(1, script, settings)).Message, StringComparison.Ordinal);
     }
 
     private static void RunWithFaults(SimulatedCluster cluster)
@@ -167,7 +177,10 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         Assert.All(fragments, fragment => Assert.Contains(fragment, message, StringComparison.Ordinal));
     }
 
-    private static SimulationException Failure<TMachine>(Action<SimulatedCluster> script, SimulatedClusterSettings settings, [System.Runtime.CompilerServices.CallerMemberName] string test = "")
+    private static SimulationException Failure<TMachine>(
+        Action<SimulatedCluster> script,
+        SimulatedClusterSettings settings,
+        [System.Runtime.CompilerServices.CallerMemberName] string test = "")
         where TMachine : StateMachineBase =>
         Assert.Throws<SimulationException>(() => SimulatedCluster.Run<TMachine>(seeds: 30, script, settings, test));
 }

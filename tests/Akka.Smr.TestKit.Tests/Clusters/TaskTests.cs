@@ -13,7 +13,8 @@ public sealed class TaskTests
         accounts.Start();
         var client = Smr.Get(world["n1"].System).Client("accounts");
 
-        Assert.Equal([Environment.CurrentManagedThreadId, Environment.CurrentManagedThreadId], world.RunUntil(Threads(), TimeSpan.FromMinutes(1)));
+        Assert.Equal(
+            [Environment.CurrentManagedThreadId, Environment.CurrentManagedThreadId], world.RunUntil(Threads(), TimeSpan.FromMinutes(1)));
 
         async Task<int[]> Threads()
         {

@@ -115,6 +115,7 @@ public sealed class TimerAndEffectTests
     {
         Assert.Null(books.Wrong);
         Assert.InRange(books.Paid + books.GivenUp, 0, books.ToCharge);
-        return books.BookedUntil.Count == 0 && books.Booked == books.Cancelled + books.Expired && books.ToCharge == books.Paid + books.GivenUp;
+        return books.BookedUntil.Count == 0 && books.Booked == books.Cancelled + books.Expired
+            && books.ToCharge == books.Paid + books.GivenUp;
     }
 }

@@ -74,7 +74,8 @@ public sealed class VersionTests
     });
 
     [Fact]
-    public void All_replicas_switch_version_at_the_same_entry_under_random_faults() => SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
+    public void All_replicas_switch_version_at_the_same_entry_under_random_faults() =>
+        SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
     {
         cluster.StartNemesis();
         cluster.StartClients(4, chance => chance.Next(4) switch

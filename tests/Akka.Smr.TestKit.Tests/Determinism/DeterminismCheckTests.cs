@@ -8,7 +8,8 @@ namespace Akka.Smr.TestKit.Tests.Determinism;
 public sealed class DeterminismCheckTests
 {
     private static readonly object[] Words =
-        [new Say("ada"), new Say("bob"), new Say("eve"), new Forget("bob"), new Forget("nobody"), new Say("ian"), new Say("Ada"), new GetWords()];
+        [new Say("ada"), new Say("bob"), new Say("eve"), new Forget("bob"), new Forget("nobody"), new Say("ian"), new Say("Ada"),
+            new GetWords()];
 
     private static readonly object[] Said = [.. Words.OfType<Say>()];
 
@@ -40,7 +41,8 @@ public sealed class DeterminismCheckTests
 
     [Fact]
     public void Dependence_on_hash_code_order_is_detected() =>
-        Finds<ShowsTheOrderOfHashCodes>("hash codes of strings", null, [.. Enumerable.Range(0, 50).Select(static i => new Say($"word {i}"))]);
+        Finds<ShowsTheOrderOfHashCodes>(
+            "hash codes of strings", null, [.. Enumerable.Range(0, 50).Select(static i => new Say($"word {i}"))]);
 
     [Fact]
     public void State_missing_from_a_snapshot_is_detected() => Finds<ForgetsInItsSnapshot>("its Snapshot omits", 2);
@@ -53,13 +55,15 @@ public sealed class DeterminismCheckTests
     }
 
     [Fact]
-    public void Restore_that_does_not_clear_the_old_state_is_detected() => Finds<RestoresOnTop>("does not return to its earlier state after a restore", 1);
+    public void Restore_that_does_not_clear_the_old_state_is_detected() =>
+        Finds<RestoresOnTop>("does not return to its earlier state after a restore", 1);
 
     [Fact]
     public void Dependence_on_the_time_zone_is_detected() => Finds<KnowsItsTimeZone>("depends on the time zone", 1);
 
     [Fact]
-    public void State_machine_with_constructor_arguments_can_be_checked() => DeterminismCheck.Of(Props.Create(() => new Greets("hello", 3)), Said);
+    public void State_machine_with_constructor_arguments_can_be_checked() =>
+        DeterminismCheck.Of(Props.Create(() => new Greets("hello", 3)), Said);
 
     [Fact]
     public void Unhandled_message_type_is_reported()

@@ -18,7 +18,8 @@ public sealed class DeterministicMachinesTests
         object[] commands =
         [
             new Put("b", "1"), new Put("a", "x"), new Increment("b", 41), new Append("a", "yz"), new Increment("a", 1), new Delete("b"),
-            new CompareAndSet("b", null, "new"), new CompareAndSet("b", "old", "newer"), new Put("I", "capital"), new Fetch("i"), new Get("a"),
+            new CompareAndSet("b", null, "new"), new CompareAndSet("b", "old", "newer"), new Put("I", "capital"), new Fetch("i"),
+            new Get("a"),
         ];
         DeterminismCheck.Of(Props.Create<KeyValueMachine>(), commands, Bound<IStoreMessage, KeyValue.Store.StoreSerializer>());
     }
@@ -34,7 +35,8 @@ public sealed class DeterministicMachinesTests
     public void State_machine_that_throws_mid_command_is_deterministic() => DeterminismCheck.Of(
         Props.Create(() => new Store(0UL)),
         [
-            new StoreCommand(1, OperationKind.Put, 7, 5, 0), new StoreFailure(2, 7), new StoreQuery(7), new StoreCommand(3, OperationKind.Put, 3, 6, 0),
+            new StoreCommand(1, OperationKind.Put, 7, 5, 0), new StoreFailure(2, 7), new StoreQuery(7),
+            new StoreCommand(3, OperationKind.Put, 3, 6, 0),
             new StoreFailure(4, 3), new StoreRuns(),
         ]);
 

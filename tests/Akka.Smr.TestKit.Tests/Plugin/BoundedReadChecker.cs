@@ -12,7 +12,13 @@ internal sealed class BoundedReadChecker(SimulatedWorld world)
     private readonly List<(TimeSpan AcknowledgedAt, long Index, ulong Value)> _raised = [];
 
     /// <summary>The number of checked replies, by kind of guarantee.</summary>
-    public SortedDictionary<string, long> Checked { get; } = new(StringComparer.Ordinal) { ["own writes read"] = 0, ["recent state read"] = 0, ["past state read"] = 0, ["past state gone"] = 0 };
+    public SortedDictionary<string, long> Checked { get; } = new(StringComparer.Ordinal)
+    {
+        ["own writes read"] = 0,
+        ["recent state read"] = 0,
+        ["past state read"] = 0,
+        ["past state gone"] = 0
+    };
 
     /// <summary>Describes the first reply that was too stale. Null if there was none.</summary>
     public string? Violation { get; private set; }

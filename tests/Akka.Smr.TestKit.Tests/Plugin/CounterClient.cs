@@ -34,7 +34,9 @@ internal sealed class CounterClient : UntypedActor, IWithTimers
                 break;
             case "next":
                 (var bound, _check) = _checker.Next(_random);
-                _group.Tell(_forgetsBounds ? new SmrQuery(new StoreCounter(), ReadConsistency.Local) : new SmrBoundedQuery(new StoreCounter(), bound), Self);
+                _group.Tell(_forgetsBounds
+                    ? new SmrQuery(new StoreCounter(), ReadConsistency.Local)
+                    : new SmrBoundedQuery(new StoreCounter(), bound), Self);
                 break;
             case StoreRaised raised:
                 _checker.Raised(raised);

@@ -8,7 +8,9 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 /// </summary>
 internal static class PluginChecker
 {
-    public static string? Check(PluginWorld world) => CheckLinearizability(world.History) ?? world.Counter.Violation ?? CheckDigests(world) ?? CheckExecutionCounts(world) ?? CheckHistoricalQueries(world);
+    public static string? Check(PluginWorld world) =>
+        CheckLinearizability(world.History) ?? world.Counter.Violation ?? CheckDigests(world) ?? CheckExecutionCounts(world)
+            ?? CheckHistoricalQueries(world);
 
     private static string? CheckLinearizability(History history)
     {
@@ -51,7 +53,8 @@ internal static class PluginChecker
     /// </summary>
     private static string? CheckExecutionCounts(PluginWorld world)
     {
-        var runs = world.AskGroup<StoreRunsReply>(PluginWorld.Names[0], new StoreRuns()).Ids.GroupBy(id => id).ToDictionary(group => group.Key, group => group.Count());
+        var runs = world.AskGroup<StoreRunsReply>(PluginWorld.Names[0], new StoreRuns()).Ids.GroupBy(id => id).ToDictionary(
+            group => group.Key, group => group.Count());
         foreach (var operation in world.History.Operations.Where(operation => operation.Kind != OperationKind.Get))
         {
             var count = runs.GetValueOrDefault(operation.Id);

@@ -95,7 +95,9 @@ internal sealed class PluginNemesis(PluginWorld plugin)
         (node, other) => Pair(node, other, () => Inject("reset", () => _world.Network.Between(node.Name, other).Reset())),
         (node, _) => Inject("loss", () => _world.Network.Around(node.Name).Loss(0.2)),
         (node, _) => Inject("duplication", () => _world.Network.Around(node.Name).Duplication(0.5)),
-        (node, _) => Inject("slow network", () => _world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(40))))),
+        (node, _) =>
+            Inject("slow network", () =>
+                _world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(40))))),
     ];
 
     private Action<SimulatedNode, string>[] Disks() =>

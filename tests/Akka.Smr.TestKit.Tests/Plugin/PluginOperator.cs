@@ -114,7 +114,8 @@ internal sealed class PluginOperator(PluginWorld plugin)
     /// </summary>
     private void MembershipChanged(string node, SmrMembershipChanged changed)
     {
-        if (!_isWiped || _isUnknownMember || node != _lost || changed.Members.Count != PluginWorld.Members.Count || changed.Members.Any(member => member.Kind != "voter"))
+        if (!_isWiped || _isUnknownMember || node != _lost || changed.Members.Count != PluginWorld.Members.Count
+            || changed.Members.Any(member => member.Kind != "voter"))
             return;
         _lost = null;
         _nextLoss = plugin.World.Now + DelayAfterLoss;

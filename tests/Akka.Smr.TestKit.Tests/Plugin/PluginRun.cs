@@ -112,7 +112,8 @@ internal sealed class PluginRun
         while (true)
         {
             var statuses = Statuses();
-            if (statuses.All(status => status.IsHealthy && status.AppliedIndex == status.LastLogIndex && status.AppliedIndex == statuses[0].AppliedIndex))
+            if (statuses.All(status =>
+                status.IsHealthy && status.AppliedIndex == status.LastLogIndex && status.AppliedIndex == statuses[0].AppliedIndex))
                 return;
             if (World.Now > deadline)
                 throw Failure($"the replicas do not agree after healing: {DescribeReplicas()}");

@@ -16,7 +16,8 @@ public sealed class PluginTests(ITestOutputHelper output)
     private static readonly string[] AllFaults =
     [
         "all killed", "clock drifts", "clock jumped", "connection reset", "damage found", "disk full", "disk too slow", "frame held back",
-        "kill", "left in good order", "message repeated", "own writes read", "packet lost", "past state gone", "past state read", "pause", "power cut", "quarantine", "quarantine heard", "read failed", "read stalled", "recent state read",
+        "kill", "left in good order", "message repeated", "own writes read", "packet lost", "past state gone", "past state read", "pause",
+        "power cut", "quarantine", "quarantine heard", "read failed", "read stalled", "recent state read",
         "record damaged", "snapshot", "transfer", "wiped disk", "write failed", "write failed but landed", "write of unknown outcome",
         "write rejected", "write stalled", "write torn",
     ];
@@ -51,7 +52,8 @@ public sealed class PluginTests(ITestOutputHelper output)
     [Fact]
     public void Same_seed_gives_the_same_run()
     {
-        var (one, other) = (PluginRun.Of(3, new PluginScenario { KeepsText = true }), PluginRun.Of(3, new PluginScenario { KeepsText = true }));
+        var (one,
+            other) = (PluginRun.Of(3, new PluginScenario { KeepsText = true }), PluginRun.Of(3, new PluginScenario { KeepsText = true }));
         Assert.Null(SimulationTrace.FirstDifference(one.Trace, other.Trace));
         Assert.NotEqual(one.Trace.Hash, PluginRun.Of(4).Trace.Hash);
     }
@@ -68,14 +70,20 @@ public sealed class PluginTests(ITestOutputHelper output)
     public void Stale_read_is_detected() => SomeSeedFails(new PluginScenario { Read = ReadConsistency.Local }, "the history of key");
 
     [Fact]
-    public void Read_older_than_its_bound_is_detected() => SomeSeedFails(new PluginScenario { ClientsForgetBounds = true }, "who asked for");
+    public void Read_older_than_its_bound_is_detected() =>
+        SomeSeedFails(new PluginScenario { ClientsForgetBounds = true }, "who asked for");
 
     [Fact]
-    public void Command_applied_twice_is_detected() => SomeSeedFails(new PluginScenario { ClientsRepeatBlindly = true }, "was run", "the history of key");
+    public void Command_applied_twice_is_detected() =>
+        SomeSeedFails(new PluginScenario { ClientsRepeatBlindly = true }, "was run", "the history of key");
 
     [Fact]
     public void State_machine_that_differs_on_one_node_is_detected() =>
-        SomeSeedFails(new PluginScenario { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) }, "do not agree", "digests differ", "the history of key");
+        SomeSeedFails(
+            new PluginScenario { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) },
+            "do not agree",
+            "digests differ",
+            "the history of key");
 
     private static void SomeSeedFails(PluginScenario scene, params string[] verdicts)
     {

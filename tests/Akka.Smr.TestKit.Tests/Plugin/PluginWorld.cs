@@ -48,10 +48,13 @@ internal sealed class PluginWorld
     {
         var system = node.Restart(wiped);
         var listener = system.ActorOf(Props.Create(() => new Listener(node.Name, Operator.OnEvent)));
-        foreach (var type in (Type[])[typeof(SmrMembershipChanged), typeof(SmrReplicaFaulted), typeof(SmrReplicaRecovered), typeof(ThisActorSystemQuarantinedEvent)])
+        foreach (var type in (Type[])[typeof(SmrMembershipChanged), typeof(SmrReplicaFaulted), typeof(SmrReplicaRecovered),
+            typeof(ThisActorSystemQuarantinedEvent)])
             system.EventStream.Subscribe(listener, type);
         var isMember = Members.Contains(node.Name);
-        var group = _groups[node.Name] = isMember ? Smr.Get(system).Start(Group, _scene.Machine(node.Name)) : Smr.Get(system).StartProxy(Group);
+        var group = _groups[node.Name] = isMember
+            ? Smr.Get(system).Start(Group, _scene.Machine(node.Name))
+            : Smr.Get(system).StartProxy(Group);
 
         // A node with a second group sends its messages in batches.
         if (World.Seed % 3 == 1)
@@ -60,7 +63,8 @@ internal sealed class PluginWorld
         {
             var session = $"{node.Name}-{World.Now.Ticks}-{i}";
             var random = World.RandomOf(session);
-            system.ActorOf(Props.Create(() => new StoreClient(group, History, random, session, _scene.ClientsRepeatBlindly, () => !IsOver)));
+            system.ActorOf(
+                Props.Create(() => new StoreClient(group, History, random, session, _scene.ClientsRepeatBlindly, () => !IsOver)));
         }
 
         var counterRandom = World.RandomOf($"{node.Name}-{World.Now.Ticks}-counter");
@@ -112,7 +116,8 @@ internal sealed class PluginWorld
         """).WithFallback(SimulatedGroup.NodeSettings);
 
     private static IEnumerable<Type> StoreTypes =>
-        [typeof(StoreCommand), typeof(StoreFailure), typeof(StoreQuery), typeof(StoreRuns), typeof(StoreRaise), typeof(StoreRaised), typeof(StoreCounter), typeof(StoreReply), typeof(StoreRunsReply), typeof(StorePart)];
+        [typeof(StoreCommand), typeof(StoreFailure), typeof(StoreQuery), typeof(StoreRuns), typeof(StoreRaise), typeof(StoreRaised),
+            typeof(StoreCounter), typeof(StoreReply), typeof(StoreRunsReply), typeof(StorePart)];
 
     private sealed class Listener(string node, Action<string, object> onEvent) : UntypedActor
     {

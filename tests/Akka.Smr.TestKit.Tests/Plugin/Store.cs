@@ -54,7 +54,8 @@ internal sealed class Store : StateMachineActor
         Command<StoreCommand>(command =>
         {
             _runs.Add(command.Id);
-            var reply = Register.Run(command.Kind, _values.GetValueOrDefault(command.Key), command.Argument, command.Expected, out var next);
+            var reply = Register.Run(
+                command.Kind, _values.GetValueOrDefault(command.Key), command.Argument, command.Expected, out var next);
             _values[command.Key] = next;
             return new StoreReply(reply + error);
         });

@@ -22,7 +22,8 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
     private object? _message;
     private long _sequence;
 
-    public StoreClient(IActorRef group, History history, SeededRandom random, string session, bool repeatsBlindly, Func<bool> shouldContinue)
+    public StoreClient(
+        IActorRef group, History history, SeededRandom random, string session, bool repeatsBlindly, Func<bool> shouldContinue)
     {
         _group = group;
         _history = history;

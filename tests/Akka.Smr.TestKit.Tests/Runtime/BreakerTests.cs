@@ -25,7 +25,8 @@ public sealed class BreakerTests
         var system = (ExtendedActorSystem)node.Start();
         var persistence = Persistence.Persistence.Instance.Apply(system);
         var store = persistence.SnapshotStoreFor(PluginInstances.Declare(system, new GroupSettings { Name = "bank" }).SnapshotPluginId);
-        object Load() => world.RunUntil(store.Ask<object>(new LoadSnapshot("mark", SnapshotSelectionCriteria.Latest, long.MaxValue)), Second);
+        object Load() =>
+            world.RunUntil(store.Ask<object>(new LoadSnapshot("mark", SnapshotSelectionCriteria.Latest, long.MaxValue)), Second);
 
         for (var i = 0; i < FailuresThatOpen; i++)
         {

@@ -131,7 +131,8 @@ internal sealed class ClusterFaultRun
         (node, other) => World.Network.Between(node.Name, other).Reset(),
         (node, _) => World.Network.Around(node.Name).Loss(_random.Next(3) * 0.1),
         (node, _) => World.Network.Around(node.Name).Duplication(0.5),
-        (node, _) => World.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(50)))),
+        (node, _) =>
+            World.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(50)))),
         (node, _) => node.Disk.FailNextWrite(WriteFault.Unknown),
         (node, _) => node.Disk.FailNextWrite(WriteFault.FailsButLands),
         (node, _) => node.Disk.RejectNextWrite(),
@@ -196,6 +197,7 @@ internal sealed class ClusterFaultRun
         }
 
         /// <summary>The reply of this node's own ledger comes from a local ref, which has no host.</summary>
-        private string Host(IActorRef ledger) => ledger.Path.Address.Host ?? ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.Host!;
+        private string Host(IActorRef ledger) =>
+            ledger.Path.Address.Host ?? ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.Host!;
     }
 }

@@ -259,7 +259,8 @@ public sealed class DiskTests
         prepare(node.Disk);
         var ledger = node.Start().ActorOf(Props.Create(() => new Ledger("ledger", batches)));
         var answers = Enumerable.Range(0, 200).Select(i => ledger.Ask<long>((long)i)).ToList();
-        world.RunFor(TimeSpan.FromMicroseconds(500) + world.RandomOf("crash").Next(TimeSpan.Zero, TimeSpan.FromMilliseconds(batches ? 3 : 20)));
+        world.RunFor(
+            TimeSpan.FromMicroseconds(500) + world.RandomOf("crash").Next(TimeSpan.Zero, TimeSpan.FromMilliseconds(batches ? 3 : 20)));
         node.Crash();
         var acknowledged = answers.Where(answer => answer.IsCompletedSuccessfully).Select(answer => answer.Result).ToArray();
         var again = node.Start().ActorOf(Props.Create(() => new Ledger("ledger", batches)));

@@ -30,7 +30,8 @@ public class LoopTests
         var system = node.Start();
         var before = system.Scheduler.Now;
         var received = new List<object>();
-        system.Scheduler.ScheduleTellOnce(TimeSpan.FromDays(3), system.ActorOf(Props.Create(() => new Collector(received))), "late", ActorRefs.NoSender);
+        system.Scheduler.ScheduleTellOnce(
+            TimeSpan.FromDays(3), system.ActorOf(Props.Create(() => new Collector(received))), "late", ActorRefs.NoSender);
 
         world.RunFor(TimeSpan.FromDays(2));
 
@@ -161,7 +162,8 @@ public class LoopTests
     {
         var world = new SimulatedWorld(1);
         var node = world.AddNode("n1", ConfigurationFactory.ParseString("akka.coordinated-shutdown.phases.service-unbind.timeout = 7 s"));
-        CoordinatedShutdown.Get(node.Start()).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "never", () => new TaskCompletionSource<Done>().Task);
+        CoordinatedShutdown.Get(node.Start()).AddTask(
+            CoordinatedShutdown.PhaseServiceUnbind, "never", () => new TaskCompletionSource<Done>().Task);
 
         world.RunUntil(node.Leave(), TimeSpan.FromMinutes(1));
 
@@ -189,7 +191,8 @@ public class LoopTests
     public void Plugin_node_paused_during_shutdown_starts_no_real_timer()
     {
         var world = new SimulatedWorld(1);
-        var config = ConfigurationFactory.ParseString("""akka.smr { hand-over-timeout = 25 ms, groups.g.members = ["n9=akka.tcp://sim@n9:2552"] }""");
+        var config = ConfigurationFactory.ParseString(
+            """akka.smr { hand-over-timeout = 25 ms, groups.g.members = ["n9=akka.tcp://sim@n9:2552"] }""");
         var (node, busy) = (world.AddNode("n1", config.WithFallback(SimulatedGroup.NodeSettings)), world.AddNode("n2"));
         Smr.Get(node.Start()).StartProxy("g").Tell("what the node waits for");
         world.RunFor(Second);

@@ -20,7 +20,9 @@ public class ReplayTests(ITestOutputHelper output)
 
         Assert.Null(SimulationTrace.FirstDifference(one.Trace, other.Trace));
         Assert.Equal(5, one.MaxMembers);
-        output.WriteLine($"seed {seed}: {one.Trace.Count} events, {one.Acknowledged.Values.Sum(numbers => numbers.Count)} writes acknowledged; {string.Join(", ", one.World.Faults)}");
+        output.WriteLine(
+            $"seed {seed}: {one.Trace.Count} events, {one.Acknowledged.Values.Sum(numbers => numbers.Count)} writes acknowledged; "
+            + $"{string.Join(", ", one.World.Faults)}");
     }
 
     [Fact]
@@ -31,12 +33,14 @@ public class ReplayTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Different_seeds_have_different_runs() => Assert.NotEqual(ClusterFaultRun.Of(5).Trace.Hash, ClusterFaultRun.Of(6).Trace.Hash);
+    public void Different_seeds_have_different_runs() =>
+        Assert.NotEqual(ClusterFaultRun.Of(5).Trace.Hash, ClusterFaultRun.Of(6).Trace.Hash);
 
     [Fact]
     public void Randomness_that_does_not_come_from_the_seed_makes_traces_differ()
     {
-        static ClusterFaultRun Leaking() => ClusterFaultRun.Of(7, keepsText: true, number => Random.Shared.Next(1000) == 0 ? number + 5 : number);
+        static ClusterFaultRun Leaking() =>
+            ClusterFaultRun.Of(7, keepsText: true, number => Random.Shared.Next(1000) == 0 ? number + 5 : number);
         var difference = SimulationTrace.FirstDifference(Leaking().Trace, Leaking().Trace);
 
         Assert.NotNull(difference);

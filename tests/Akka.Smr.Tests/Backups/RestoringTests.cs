@@ -139,7 +139,8 @@ public sealed class RestoringTests : MachineTest
         return replica.Probe.ExpectMsg<EntriesApplied>();
     }
 
-    private Entry Part(byte[] bytes, long offset, long at, bool isLast) => Next(EntryKind.RestorePart, new RestorePart(offset, at, isLast, bytes).Encode());
+    private Entry Part(byte[] bytes, long offset, long at, bool isLast) =>
+        Next(EntryKind.RestorePart, new RestorePart(offset, at, isLast, bytes).Encode());
 
     private Entry Next(EntryKind kind, ReadOnlyMemory<byte> payload)
     {
@@ -151,7 +152,11 @@ public sealed class RestoringTests : MachineTest
     /// <summary>Builds a backup: a snapshot, the script's entries after it, and a checksum.</summary>
     private byte[] Backup(EntryId snapshot, List<byte[]> pieces)
     {
-        var header = new BackupHeader(MetaOf(snapshot, pieces.Sum(piece => piece.Length)), new LogIndex(Script.Last), Script.ClusterTime.Ticks, DateTime.UnixEpoch.Ticks);
+        var header = new BackupHeader(
+            MetaOf(snapshot, pieces.Sum(piece => piece.Length)),
+            new LogIndex(Script.Last),
+            Script.ClusterTime.Ticks,
+            DateTime.UnixEpoch.Ticks);
         var bytes = new List<byte>(header.Encode());
         bytes.AddRange(pieces.SelectMany(piece => piece));
         foreach (var entry in Script.All.Skip((int)snapshot.Index.Value))

@@ -27,7 +27,8 @@ public sealed class AdministrationTests : ProxyTest
         var digest = client.Digest();
         Answer<GetDigest>(_local, new DigestAnswer(new StateDigest(7, "ab", null, "cd")));
         var log = client.Log(3, 9);
-        Assert.Equal(new GetLog(new LogIndex(3), new LogIndex(9)), Answer<GetLog>(_local, new LogDescription([new LogLine(3, 1, "noop", 5)])));
+        Assert.Equal(
+            new GetLog(new LogIndex(3), new LogIndex(9)), Answer<GetLog>(_local, new LogDescription([new LogLine(3, 1, "noop", 5)])));
 
         Assert.Equal(SomeStatus.Node, Within(status).Node);
         Assert.Equal(7, Within(digest).AppliedIndex);
@@ -118,21 +119,28 @@ public sealed class AdministrationTests : ProxyTest
         var client = Client(ProxyWithLocalReplica(_local, Group));
         var refused = client.RemoveMember("n9");
         Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "n9 is no member.", null));
-        Assert.Equal((SmrOutcome.Rejected, SmrRejection.InvalidChange, "n9 is no member."), (Within(refused).Outcome, Within(refused).Rejection, Within(refused).Detail));
+        Assert.Equal(
+            (SmrOutcome.Rejected, SmrRejection.InvalidChange, "n9 is no member."),
+            (Within(refused).Outcome, Within(refused).Rejection, Within(refused).Detail));
 
         var impossible = client.ChangeLease(Terms);
         Answer<ChangeLease>(_local, new AdministrationDone(false, false, "Too short.", null));
-        Assert.Equal((SmrOutcome.Rejected, SmrRejection.InvalidChange, "Too short."), (Within(impossible).Outcome, Within(impossible).Rejection, Within(impossible).Detail));
+        Assert.Equal(
+            (SmrOutcome.Rejected, SmrRejection.InvalidChange, "Too short."),
+            (Within(impossible).Outcome, Within(impossible).Rejection, Within(impossible).Detail));
 
         var unknown = client.RemoveMember("n2");
         Answer<ChangeMembership>(_local, new AdministrationDone(false, true, "Leadership was lost.", null));
-        Assert.Equal((SmrOutcome.Unknown, UnknownReason.LeadershipLost, "Leadership was lost."), (Within(unknown).Outcome, Within(unknown).Unknown, Within(unknown).Detail));
+        Assert.Equal(
+            (SmrOutcome.Unknown, UnknownReason.LeadershipLost, "Leadership was lost."),
+            (Within(unknown).Outcome, Within(unknown).Unknown, Within(unknown).Detail));
     }
 
     [Fact]
     public void Change_refused_for_lack_of_a_leader_is_retried_until_there_is_one()
     {
-        var result = Client(ProxyWithLocalReplica(_local, Group with { RetryInterval = TimeSpan.FromMilliseconds(20) }, _n1)).AddMember("n4", "akka.tcp://s@h:4");
+        var result = Client(ProxyWithLocalReplica(_local, Group with { RetryInterval = TimeSpan.FromMilliseconds(20) }, _n1))
+            .AddMember("n4", "akka.tcp://s@h:4");
         for (var i = 0; i < 8; i++)
             Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I do not lead.", null) { IsRetryable = true });
         Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I lead no more.", _n1.Address) { IsRetryable = true });
@@ -162,14 +170,20 @@ public sealed class AdministrationTests : ProxyTest
     [Fact]
     public void Change_that_times_out_without_a_leader_is_rejected()
     {
-        var result = Client(ProxyWithLocalReplica(_local, Group with { RequestTimeout = TimeSpan.FromMilliseconds(300), RetryInterval = TimeSpan.FromMilliseconds(20) })).RemoveMember("n2");
+        var result =
+            Client(
+                ProxyWithLocalReplica(
+                    _local, Group with { RequestTimeout = TimeSpan.FromMilliseconds(300), RetryInterval = TimeSpan.FromMilliseconds(20) }))
+                        .RemoveMember("n2");
         while (!result.IsCompleted)
         {
             if (_local.Next(TimeSpan.FromMilliseconds(20)) is not null)
                 _local.Tell(new AdministrationDone(false, false, "I do not lead.", null) { IsRetryable = true });
         }
 
-        Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader, "I do not lead."), (Within(result).Outcome, Within(result).Rejection, Within(result).Detail));
+        Assert.Equal(
+            (SmrOutcome.Rejected, SmrRejection.NoLeader, "I do not lead."),
+            (Within(result).Outcome, Within(result).Rejection, Within(result).Detail));
     }
 
     [Fact]
@@ -179,7 +193,8 @@ public sealed class AdministrationTests : ProxyTest
         var refused = client.Digest();
         Answer<GetDigest>(_local, new AdministrationDone(false, false, "The replica is Resting.", null));
         Answer<GetDigest>(_n1, new AdministrationDone(false, false, "The replica is Stopped.", null));
-        Assert.Contains("The replica is Stopped.", (await Assert.ThrowsAsync<SmrRejectedException>(() => refused)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "The replica is Stopped.", (await Assert.ThrowsAsync<SmrRejectedException>(() => refused)).Message, StringComparison.Ordinal);
 
         var answered = client.Digest();
         Answer<GetDigest>(_local, new AdministrationDone(false, false, "The replica is Resting.", null));

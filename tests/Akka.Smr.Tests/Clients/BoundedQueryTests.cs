@@ -89,7 +89,8 @@ public sealed class BoundedQueryTests : ProxyTest
     [Fact]
     public void Unresponsive_local_replica_is_also_skipped_by_queued_queries()
     {
-        var proxy = ProxyWithLocalReplica(_local, ShortTimeouts with { MaxInflightBatches = 1, RequestTimeout = TimeSpan.FromSeconds(30) }, _n1);
+        var proxy = ProxyWithLocalReplica(
+            _local, ShortTimeouts with { MaxInflightBatches = 1, RequestTimeout = TimeSpan.FromSeconds(30) }, _n1);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
         _local.Queries();
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
@@ -152,9 +153,15 @@ public sealed class BoundedQueryTests : ProxyTest
     [Fact]
     public void Invalid_read_bounds_throw()
     {
-        Assert.Contains("The log begins at 1", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.AtLeast(-1)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "The log begins at 1",
+            Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.AtLeast(-1)).Message,
+            StringComparison.Ordinal);
         Assert.All([TimeSpan.Zero, TimeSpan.FromSeconds(-1)], age =>
-            Assert.Contains("must be greater than zero", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.NoOlderThan(age)).Message, StringComparison.Ordinal));
+            Assert.Contains(
+                "must be greater than zero",
+                Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.NoOlderThan(age)).Message,
+                StringComparison.Ordinal));
         Assert.Throws<ArgumentNullException>(() => new SmrBoundedQuery(new Get("x"), null!));
     }
 
@@ -173,7 +180,8 @@ public sealed class BoundedQueryTests : ProxyTest
     public void Query_with_null_or_default_consistency_uses_the_group_setting()
     {
         var client = Client(Proxy(Group with { Read = ReadConsistency.Lease }, _n1));
-        foreach (var ask in (Func<Task<SmrResult<Total>>>[])[() => client.Query<Total>(new Get("x"), null), () => client.Query<Total>(new Get("x"), default, default)])
+        foreach (var ask in (Func<Task<SmrResult<Total>>>[])[() => client.Query<Total>(new Get("x"), null), () =>
+            client.Query<Total>(new Get("x"), default, default)])
         {
             var result = ask();
             var batch = _n1.Queries();

@@ -143,7 +143,8 @@ public sealed class DescriptionTests : ProxyTest
     public void Description_is_refreshed_at_the_next_leader_reply_after_a_member_disconnects()
     {
         var n2 = Replica("n2");
-        var client = Client(Proxy(Group with { RetryInterval = TimeSpan.FromSeconds(25), RequestTimeout = TimeSpan.FromSeconds(60) }, _n1, n2));
+        var client = Client(
+            Proxy(Group with { RetryInterval = TimeSpan.FromSeconds(25), RequestTimeout = TimeSpan.FromSeconds(60) }, _n1, n2));
         DoBy(client, _n1);
         var known = _n1.Descriptions;
 
@@ -217,7 +218,8 @@ public sealed class DescriptionTests : ProxyTest
     public void Query_sent_as_a_command_or_command_sent_as_a_query_is_rejected()
     {
         var client = Client(Proxy(Group, _n1));
-        var results = new[] { client.Execute<Total>(new Get("x")), client.Execute<Total>(new Get("x"), "s", 1), client.Query<Total>(new Add(1)) };
+        var results =
+            new[] { client.Execute<Total>(new Get("x")), client.Execute<Total>(new Get("x"), "s", 1), client.Query<Total>(new Add(1)) };
         Assert.Null(_n1.Next(Soon));
 
         Assert.All(results, r => Assert.Equal(SmrRejection.NotHandled, Within(r).Rejection));
@@ -288,7 +290,8 @@ public sealed class DescriptionTests : ProxyTest
         Sys.EventStream.Subscribe(unhandled.Ref, typeof(Akka.Event.UnhandledMessage));
         proxy.Tell(new CommandBatch([]), TestActor);
         proxy.Tell(new Status.Failure(new InvalidOperationException("a refusal")), TestActor);
-        proxy.Tell(new ReplyBatch([new Reply(5, ReplyKind.Done, default, RefusalReason.None, default)], null, null, TimeSpan.Zero), TestActor);
+        proxy.Tell(
+            new ReplyBatch([new Reply(5, ReplyKind.Done, default, RefusalReason.None, default)], null, null, TimeSpan.Zero), TestActor);
 
         unhandled.ExpectMsg<Akka.Event.UnhandledMessage>();
         unhandled.ExpectMsg<Akka.Event.UnhandledMessage>();

@@ -90,14 +90,18 @@ internal sealed class FakeReplica
     /// <summary>Sends an unsolicited group description to a proxy.</summary>
     public void Describe(IActorRef proxy)
     {
-        proxy.Tell(new GroupDescription("g", Handled, Addresses, Leader, MaxPayloadBytes) { Fault = Fault, PayloadFormat = Form, WindowCommands = Window }, Ref);
+        proxy.Tell(
+            new GroupDescription(
+                "g", Handled, Addresses, Leader, MaxPayloadBytes)
+            { Fault = Fault, PayloadFormat = Form, WindowCommands = Window }, Ref);
         Descriptions++;
     }
 
     /// <summary>Completes the commands. The reply to an <see cref="Add"/> is twice its amount.</summary>
     public void Complete(IReadOnlyList<Request> requests, long index = 1)
     {
-        var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Done, At(index++), RefusalReason.None, Encode(new Total(2 * AmountOf(r))))).ToArray();
+        var replies = requests.Select(r =>
+            new Reply(r.Id, ReplyKind.Done, At(index++), RefusalReason.None, Encode(new Total(2 * AmountOf(r))))).ToArray();
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
     }
 
@@ -107,25 +111,32 @@ internal sealed class FakeReplica
         _proxy.Tell(new ReplyBatch(replies, leader, leader is null ? null : "leader", retryAfter) { Fault = Fault }, Ref);
     }
 
-    public void Reply(IReadOnlyList<Request> requests, ReplyKind kind, string text = "", long index = 1) => Reply(requests, _ => kind, text, index);
+    public void Reply(IReadOnlyList<Request> requests, ReplyKind kind, string text = "", long index = 1) =>
+        Reply(requests, _ => kind, text, index);
 
     public void Reply(IReadOnlyList<Request> requests, Func<Request, ReplyKind> kind, string text = "", long index = 1)
     {
         if (requests.Count == 0)
             return;
-        var replies = requests.Select(r => new Reply(r.Id, kind(r), At(index), RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text))).ToArray();
+        var replies = requests.Select(r =>
+            new Reply(r.Id, kind(r), At(index), RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text))).ToArray();
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
     }
 
     /// <summary>Replies that a member does not support the commands yet.</summary>
     public void ReplyPrematurely(IReadOnlyList<Request> requests, string text)
     {
-        var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text)) { IsUnsupportedByMember = true }).ToArray();
+        var replies = requests.Select(r =>
+            new Reply(r.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None,
+                System.Text.Encoding.UTF8.GetBytes(text))
+            { IsUnsupportedByMember = true }).ToArray();
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
     }
 
     public void ReplyWith(Request request, object reply) =>
-        _proxy.Tell(new ReplyBatch([new Reply(request.Id, ReplyKind.Done, At(7), RefusalReason.None, Encode(reply))], Address, "leader", TimeSpan.Zero), Ref);
+        _proxy.Tell(
+            new ReplyBatch(
+                [new Reply(request.Id, ReplyKind.Done, At(7), RefusalReason.None, Encode(reply))], Address, "leader", TimeSpan.Zero), Ref);
 
     public static SessionCommand Read(Request request)
     {

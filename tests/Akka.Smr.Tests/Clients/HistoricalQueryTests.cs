@@ -43,7 +43,8 @@ public sealed class HistoricalQueryTests : ProxyTest
     [Fact]
     public void Overloaded_or_lagging_replica_is_retried()
     {
-        var result = Client(Proxy(ShortBackoff with { RetryInterval = TimeSpan.FromSeconds(1) }, _n1, _n2)).Query<Total>(new Get("x"), Then);
+        var result = Client(Proxy(ShortBackoff with { RetryInterval = TimeSpan.FromSeconds(1) }, _n1, _n2))
+            .Query<Total>(new Get("x"), Then);
         _n1.Refuse([ExpectQuery(_n1).Request], RefusalReason.Overloaded);
         ReplyToNextQuery(_n2, ReplyKind.TooOld, at: 4);
         _n1.ReplyWith(ExpectQuery(_n1).Request, new Total(3));
@@ -54,7 +55,8 @@ public sealed class HistoricalQueryTests : ProxyTest
     [Fact]
     public void Unresponsive_replica_is_skipped()
     {
-        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromSeconds(30) }, _n1, _n2)).Query<Total>(new Get("x"), Then);
+        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromSeconds(30) }, _n1, _n2))
+            .Query<Total>(new Get("x"), Then);
         ExpectQuery(_n1);
 
         // The reply is accepted however late it arrives.
@@ -66,7 +68,8 @@ public sealed class HistoricalQueryTests : ProxyTest
     [Fact]
     public void Index_that_no_replica_has_reached_is_rejected_with_the_current_log_index()
     {
-        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromMilliseconds(101) }, _n1)).Query<Total>(new Get("x"), Then);
+        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromMilliseconds(101) }, _n1))
+            .Query<Total>(new Get("x"), Then);
         ReplyToNextQuery(_n1, ReplyKind.TooOld, at: 4);
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.StateTooOld), (Within(result).Outcome, Within(result).Rejection));
@@ -77,8 +80,12 @@ public sealed class HistoricalQueryTests : ProxyTest
     public void Invalid_historical_query_is_rejected_locally()
     {
         var client = Client(Proxy(Group, _n1));
-        Assert.Contains("The log begins at 1", Assert.Throws<ArgumentOutOfRangeException>(() => new StateAt(0)).Message, StringComparison.Ordinal);
-        Assert.Contains("lies in the future", Within(client.Query<Total>(new Get("x"), new StateAt(DateTimeOffset.UtcNow.AddDays(1)))).Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "The log begins at 1", Assert.Throws<ArgumentOutOfRangeException>(() => new StateAt(0)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "lies in the future",
+            Within(client.Query<Total>(new Get("x"), new StateAt(DateTimeOffset.UtcNow.AddDays(1)))).Detail,
+            StringComparison.Ordinal);
         Assert.Equal(SmrRejection.NotSerializable, Within(client.Query<Total>(new Unserializable(), Then)).Rejection);
     }
 
@@ -87,6 +94,8 @@ public sealed class HistoricalQueryTests : ProxyTest
     private static void ReplyToNextQuery(FakeReplica replica, ReplyKind kind, long at)
     {
         var id = ExpectQuery(replica).Request.Id;
-        replica.Tell(new ReplyBatch([new Reply(id, kind, new EntryId(new LogIndex(at), Term.Zero), RefusalReason.None, default)], null, null, TimeSpan.Zero));
+        replica.Tell(
+            new ReplyBatch(
+                [new Reply(id, kind, new EntryId(new LogIndex(at), Term.Zero), RefusalReason.None, default)], null, null, TimeSpan.Zero));
     }
 }

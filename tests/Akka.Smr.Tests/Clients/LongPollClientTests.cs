@@ -12,13 +12,15 @@ namespace Akka.Smr.Tests.Clients;
 /// <summary>Tests how the long-poll client selects a replica.</summary>
 public sealed class LongPollClientTests : Akka.TestKit.Xunit2.TestKit
 {
-    private static readonly GroupSettings Settings = new() { Name = "g", RequestTimeout = TimeSpan.FromMinutes(1), RetryInterval = TimeSpan.FromMilliseconds(50) };
+    private static readonly GroupSettings Settings =
+        new() { Name = "g", RequestTimeout = TimeSpan.FromMinutes(1), RetryInterval = TimeSpan.FromMilliseconds(50) };
 
     private readonly TestProbe _first;
     private readonly TestProbe _second;
 
     public LongPollClientTests()
-        : base(ConfigurationFactory.ParseString("akka.test.single-expect-default = 30s")) => (_first, _second) = (CreateTestProbe(), CreateTestProbe());
+        : base(ConfigurationFactory.ParseString("akka.test.single-expect-default = 30s")) =>
+            (_first, _second) = (CreateTestProbe(), CreateTestProbe());
 
     [Fact]
     [Hazard(60)]
@@ -65,9 +67,11 @@ public sealed class LongPollClientTests : Akka.TestKit.Xunit2.TestKit
         Assert.Contains("can serve its events", caller.ExpectMsg<string>(), StringComparison.Ordinal);
     }
 
-    private static void Refuse(TestProbe replica) => replica.Reply(new EventsPage(replica.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
+    private static void Refuse(TestProbe replica) =>
+        replica.Reply(new EventsPage(replica.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
 
-    private static void Serve(TestProbe replica, long first) => replica.Reply(new EventsPage(replica.ExpectMsg<ReadEvents>().Id, EventsAnswer.Events, first, default));
+    private static void Serve(TestProbe replica, long first) =>
+        replica.Reply(new EventsPage(replica.ExpectMsg<ReadEvents>().Id, EventsAnswer.Events, first, default));
 
     private IActorRef Open(GroupSettings? settings = null) => Sys.ActorOf(LongPollClient.Props(settings ?? Settings));
 

@@ -196,7 +196,8 @@ public sealed class OwnSessionTests : ProxyTest
         var results = new[] { client.Execute<Total>(new Add(1)), client.Execute<Total>(new Add(2)) };
         Assert.Null(_n1.Next(Soon));
 
-        Assert.All(results, r => Assert.Equal((SmrOutcome.Rejected, SmrRejection.TooManySessions), (Within(r).Outcome, Within(r).Rejection)));
+        Assert.All(
+            results, r => Assert.Equal((SmrOutcome.Rejected, SmrRejection.TooManySessions), (Within(r).Outcome, Within(r).Rejection)));
 
         _n1.OpeningAnswer = ReplyKind.Done;
         var later = client.Execute<Total>(new Add(3));
@@ -242,7 +243,8 @@ public sealed class OwnSessionTests : ProxyTest
         Proxy(Group with { Sessions = new SessionOptions { WindowCommands = 1 } }, _n1).Tell(new SmrCommand(new Add(1), "s", 1), TestActor);
         var command = FakeReplica.Read(_n1.Commands().Single());
 
-        Assert.Equal(SessionVerdict.Execute, new SessionTable(new SessionOptions { WindowCommands = 1 }).Judge(command, new LogIndex(1), 0, out _));
+        Assert.Equal(
+            SessionVerdict.Execute, new SessionTable(new SessionOptions { WindowCommands = 1 }).Judge(command, new LogIndex(1), 0, out _));
     }
 
     [Fact]

@@ -58,7 +58,13 @@ public sealed class QueryTests : ProxyTest
     public void Each_query_batch_has_a_single_consistency_level()
     {
         var proxy = Proxy(Group, _n1);
-        foreach (var consistency in new[] { ReadConsistency.Local, ReadConsistency.Linearizable, ReadConsistency.Local, ReadConsistency.Linearizable })
+        foreach (var consistency in new[]
+        {
+            ReadConsistency.Local,
+            ReadConsistency.Linearizable,
+            ReadConsistency.Local,
+            ReadConsistency.Linearizable
+        })
             proxy.Tell(new SmrQuery(new Get("x"), consistency), TestActor);
 
         var seen = new Dictionary<ReadConsistency, int>();

@@ -80,7 +80,8 @@ internal sealed class UnreliableGroup(int seed, string[] addresses)
             : new Reply(request.Id, kind, at, RefusalReason.None, reply);
     }
 
-    private static Reply Refused(Request request, RefusalReason reason) => new(request.Id, ReplyKind.Refused, EntryId.Zero, reason, default);
+    private static Reply Refused(Request request, RefusalReason reason) =>
+        new(request.Id, ReplyKind.Refused, EntryId.Zero, reason, default);
 }
 
 /// <summary>One replica of an <see cref="UnreliableGroup"/>.</summary>
@@ -91,7 +92,8 @@ internal sealed class UnreliableReplica(UnreliableGroup group, int replicaIndex)
         switch (message)
         {
             case DescribeGroup:
-                Sender.Tell(new GroupDescription("g", [new HandledType(HandledType.NameOf(typeof(Add)), IsQuery: false)], [], null, 0), Self);
+                Sender.Tell(
+                    new GroupDescription("g", [new HandledType(HandledType.NameOf(typeof(Add)), IsQuery: false)], [], null, 0), Self);
                 break;
             case CommandBatch batch when group.Answer(replicaIndex, batch, Context.System.Serialization) is { } answer:
                 Sender.Tell(answer, Self);

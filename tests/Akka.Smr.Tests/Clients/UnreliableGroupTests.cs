@@ -24,7 +24,8 @@ public sealed class UnreliableGroupTests : ProxyTest
         const int Requests = 1500;
         string[] addresses = ["akka.tcp://test@a:1", "akka.tcp://test@b:1", "akka.tcp://test@c:1"];
         var group = new UnreliableGroup(seed, addresses);
-        var replicas = addresses.Select((_, replicaIndex) => Sys.ActorOf(Props.Create(() => new UnreliableReplica(group, replicaIndex)))).ToArray();
+        var replicas = addresses.Select((_, replicaIndex) => Sys.ActorOf(Props.Create(() => new UnreliableReplica(group, replicaIndex))))
+            .ToArray();
         var settings = Group with
         {
             RequestTimeout = TimeSpan.FromSeconds(3),
@@ -33,7 +34,8 @@ public sealed class UnreliableGroupTests : ProxyTest
             Sessions = new SessionOptions { WindowCommands = 64 },
             Members = [.. addresses.Select(a => new MemberAddress(a, a))],
         };
-        var proxy = Sys.ActorOf(GroupProxy.Props(settings, null, address => replicas[Array.IndexOf(addresses, address)], new Random(seed).Next));
+        var proxy = Sys.ActorOf(
+            GroupProxy.Props(settings, null, address => replicas[Array.IndexOf(addresses, address)], new Random(seed).Next));
         var callers = Enumerable.Range(0, Requests).Select(_ => new CountingCaller()).ToArray();
         for (var i = 0; i < Requests; i++)
             proxy.Tell(new ClientRequest(new Add(i), MessageKind.Command, callers[i]), ActorRefs.NoSender);

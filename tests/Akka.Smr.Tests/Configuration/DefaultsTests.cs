@@ -161,7 +161,8 @@ public sealed class DefaultsTests : IAsyncLifetime
     {
         var system = Start($"{Internal}.{choice}");
         Assert.Same(
-            system.Dispatchers.Lookup(Internal), system.Dispatchers.Lookup(system.Settings.Config.GetString("akka.cluster.use-dispatcher")));
+            system.Dispatchers.Lookup(Internal),
+            system.Dispatchers.Lookup(system.Settings.Config.GetString("akka.cluster.use-dispatcher")));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

@@ -14,7 +14,8 @@ public class DeploymentFileTests
 {
     private static readonly string Folder = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../hocon");
 
-    public static TheoryData<string> Files => [.. Directory.GetFiles(Folder, "*.conf").Select(path => Path.GetFileName(path)!).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Files =>
+        [.. Directory.GetFiles(Folder, "*.conf").Select(path => Path.GetFileName(path)!).Order(StringComparer.Ordinal)];
 
     // All combinations except those that need a certificate, or Hyperion with the example's types.
     public static TheoryData<string> Combinations =>
@@ -58,7 +59,8 @@ public class DeploymentFileTests
             var extended = (ExtendedActorSystem)system;
             var settings = GroupSettings.Create("accounts", system.Settings.Config);
             if (settings.Members.Count > 0)
-                settings = settings with { Members = [new("n1", extended.Provider.DefaultAddress.ToString()), .. settings.Members.Skip(1)] };
+                settings =
+                    settings with { Members = [new("n1", extended.Provider.DefaultAddress.ToString()), .. settings.Members.Skip(1)] };
             settings = NodeSettingsResolver.Complete(extended, settings, hostsReplica: true);
             GroupSettingsValidator.Check(settings);
             ActorSystemValidator.Check(extended, settings, hostsReplica: true);

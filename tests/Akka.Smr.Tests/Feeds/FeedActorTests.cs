@@ -91,7 +91,8 @@ public sealed class FeedActorTests : SnapshotTest
         feed.Tell(new OtherReplicas([emptyPeer.Ref, divergedPeer.Ref, completePeer.Ref]));
         emptyPeer.Reply(new EventsPage(emptyPeer.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
         var asked = divergedPeer.ExpectMsg<ReadEvents>();
-        divergedPeer.Reply(new EventsPage(asked.Id, EventsAnswer.Events, 1, Publish(FeedState.Empty, EventsInChunk, fill: 7).State.Open.Events));
+        divergedPeer.Reply(
+            new EventsPage(asked.Id, EventsAnswer.Events, 1, Publish(FeedState.Empty, EventsInChunk, fill: 7).State.Open.Events));
         Replica.FishForMessage(message => message is EventsMissing { Count: 0 });
         Assert.Equal(update.Closed.Count, Script.RowsOf($"n1-a1{Chunks}").Count);
         Assert.Equal(Enumerable.Range(1, 100), ReadAll(feed, 0));
@@ -109,7 +110,8 @@ public sealed class FeedActorTests : SnapshotTest
     {
         var installed = Publish(FeedState.Empty, 100) with { Closed = [], IsRestored = true };
         var (feed, saves) = (Open(), 0);
-        Script.Rule = call => call.Operation == StoreOperation.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
+        Script.Rule = call =>
+            call.Operation == StoreOperation.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
         feed.Tell(installed);
         Replica.FishForMessage(message => message is GetPeerReplicas);
         var later = Publish(installed.State, 50);
@@ -129,7 +131,9 @@ public sealed class FeedActorTests : SnapshotTest
         Store(other, update);
         Script.Replace(Script.RowsOf(Chunks)[1], new SnapshotPiece(new byte[9]));
         var (replica, others) = (CreateTestProbe(), new OtherReplicas([Peer(other).Ref]));
-        var feed = Sys.ActorOf(ForwardingParent.Props(FeedActor.Props(Settings with { NodeName = "n1", RetryInterval = TimeSpan.FromMilliseconds(50) }, Member(1)), replica.Ref));
+        var feed = Sys.ActorOf(
+            ForwardingParent.Props(
+                FeedActor.Props(Settings with { NodeName = "n1", RetryInterval = TimeSpan.FromMilliseconds(50) }, Member(1)), replica.Ref));
 
         feed.Tell(update with { Closed = [], IsRestored = true });
         replica.FishForMessage(message =>

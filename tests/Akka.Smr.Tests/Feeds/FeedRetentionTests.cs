@@ -32,11 +32,13 @@ public sealed class FeedRetentionTests
         Assert.Equal((0, TimeSpan.MaxValue), Evaluate(Feed(), All with { TrimPassed = true }, 20 * Hour));
     }
 
-    private static (long, TimeSpan) Evaluate(FeedState feed, FeedOptions options, TimeSpan now) => FeedRetention.Evaluate(feed, options, now.Ticks);
+    private static (long, TimeSpan) Evaluate(FeedState feed, FeedOptions options, TimeSpan now) =>
+        FeedRetention.Evaluate(feed, options, now.Ticks);
 
     private static FeedState Feed(params (string Name, long Passed)[] subscriptions) => FeedState.Empty with
     {
-        Closed = [.. Enumerable.Range(0, 10).Select(i => new FeedChunk(i + 1, (i * 10) + 1, 10, (i + 1) * Hour.Ticks, OpenChunk.MaxBytes, 0))],
+        Closed =
+            [.. Enumerable.Range(0, 10).Select(i => new FeedChunk(i + 1, (i * 10) + 1, 10, (i + 1) * Hour.Ticks, OpenChunk.MaxBytes, 0))],
         ClosedBytes = 10 * OpenChunk.MaxBytes,
         Open = new OpenChunk(11, 101, 0, 0, default),
         Subscriptions = FeedState.Empty.Subscriptions.AddRange(subscriptions.Select(line => KeyValuePair.Create(line.Name, line.Passed))),

@@ -52,7 +52,8 @@ public sealed class FeedTests : MachineTest
         Assert.True(closed.Count > 3);
         Assert.Equal(whole.Closed.Select(filled => filled.Chunk), closed.Select(filled => filled.Chunk));
         Assert.Equal(whole.State.Closed, closed.Select(filled => filled.Chunk));
-        Assert.All(closed, filled => Assert.True(ChunkStore.Matches(filled.Chunk, filled.Events.Span) && filled.Chunk.Length <= OpenChunk.MaxBytes));
+        Assert.All(closed, filled =>
+            Assert.True(ChunkStore.Matches(filled.Chunk, filled.Events.Span) && filled.Chunk.Length <= OpenChunk.MaxBytes));
         Assert.Equal(whole.State.Last, closed.Sum(filled => EventBytes.Count(filled.Events)) + whole.State.Open.Count);
         Assert.Equal(one.Digest(), other.Digest());
     }

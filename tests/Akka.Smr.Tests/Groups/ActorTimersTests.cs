@@ -68,7 +68,8 @@ public sealed class ActorTimersTests() : Akka.TestKit.Xunit2.TestKit(
 
         public Owner(IActorRef witness) => _witness = witness;
 
-        protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+        protected override bool AroundReceive(Receive receive, object message) =>
+            !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
         protected override void OnReceive(object message)
         {

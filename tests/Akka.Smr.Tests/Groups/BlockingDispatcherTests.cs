@@ -29,7 +29,8 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
     public async Task Dispatcher_runs_the_configured_number_of_threads()
     {
         using var together = new Barrier(3);
-        var actors = Enumerable.Range(0, 3).Select(_ => Sys.ActorOf(Props.Create(() => new BarrierActor(together)).WithDispatcher("threads"))).ToList();
+        var actors = Enumerable.Range(0, 3)
+            .Select(_ => Sys.ActorOf(Props.Create(() => new BarrierActor(together)).WithDispatcher("threads"))).ToList();
 
         var threads = await Task.WhenAll(actors.Select(actor => actor.Ask<Thread>("meet", WaitTimeout)));
 
@@ -68,7 +69,8 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void High_throughput_dispatcher_processes_more_messages_per_run_on_the_same_threads()
     {
-        var highThroughput = Sys.ActorOf(Props.Create(() => new ThreadNameEcho()).WithDispatcher(HighThroughputDispatcher.On(Sys, "alone")));
+        var highThroughput = Sys.ActorOf(
+            Props.Create(() => new ThreadNameEcho()).WithDispatcher(HighThroughputDispatcher.On(Sys, "alone")));
         var other = Sys.ActorOf(Props.Create(() => new ThreadNameEcho()).WithDispatcher("alone"));
         foreach (var actor in new[] { other, highThroughput })
         {
@@ -90,7 +92,8 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
     {
         using var system = ActorSystem.Create("passing", SmrDefaults.Config);
         Smr.Get(system);
-        var (replicas, remoting) = (system.Dispatchers.Lookup(SmrDispatchers.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
+        var (replicas, remoting) =
+            (system.Dispatchers.Lookup(SmrDispatchers.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
         using var timeout = new CancellationTokenSource(WaitTimeout);
 
         // Handoff starts only after one of the pool's threads is watching.
@@ -100,7 +103,9 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
         Task<bool> IsPassed()
         {
             var isPassed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-            replicas.Schedule(() => remoting.Schedule(() => isPassed.SetResult(Thread.CurrentThread.Name!.StartsWith(SmrDispatchers.Replicas, StringComparison.Ordinal))));
+            replicas.Schedule(
+                () => remoting.Schedule(
+                    () => isPassed.SetResult(Thread.CurrentThread.Name!.StartsWith(SmrDispatchers.Replicas, StringComparison.Ordinal))));
             return isPassed.Task;
         }
     }
@@ -113,6 +118,7 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
     private sealed class BarrierActor(Barrier barrier) : UntypedActor
     {
         protected override void OnReceive(object message) =>
-            Sender.Tell(barrier.SignalAndWait(WaitTimeout) ? Thread.CurrentThread : new Status.Failure(new TimeoutException("Nobody came.")));
+            Sender.Tell(
+                barrier.SignalAndWait(WaitTimeout) ? Thread.CurrentThread : new Status.Failure(new TimeoutException("Nobody came.")));
     }
 }

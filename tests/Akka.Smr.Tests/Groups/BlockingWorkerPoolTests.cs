@@ -22,7 +22,8 @@ public sealed class BlockingWorkerPoolTests : IDisposable
     [InlineData(true, true, "teller_1")]
     [InlineData(true, false, "told_1")]
     [InlineData(false, true, "told_1")]
-    public async Task Thread_runs_the_work_it_submits_to_another_pool_if_both_pools_allow_handoff(bool sourcePasses, bool targetPasses, string expected)
+    public async Task Thread_runs_the_work_it_submits_to_another_pool_if_both_pools_allow_handoff(
+        bool sourcePasses, bool targetPasses, string expected)
     {
         var (source, target) = (CreatePool("teller", sourcePasses ? Endless : null), CreatePool("told", targetPasses ? Endless : null));
 
@@ -52,7 +53,12 @@ public sealed class BlockingWorkerPoolTests : IDisposable
     {
         var (source, target) = (CreatePool("teller", Endless), CreatePool("told", Endless));
 
-        Assert.True(await Submit(source, () => Task.WaitAll([.. Enumerable.Range(0, BlockingWorkerPool.MaxHandedOffTasks + 1).Select(_ => Submit(target, ThreadName))], WaitTimeout)));
+        Assert.True(
+            await Submit(
+                source, () =>
+                    Task.WaitAll(
+                        [.. Enumerable.Range(0, BlockingWorkerPool.MaxHandedOffTasks + 1).Select(_ => Submit(target, ThreadName))],
+                        WaitTimeout)));
     }
 
     [Fact]
@@ -79,7 +85,8 @@ public sealed class BlockingWorkerPoolTests : IDisposable
     [InlineData(int.MaxValue)]
     public void No_work_is_lost_between_pools(int watchMilliseconds)
     {
-        BlockingWorkerPool[] pools = [.. Enumerable.Range(1, 3).Select(threads => CreatePool($"crew-{threads}", TimeSpan.FromMilliseconds(watchMilliseconds), threads)), CreatePool("apart", null)];
+        BlockingWorkerPool[] pools = [.. Enumerable.Range(1, 3).Select(
+            threads => CreatePool($"crew-{threads}", TimeSpan.FromMilliseconds(watchMilliseconds), threads)), CreatePool("apart", null)];
         for (var seed = 0; seed < 2000; seed++)
         {
             using var left = new CountdownEvent(1);

@@ -85,7 +85,8 @@ public class ClusterJoinFallbackTests : ClusterNodes
     {
         private readonly HashSet<Address> _up = [];
 
-        protected override void PreStart() => ClusterOf(Context.System).Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.MemberUp));
+        protected override void PreStart() =>
+            ClusterOf(Context.System).Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.MemberUp));
 
         protected override void OnReceive(object message)
         {

@@ -34,7 +34,8 @@ public abstract class ClusterNodes : IAsyncLifetime
 
     protected ActorSystem StartNode(string config = "")
     {
-        var system = ActorSystem.Create("nodes", ConfigurationFactory.ParseString(config).WithFallback(Quick).WithFallback(SmrSettings.Reference));
+        var system = ActorSystem.Create(
+            "nodes", ConfigurationFactory.ParseString(config).WithFallback(Quick).WithFallback(SmrSettings.Reference));
         _systems.Add(system);
         return system;
     }

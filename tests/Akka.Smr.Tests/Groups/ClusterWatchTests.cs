@@ -24,7 +24,8 @@ public class ClusterWatchTests : ClusterNodes
         var first = StartNode(role);
         var received = new MessageLog();
         var replica = first.ActorOf(Props.Create(() => new Listener(received)));
-        first.ActorOf(ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 2, Role = "store" }, replica, replica)));
+        first.ActorOf(
+            ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 2, Role = "store" }, replica, replica)));
 
         var cluster = ClusterOf(first);
         cluster.Join(cluster.SelfAddress);
@@ -57,7 +58,8 @@ public class ClusterWatchTests : ClusterNodes
         var first = StartNode(role);
         var received = new MessageLog();
         var replica = first.ActorOf(Props.Create(() => new Listener(received)));
-        first.ActorOf(ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 7, Role = "store" }, replica, replica)));
+        first.ActorOf(
+            ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 7, Role = "store" }, replica, replica)));
         var cluster = ClusterOf(first);
         cluster.Join(cluster.SelfAddress);
         await UntilUp(received, first);

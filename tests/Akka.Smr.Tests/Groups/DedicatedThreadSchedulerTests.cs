@@ -53,7 +53,8 @@ public sealed class DedicatedThreadSchedulerTests() : Akka.TestKit.Xunit2.TestKi
     [Fact]
     public async Task Configured_test_scheduler_is_not_replaced()
     {
-        using var system = ActorSystem.Create("chosen", $"akka.scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\"");
+        using var system = ActorSystem.Create(
+            "chosen", $"akka.scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\"");
 
         Assert.Same(system.Scheduler, DedicatedThreadScheduler.Of(system));
 

@@ -76,7 +76,8 @@ public sealed class EraserTests : IDisposable
         double Stored() => journal == "sql"
             ? Bytes(store, "journal.db", $"SELECT sum(length(message)) FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'")
                 + Bytes(store, "snapshots.db", $"SELECT sum(length(snapshot)) FROM snapshot WHERE persistence_id LIKE '%{_node}%'")
-            : Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events") + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
+            : Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events")
+                + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
 
         async Task InSystem(Func<ActorSystem, Task> work)
         {

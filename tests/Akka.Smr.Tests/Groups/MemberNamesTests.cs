@@ -25,7 +25,8 @@ public class MemberNamesTests
     [Fact]
     public void Name_and_address_round_trip_through_one_member_entry()
     {
-        var member = new Member(new Identity(new MemberId(1), new StorageId(2)), MemberRole.Voter, Address: MemberNames.AddressField("n1", "akka.tcp://s@h:1"));
+        var member = new Member(
+            new Identity(new MemberId(1), new StorageId(2)), MemberRole.Voter, Address: MemberNames.AddressField("n1", "akka.tcp://s@h:1"));
         Assert.Equal("n1", MemberNames.NameOf(member));
         Assert.Equal("akka.tcp://s@h:1", MemberNames.AddressOf(member));
     }

@@ -37,7 +37,8 @@ public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
     public void Node_finds_itself_in_a_member_list_with_an_uppercase_host_name(string name)
     {
         var line = new MemberAddress("n1", $"akka.tcp://{Own.System}@LOCALHOST:{Own.Port}");
-        var settings = NodeSettingsResolver.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = name, Members = [line] }, hostsReplica: true);
+        var settings = NodeSettingsResolver.Complete(
+            (ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = name, Members = [line] }, hostsReplica: true);
 
         Assert.Equal(("n1", Own.ToString()), (settings.NodeName, Assert.Single(settings.Members).Address));
         var errors = new ValidationErrors("akka.smr.groups.bank");
@@ -50,7 +51,8 @@ public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
     public void Member_list_without_names_keeps_the_configured_node_name()
     {
         MemberAddress[] list = [MemberList.Parse(Own.ToString(), "members"), MemberList.Parse("akka.tcp://bank@there:1", "members")];
-        var settings = NodeSettingsResolver.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = "old:1", Members = list }, hostsReplica: true);
+        var settings = NodeSettingsResolver.Complete(
+            (ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = "old:1", Members = list }, hostsReplica: true);
 
         Assert.Equal(["old:1", "there:1"], settings.Members.Select(member => member.Name));
     }

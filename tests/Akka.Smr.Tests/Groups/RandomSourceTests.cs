@@ -51,7 +51,10 @@ public class RandomSourceTests
     private static async Task<ulong[]> Draw(string config)
     {
         var system = ActorSystem.Create("chance", config);
-        ulong[] drawn = [RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "b").NextULong()];
+        ulong[] drawn =
+        [
+            RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "b").NextULong()
+        ];
         await system.Terminate();
         return drawn;
     }

@@ -29,7 +29,9 @@ public sealed class ReplyTypeTests() : Akka.TestKit.Xunit2.TestKit(Storage)
         {
             Assert.Equal(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), await shop.Ask<Guid>("guid", WaitTimeout));
             Assert.Equal(DayOfWeek.Friday, await shop.Ask<DayOfWeek>("day", WaitTimeout));
-            Assert.Equal((Noon, Noon.Offset), (await shop.Ask<DateTimeOffset>("noon", WaitTimeout), (await shop.Ask<DateTimeOffset>("noon", WaitTimeout)).Offset));
+            Assert.Equal(
+                (Noon, Noon.Offset),
+                (await shop.Ask<DateTimeOffset>("noon", WaitTimeout), (await shop.Ask<DateTimeOffset>("noon", WaitTimeout)).Offset));
             Assert.Equal("2024-05-01T12:00:00Z", await shop.Ask<string>("text", WaitTimeout));
             Assert.Equal((byte)7, await shop.Ask<byte>("byte", WaitTimeout));
             Assert.Equal(1.10m, await shop.Ask<decimal>("price", WaitTimeout));
@@ -46,7 +48,12 @@ public sealed class ReplyTypeTests() : Akka.TestKit.Xunit2.TestKit(Storage)
         Assert.Null(await shop.Ask<int?>("nothing", WaitTimeout));
         Assert.Same(Done.Instance, await shop.Ask<Done>("nothing", WaitTimeout));
 
-        foreach (var ask in new Func<Task>[] { () => shop.Ask<int>("nothing", WaitTimeout), () => shop.Ask<int>("text", WaitTimeout), () => shop.Ask<Guid>("day", WaitTimeout) })
+        foreach (var ask in new Func<Task>[]
+        {
+            () => shop.Ask<int>("nothing", WaitTimeout),
+            () => shop.Ask<int>("text", WaitTimeout),
+            () => shop.Ask<Guid>("day", WaitTimeout)
+        })
         {
             var failure = await Assert.ThrowsAsync<SmrUnknownOutcomeException>(ask);
             Assert.Equal(UnknownReason.UnreadableReply, failure.Reason);
@@ -63,7 +70,14 @@ public sealed class ReplyTypeTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     {
         var echo = Smr.Get(Sys).Start("echo", Props.Create<Echo>());
         await echo.Ask<Note>(new Note("first"), WaitTimeout);
-        foreach (var content in new object[] { Guid.Empty, 5L, 1.10m, "2024-05-01T12:00:00Z", new Dictionary<Note, int> { [new Note(1)] = 2 } })
+        foreach (var content in new object[]
+        {
+            Guid.Empty,
+            5L,
+            1.10m,
+            "2024-05-01T12:00:00Z",
+            new Dictionary<Note, int> { [new Note(1)] = 2 }
+        })
             Assert.Equal(content, (await echo.Ask<Note>(new Note(content), WaitTimeout)).Content);
     }
 

@@ -20,9 +20,11 @@ public class SmrDispatchersTests() : Akka.TestKit.Xunit2.TestKit("""
         var smr = Smr.Get(Sys);
         var settings = GroupSettings.Create("asked", Sys.Settings.Config);
         await Serve(smr.Start("plain", Props.Create<Counter>()));
-        await Serve(smr.Start(settings with { UseDispatcher = "own-dispatcher" }, Props.Create<Counter>().WithDispatcher("own-dispatcher")));
+        await Serve(
+            smr.Start(settings with { UseDispatcher = "own-dispatcher" }, Props.Create<Counter>().WithDispatcher("own-dispatcher")));
 
-        var actors = SystemActors().Where(actor => actor.Path.Elements.Any(name => name.StartsWith("smr", StringComparison.Ordinal))).ToArray();
+        var actors = SystemActors().Where(actor => actor.Path.Elements.Any(name => name.StartsWith("smr", StringComparison.Ordinal)))
+            .ToArray();
 
         Assert.True(actors.Length > 10, $"Only these were found: {string.Join(", ", actors.Select(actor => actor.Path))}");
         Assert.All(actors, actor => Assert.Equal(ExpectedOf(actor.Path), ((ActorCell)actor.Underlying).Dispatcher.Id));

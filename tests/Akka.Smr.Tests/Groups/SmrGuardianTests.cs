@@ -100,7 +100,9 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
         Sys.ActorOf(SmrGuardian.Props(new SmrSettings { HandOverTimeout = handOverTimeout }));
 
     private void Start(IActorRef guardian, string name, TestProbe? replica, TestProbe? proxy = null) =>
-        guardian.Tell(new GroupStarted(new GroupSettings { Name = name }, replica?.Ref, proxy?.Ref ?? Sys.ActorOf(Props.Create(() => new IdleProxy()))));
+        guardian.Tell(
+            new GroupStarted(
+                new GroupSettings { Name = name }, replica?.Ref, proxy?.Ref ?? Sys.ActorOf(Props.Create(() => new IdleProxy()))));
 
     /// <summary>A proxy without pending requests.</summary>
     private sealed class IdleProxy : UntypedActor

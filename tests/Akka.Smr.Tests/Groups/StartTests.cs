@@ -35,9 +35,11 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     {
         var smr = Smr.Get(Sys);
         Assert.Empty(smr.Groups);
-        smr.StartProxy(GroupSettings.Create("orders", Sys.Settings.Config) with { NodeName = "n4", Members = [new("n1", "akka://elsewhere")] });
+        smr.StartProxy(
+            GroupSettings.Create("orders", Sys.Settings.Config) with { NodeName = "n4", Members = [new("n1", "akka://elsewhere")] });
         smr.Start(GroupSettings.Create("accounts", Sys.Settings.Config) with { NodeName = "n4" }, Machine);
-        Assert.Equal([new StartedGroup("accounts", "n4", HasReplica: true), new StartedGroup("orders", "n4", HasReplica: false)], smr.Groups);
+        Assert.Equal(
+            [new StartedGroup("accounts", "n4", HasReplica: true), new StartedGroup("orders", "n4", HasReplica: false)], smr.Groups);
     }
 
     [Fact]
@@ -67,7 +69,8 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
 
     [Fact]
     public void A_group_that_was_not_started_has_no_client() =>
-        Assert.Contains("call Start or StartProxy first", Assert.Throws<InvalidOperationException>(() => Smr.Get(Sys).Client("nobody")).Message);
+        Assert.Contains(
+            "call Start or StartProxy first", Assert.Throws<InvalidOperationException>(() => Smr.Get(Sys).Client("nobody")).Message);
 
     [Fact]
     public void Failed_start_can_be_retried_with_valid_settings()
@@ -101,7 +104,9 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
         Assert.Contains(expectedError, error.ToString());
         Assert.Contains("akka.smr.groups.g.state-machine", error.ToString());
         await system.Terminate();
-        Assert.Contains(expectedError, Assert.ThrowsAny<Exception>(() => ActorSystem.Create("wrong", config.WithFallback("akka.extensions = [\"Akka.Smr.SmrProvider, Akka.Smr\"]"))).ToString());
+        Assert.Contains(
+            expectedError, Assert.ThrowsAny<Exception>(() =>
+                ActorSystem.Create("wrong", config.WithFallback("akka.extensions = [\"Akka.Smr.SmrProvider, Akka.Smr\"]"))).ToString());
     }
 
     [Fact]

@@ -130,5 +130,6 @@ public sealed class JournalReplayTests
     }
 
     private static string Describe(RecoveredState state) =>
-        $"record {state.LastRecord}, {state.HardState}, {state.Snapshot}, {Structure.Of(state.Entries.Select(entry => $"{entry.Id} {entry.Hash}"))}";
+        $"record {state.LastRecord}, {state.HardState}, {state.Snapshot}, "
+        + $"{Structure.Of(state.Entries.Select(entry => $"{entry.Id} {entry.Hash}"))}";
 }

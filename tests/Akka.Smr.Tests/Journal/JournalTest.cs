@@ -59,12 +59,14 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     private protected static Entry EntryAt(long index, long term = 1, int bytes = 8) =>
         new(new EntryId(new LogIndex(index), new Term(term)), EntryKind.Command, index, 0, new byte[bytes]);
 
-    private protected static Entry[] Entries(long from, long to) => [.. Enumerable.Range((int)from, (int)(to - from + 1)).Select(i => EntryAt(i))];
+    private protected static Entry[] Entries(long from, long to) =>
+        [.. Enumerable.Range((int)from, (int)(to - from + 1)).Select(i => EntryAt(i))];
 
-    private protected static SnapshotMeta Snapshot(long index) => SnapshotMeta.Founding(Group, Raft.Membership.Configuration.Create([])) with
-    {
-        Id = new EntryId(new LogIndex(index), new Term(index == 0 ? 0 : 1)),
-    };
+    private protected static SnapshotMeta Snapshot(long index) =>
+        SnapshotMeta.Founding(Group, Raft.Membership.Configuration.Create([])) with
+        {
+            Id = new EntryId(new LogIndex(index), new Term(index == 0 ? 0 : 1)),
+        };
 
     private protected static StorageRecord Record(long number, params Entry[] entries) => new(number, null, null, null, entries);
 
@@ -121,9 +123,11 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         ExpectTerminated(journal);
     }
 
-    private protected void InjectFaults(JournalFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
+    private protected void InjectFaults(JournalFaults faults) =>
+        InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
 
-    private protected void InjectFaults(StoreFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
+    private protected void InjectFaults(StoreFaults faults) =>
+        InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
 
     private protected TestProbe Observe()
     {

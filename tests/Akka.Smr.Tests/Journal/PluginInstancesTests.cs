@@ -23,7 +23,8 @@ public sealed class PluginInstancesTests
     public async Task Instances_inherit_the_plugin_configuration_and_have_their_own_ids() => await InSystem("", system =>
     {
         var own = CreateInstances(system, "a.b");
-        Assert.Equal(("akka.persistence.smr.a~b.journal", "akka.persistence.smr.a~b.snapshot-store"), (own.JournalPluginId, own.SnapshotPluginId));
+        Assert.Equal(
+            ("akka.persistence.smr.a~b.journal", "akka.persistence.smr.a~b.snapshot-store"), (own.JournalPluginId, own.SnapshotPluginId));
         Assert.Equal("fail", system.Settings.Config.GetString(own.JournalPluginId + ".replay-filter.mode"));
         Assert.Equal(own.JournalPluginId, CreateInstances(system, "a.b").JournalPluginId);
         return Task.CompletedTask;
@@ -33,7 +34,10 @@ public sealed class PluginInstancesTests
     public async Task Instance_overrides_are_validated_like_plugin_settings() =>
         await InSystem("akka.persistence.smr.bank.journal.replay-filter.mode = warn", system =>
         {
-            Assert.Contains("akka.persistence.smr.bank.journal.replay-filter.mode", Assert.Throws<ConfigurationException>(() => CreateInstances(system, "bank")).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "akka.persistence.smr.bank.journal.replay-filter.mode",
+                Assert.Throws<ConfigurationException>(() => CreateInstances(system, "bank")).Message,
+                StringComparison.Ordinal);
             CreateInstances(system, "other");
             return Task.CompletedTask;
         });
@@ -43,11 +47,21 @@ public sealed class PluginInstancesTests
     [InlineData("akka.persistence.journal.log.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.smr.bank.journal.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.log.dispatcher.executor = fork-join-executor", "akka.persistence.log.dispatcher")]
-    public async Task Embedded_journal_runs_on_the_replica_threads_unless_a_dispatcher_is_configured(string config, string dispatcher) => await InSystem(config, system =>
+    public async Task Embedded_journal_runs_on_the_replica_threads_unless_a_dispatcher_is_configured(string config, string dispatcher) =>
+        await InSystem(config, system =>
     {
-        system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig.WithFallback("akka.persistence.journal.log.replay-filter.mode = fail"));
+        system.Settings.InjectTopLevelFallback(
+            LogPersistence.DefaultConfig.WithFallback("akka.persistence.journal.log.replay-filter.mode = fail"));
         Smr.Get(system);
-        var own = PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true, JournalPluginId = "akka.persistence.journal.log" });
+        var own = PluginInstances.DeclareAndValidate(
+            (ExtendedActorSystem)system,
+            new GroupSettings
+            {
+                Name = "bank",
+                NodeName = "n1",
+                AllowVolatileJournal = true,
+                JournalPluginId = "akka.persistence.journal.log"
+            });
 
         Assert.Equal(dispatcher, system.Settings.Config.GetString($"{own.JournalPluginId}.plugin-dispatcher"));
         return Task.CompletedTask;
@@ -78,7 +92,9 @@ public sealed class PluginInstancesTests
     [Fact]
     public async Task Event_adapters_that_tag_all_events_are_accepted() =>
         await InSystem(Adapted(typeof(Tagging)), async system =>
-            Assert.Equal(3, await Smr.Get(system).Start("bank", Props.Create<StorageTests.Adder>()).Ask<int>(new StorageTests.Add(3), TimeSpan.FromSeconds(30))));
+            Assert.Equal(
+                3, await Smr.Get(system).Start("bank", Props.Create<StorageTests.Adder>()).Ask<int>(
+                    new StorageTests.Add(3), TimeSpan.FromSeconds(30))));
 
     private static string Adapted(Type adapter) => $$"""
         akka.persistence.journal.inmem {
@@ -88,7 +104,8 @@ public sealed class PluginInstancesTests
         """;
 
     private static GroupSettings CreateInstances(ActorSystem system, string name) =>
-        PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, new GroupSettings { Name = name, NodeName = "n1", AllowVolatileJournal = true });
+        PluginInstances.DeclareAndValidate(
+            (ExtendedActorSystem)system, new GroupSettings { Name = name, NodeName = "n1", AllowVolatileJournal = true });
 
     private static async Task InSystem(string config, Func<ActorSystem, Task> work)
     {

@@ -110,7 +110,8 @@ internal sealed class RecordHistory(int seed)
         _retained.Add(stored, record.Number);
     }
 
-    private Entry EntryAt(long index) => new(new EntryId(new LogIndex(index), new Term(_term)), EntryKind.Command, index, 0, new byte[_random.Next(20)]);
+    private Entry EntryAt(long index) =>
+        new(new EntryId(new LogIndex(index), new Term(_term)), EntryKind.Command, index, 0, new byte[_random.Next(20)]);
 
     private static SnapshotMeta At(long index, long term) => SnapshotMeta.Founding(Group, Raft.Membership.Configuration.Create([])) with
     {

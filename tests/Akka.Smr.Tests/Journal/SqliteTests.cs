@@ -50,11 +50,18 @@ public sealed class SqliteTests : JournalTest
     [InlineData("DELETE FROM journal WHERE {0} AND sequence_number < 3", "the first ones are missing")]
     [InlineData("DELETE FROM journal WHERE {0} AND sequence_number = 5", "record 5 had been acknowledged")]
     [InlineData("DELETE FROM journal WHERE {0}", "record 5 had been acknowledged")]
-    [InlineData("UPDATE journal SET message = substr(message, 1, length(message) - 1) WHERE {0} AND sequence_number = 4", "after record 3 can't be read")]
+    [InlineData(
+        "UPDATE journal SET message = substr(message, 1, length(message) - 1) WHERE {0} AND sequence_number = 4",
+        "after record 3 can't be read")]
     [InlineData("UPDATE journal SET message = zeroblob(100) WHERE {0} AND sequence_number = 4", "after record 3 can't be read")]
-    [InlineData("UPDATE journal SET message = (SELECT message FROM journal WHERE {0} AND sequence_number = 3) WHERE {0} AND sequence_number = 4", "two writers")]
-    [InlineData("DELETE FROM journal WHERE NOT ({0}); INSERT INTO journal (deleted, persistence_id, sequence_number, created, message, identifier, manifest, writer_uuid) " +
-        "SELECT 0, 'smr:bank:n1', 1, 0, message, identifier, manifest, writer_uuid FROM journal WHERE {0} AND sequence_number = 1", "not a storage id")]
+    [InlineData(
+        "UPDATE journal SET message = (SELECT message FROM journal WHERE {0} AND sequence_number = 3) WHERE {0} AND sequence_number = 4",
+        "two writers")]
+    [InlineData(
+        "DELETE FROM journal WHERE NOT ({0}); INSERT INTO journal (deleted, persistence_id, sequence_number, created, message, identifier, "
+        + "manifest, writer_uuid) " +
+        "SELECT 0, 'smr:bank:n1', 1, 0, message, identifier, manifest, writer_uuid FROM journal WHERE {0} AND sequence_number = 1",
+            "not a storage id")]
     [Hazard(44)]
     [Hazard("44a")]
     public void Corruption_is_detected_and_reported(string damage, string expectedText)
@@ -74,7 +81,8 @@ public sealed class SqliteTests : JournalTest
     [InlineData("UPDATE journal SET identifier = 4242 WHERE {0} AND sequence_number = 4", "4242")]
     [InlineData("UPDATE journal SET identifier = 4100, manifest = 'J9' WHERE {0} AND sequence_number = 4", "J9")]
     [InlineData("UPDATE journal SET manifest = 'No.Such, Assembly' WHERE {0} AND sequence_number = 4", "No.Such")]
-    [InlineData("UPDATE journal SET message = CAST(x'736D7203' || substr(message, 5) AS BLOB) WHERE {0} AND sequence_number = 4", "newer version")]
+    [InlineData(
+        "UPDATE journal SET message = CAST(x'736D7203' || substr(message, 5) AS BLOB) WHERE {0} AND sequence_number = 4", "newer version")]
     [Hazard(62)]
     public void Record_readable_by_another_configuration_or_version_is_not_reported_as_corrupt(string change, string expectedText)
     {
@@ -142,7 +150,8 @@ public sealed class SqliteTests : JournalTest
 
     // The database plugin's own actors may also log why an event could not be read.
     protected override bool IsExpected(Error error) =>
-        error.LogSource.Contains("/akka.persistence.journal.sql", StringComparison.Ordinal) && error.Cause?.GetBaseException() is SerializationException;
+        error.LogSource.Contains("/akka.persistence.journal.sql", StringComparison.Ordinal)
+            && error.Cause?.GetBaseException() is SerializationException;
 
     protected override void AfterAll()
     {

@@ -14,11 +14,14 @@ namespace Akka.Smr.Tests.Liveness;
 /// </summary>
 public sealed class NodeLivenessActorTests : Akka.TestKit.Xunit2.TestKit
 {
-    private static readonly SmrSettings Quick = new() { PulseInterval = TimeSpan.FromMilliseconds(10), PulseTimeout = TimeSpan.FromMilliseconds(30) };
+    private static readonly SmrSettings Quick =
+        new() { PulseInterval = TimeSpan.FromMilliseconds(10), PulseTimeout = TimeSpan.FromMilliseconds(30) };
     private static readonly SmrSettings LongTimeout = Quick with { PulseTimeout = TimeSpan.FromMinutes(1) };
 
     public NodeLivenessActorTests()
-        : base(ConfigurationFactory.ParseString("akka.test.single-expect-default = 30 s\nakka.actor.serialize-messages = on").WithFallback(SmrSettings.Reference))
+        : base(
+            ConfigurationFactory.ParseString("akka.test.single-expect-default = 30 s\nakka.actor.serialize-messages = on")
+                .WithFallback(SmrSettings.Reference))
     {
     }
 
@@ -75,5 +78,6 @@ public sealed class NodeLivenessActorTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(0, ExpectMsg<LivenessProbeResponse>().ListId);
     }
 
-    private IActorRef StartLiveness(SmrSettings settings) => ((ExtendedActorSystem)Sys).SystemActorOf(NodeLivenessActor.Props(settings), GroupPaths.NodeLiveness);
+    private IActorRef StartLiveness(SmrSettings settings) =>
+        ((ExtendedActorSystem)Sys).SystemActorOf(NodeLivenessActor.Props(settings), GroupPaths.NodeLiveness);
 }

@@ -16,7 +16,8 @@ namespace Akka.Smr.Tests.Parsers;
 public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly Gen<EffectResult> EffectResults = Gen.Select(
-        Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) => new EffectResult(new WorkId(index, ordinal), command));
+        Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) =>
+            new EffectResult(new WorkId(index, ordinal), command));
 
     private static readonly Gen<DateTime> Times =
         Gen.Select(Gen.DateTime, Gen.Bool, static (time, isUtc) =>
@@ -25,7 +26,8 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
     // The byte array serializer accepts any input, so every failure comes from the payload format.
     private static readonly Gen<object> Messages = Gen.OneOf<object>(
         Bytes.Select(static object (bytes) => bytes),
-        Gen.Select(Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedCommand(action, name, sequence)),
+        Gen.Select(
+            Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedCommand(action, name, sequence)),
         Gen.Select(Bytes, Text, static object (bytes, reason) => new EffectGivenUp(bytes, reason)));
 
     [Fact]

@@ -50,7 +50,8 @@ public sealed class RecordParserTests
 
     [Fact]
     public void Journal_record_round_trips() => ForAll(
-        Records, static record => Structure.AssertEqual(record, ((JournalRecord)StorageEnvelope.Read(JournalRecord.ToStore(record))).Read()));
+        Records, static record =>
+            Structure.AssertEqual(record, ((JournalRecord)StorageEnvelope.Read(JournalRecord.ToStore(record))).Read()));
 
     [Fact]
     public void Storage_envelope_round_trips() =>
@@ -63,7 +64,8 @@ public sealed class RecordParserTests
     [Fact]
     public void Corrupt_journal_record_is_refused() => DetectsDamage(
         Records.Select(JournalRecord.ToStore),
-        static bytes => _ = (StorageEnvelope.Read(bytes) as JournalRecord ?? throw new SerializationException("It has another form.")).Read(),
+        static bytes =>
+            _ = (StorageEnvelope.Read(bytes) as JournalRecord ?? throw new SerializationException("It has another form.")).Read(),
         static failure => failure is SerializationException);
 
     [Fact]

@@ -77,11 +77,13 @@ public sealed class SnapshotParserTests
         Outcomes.Select(static outcome => RecordedOutcome.Encode(outcome)), static bytes => RecordedOutcome.Decode(bytes));
 
     [Fact]
-    public void Scheduled_work_round_trips() => ForAll(ScheduledWorkStates, static work => Structure.AssertEqual(work, ReadScheduledWork(Write(work))));
+    public void Scheduled_work_round_trips() =>
+        ForAll(ScheduledWorkStates, static work => Structure.AssertEqual(work, ReadScheduledWork(Write(work))));
 
     [Fact]
     public void Corrupt_scheduled_work_is_read_or_refused() =>
-        ToleratesDamage<InvalidDataException>(ScheduledWorkStates.Select(static work => Write(work)), static bytes => ReadScheduledWork(bytes));
+        ToleratesDamage<InvalidDataException>(
+            ScheduledWorkStates.Select(static work => Write(work)), static bytes => ReadScheduledWork(bytes));
 
     [Fact]
     public void Events_round_trip() => ForAll(Events, static events =>

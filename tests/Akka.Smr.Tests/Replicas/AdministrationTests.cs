@@ -32,7 +32,8 @@ public sealed class AdministrationTests : PeeredTest
     [Fact]
     public void Leadership_transfer_times_out_if_the_target_does_not_take_over()
     {
-        var (replica, _) = StartReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(100) } });
+        var (replica, _) = StartReadyLeader(
+            Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(100) } });
         var answer = Answer(Tell(replica, new TransferLeadership("n2")));
         Assert.False(answer.Succeeded);
         Assert.NotEmpty(answer.Error);
@@ -53,7 +54,8 @@ public sealed class AdministrationTests : PeeredTest
     [Fact]
     public void Leaving_node_waits_until_the_leadership_transfer_completes_or_times_out()
     {
-        var (replica, _) = StartReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(300) } });
+        var (replica, _) = StartReadyLeader(
+            Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(300) } });
         var node = Tell(replica, PrepareToLeave.Instance);
 
         N2.FishBody<TimeoutNow>(_ => true);
@@ -72,7 +74,8 @@ public sealed class AdministrationTests : PeeredTest
     [InlineData(MembershipStep.Promote, "n4", "", "No member is called n4")]
     [InlineData(MembershipStep.Remove, "n4", "", "No member is called n4")]
     [InlineData(MembershipStep.Remove, "n1", "", "a group must have one to seven voters")]
-    internal void Invalid_change_of_a_single_member_group_is_refused_with_a_reason(MembershipStep step, string name, string address, string words)
+    internal void Invalid_change_of_a_single_member_group_is_refused_with_a_reason(
+        MembershipStep step, string name, string address, string words)
     {
         var replica = StartSingleMember(SingleMember with { RequestTimeout = TimeSpan.FromMilliseconds(300) });
         var answer = Answer(Tell(replica, new ChangeMembership(step, name, address)));
@@ -210,7 +213,8 @@ public sealed class AdministrationTests : PeeredTest
 
         var answer = Answer(asker);
         Assert.Equal((false, false, false), (answer.Succeeded, answer.IsUnknown, answer.IsRetryable));
-        Assert.Contains($"n3 belongs to another group of this name, {theirs}, but this group is {GroupId}.", answer.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"n3 belongs to another group of this name, {theirs}, but this group is {GroupId}.", answer.Error, StringComparison.Ordinal);
         Assert.Contains("wipe its disk, start it with bootstrap = join, and add it again", answer.Error, StringComparison.Ordinal);
         Assert.Equal((1, true), (Status(replica).LastLogIndex, Status(replica).IsHealthy));
     }
@@ -260,7 +264,8 @@ public sealed class AdministrationTests : PeeredTest
 
         var answer = Answer(asker);
         Assert.Equal((false, false, true), (answer.Succeeded, answer.IsUnknown, answer.IsRetryable));
-        Assert.Equal(("Leadership was lost before the change began, so the change was not made.", N2.NodeAddress), (answer.Error, answer.Leader));
+        Assert.Equal(
+            ("Leadership was lost before the change began, so the change was not made.", N2.NodeAddress), (answer.Error, answer.Leader));
 
         // A late reply changes nothing, and the requester is not answered twice.
         N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, Group: default));
@@ -298,7 +303,8 @@ public sealed class AdministrationTests : PeeredTest
         ReplyKind Run(long number)
         {
             var command = new SessionCommand(0, "s"u8.ToArray(), number, 0, Command(new Pay(1)).Payload);
-            return Assert.Single(Ask<ReplyBatch>(replica, new CommandBatch([new Request(number, EntryKind.SessionCommand, command.Encode())])).Replies).Kind;
+            return Assert.Single(
+                Ask<ReplyBatch>(replica, new CommandBatch([new Request(number, EntryKind.SessionCommand, command.Encode())])).Replies).Kind;
         }
     }
 

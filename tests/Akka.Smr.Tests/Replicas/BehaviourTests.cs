@@ -113,7 +113,11 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         Assert.Equal((ReplyKind.Refused, RefusalReason.NotLeader), (refused.Kind, refused.Reason));
 
         // The new leader's entry replaces the appended one.
-        N2.Append(3, new EntryId(new LogIndex(1), new Term(2)), 1, new Entry(new EntryId(new LogIndex(2), new Term(3)), EntryKind.Noop, 2, 0, default));
+        N2.Append(
+            3,
+            new EntryId(new LogIndex(1), new Term(2)),
+            1,
+            new Entry(new EntryId(new LogIndex(2), new Term(3)), EntryKind.Noop, 2, 0, default));
         Assert.Equal(ReplyKind.Unknown, ReplyTo(appended).Kind);
     }
 
@@ -139,7 +143,8 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         {
             new PreVote(EntryId.Zero), new PreVoteResponse(false), new RequestVote(EntryId.Zero, false), new RequestVoteResponse(false),
             new AppendResponse(3, true, new LogIndex(99), EntryId.Zero), new AppendResponse(3, false, new LogIndex(99), EntryId.Zero),
-            new HeartbeatResponse(3, 99, new LogIndex(99), 0, 1), new ReadIndexRequest(1, 1, false), new ReadIndexResponse(1, 1, true, new LogIndex(7)),
+            new HeartbeatResponse(3, 99, new LogIndex(99), 0, 1), new ReadIndexRequest(1, 1, false),
+            new ReadIndexResponse(1, 1, true, new LogIndex(7)),
             new InstallSnapshotResponse(3, default, true, new LogIndex(99)),
         })
             N3.Send(term, body);

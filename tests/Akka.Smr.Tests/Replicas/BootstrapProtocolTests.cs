@@ -145,7 +145,8 @@ public class BootstrapProtocolTests
     private static List<MemberAddress> Members() => Names.Select(name => new MemberAddress(name, AddressOf(name))).ToList();
 
     private static Member MemberCalled(string name, long storage) =>
-        new(new Identity(MemberNames.IdOf(name), new StorageId(storage)), MemberRole.Voter, Address: MemberNames.AddressField(name, AddressOf(name)));
+        new(new Identity(MemberNames.IdOf(name), new StorageId(storage)), MemberRole.Voter,
+            Address: MemberNames.AddressField(name, AddressOf(name)));
 
     private static string AddressOf(string name) => $"akka.tcp://s@{name}.example:4051";
 }

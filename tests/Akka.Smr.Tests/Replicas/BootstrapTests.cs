@@ -119,7 +119,11 @@ public sealed class BootstrapTests : PeeredTest
         N2.Send(3, new AppendEntries(7, EntryId.Zero, LogIndex.Zero, default));
         N2.ExpectBody<AppendResponse>();
         var configuration = BootstrapSnapshotWith(hello.Self).Configuration;
-        N2.Append(3, EntryId.Zero, 1, new Entry(new EntryId(new LogIndex(1), new Term(3)), EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(configuration)));
+        N2.Append(
+            3,
+            EntryId.Zero,
+            1,
+            new Entry(new EntryId(new LogIndex(1), new Term(3)), EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(configuration)));
         Event<SmrReplicaRecovered>();
         Assert.True(Status(replica).IsHealthy);
         N3.Send(4, new RequestVote(new EntryId(new LogIndex(9), new Term(3)), Force: true));
@@ -167,7 +171,8 @@ public sealed class BootstrapTests : PeeredTest
         AwaitAssert(() =>
         {
             SendHello(replica, N2);
-            completed = (BootstrapCompleted)N2.Probe.FishForMessage(message => message is BootstrapCompleted, TimeSpan.FromMilliseconds(200));
+            completed = (BootstrapCompleted)N2.Probe.FishForMessage(
+                message => message is BootstrapCompleted, TimeSpan.FromMilliseconds(200));
         });
         return completed!.Founding;
     }

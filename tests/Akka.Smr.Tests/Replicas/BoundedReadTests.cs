@@ -122,7 +122,9 @@ public sealed class BoundedReadTests : PeeredTest
     private TestProbe Ask(IActorRef replica, ReadBound? bound, bool isForNow = false)
     {
         var probe = CreateTestProbe();
-        replica.Tell(new QueryBatch(ReadConsistency.Linearizable, [Query(new GetTotal()) with { Bound = bound }]) { AnswerImmediately = isForNow }, probe.Ref);
+        replica.Tell(
+            new QueryBatch(ReadConsistency.Linearizable, [Query(new GetTotal()) with { Bound = bound }]) { AnswerImmediately = isForNow },
+            probe.Ref);
         return probe;
     }
 

@@ -46,12 +46,15 @@ public sealed class CommandAdmissionTests : PeeredTest
 
         var refused = ReplyTo(asked);
         Assert.Equal((ReplyKind.Invalid, true, EntryId.Zero), (refused.Kind, refused.IsUnsupportedByMember, refused.At));
-        Assert.StartsWith("n3 can't run it: Pay is not handled here.", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "n3 can't run it: Pay is not handled here.", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
         Assert.Equal(1, Status(replica).LastLogIndex);
 
         // A member that objected is asked again, because its node may have been upgraded since.
         var again = default(CheckCommandSupport);
-        AwaitCondition(() => Execute(replica, new Pay(1)).IsUnsupportedByMember && (again = TryReceiveSupportCheck(N3)) is not null, TimeSpan.FromSeconds(20));
+        AwaitCondition(
+            () => Execute(replica, new Pay(1)).IsUnsupportedByMember && (again = TryReceiveSupportCheck(N3)) is not null,
+            TimeSpan.FromSeconds(20));
         Answer(again!, N3);
         N3.AwaitProcessed();
         Send(replica, new Pay(1));
@@ -173,11 +176,18 @@ public sealed class CommandAdmissionTests : PeeredTest
         ExpectError("out (MachineFailed)");
         var replica = StartFollower();
 
-        N2.Append(1, EntryId.Zero, 1, new Entry(new EntryId(new LogIndex(1), new Term(1)), EntryKind.VettedCommand, 1, 0, Query(new GetTotal()).Payload));
+        N2.Append(
+            1,
+            EntryId.Zero,
+            1,
+            new Entry(new EntryId(new LogIndex(1), new Term(1)), EntryKind.VettedCommand, 1, 0, Query(new GetTotal()).Payload));
 
         var status = AwaitStatus(replica, seen => seen.Role == "Stopped");
         Assert.Equal(ReplicaFault.MachineFailed, status.FaultKind);
-        Assert.StartsWith("Entry 1 of the log holds a command that this version of the state machine can't run: Akka.Smr.Tests.Replicas.GetTotal", status.Fault!, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Entry 1 of the log holds a command that this version of the state machine can't run: Akka.Smr.Tests.Replicas.GetTotal",
+            status.Fault!,
+            StringComparison.Ordinal);
         Assert.Equal(RefusalReason.Halted, Read(replica, new GetTotal()).Reason);
     }
 
@@ -192,7 +202,8 @@ public sealed class CommandAdmissionTests : PeeredTest
     private Reply InSession(IActorRef replica, long sequence, ReadOnlyMemory<byte> body)
     {
         var command = new SessionCommand(0, "s"u8.ToArray(), sequence, 0, body);
-        return Assert.Single(Ask<ReplyBatch>(replica, new CommandBatch([new Request(sequence, EntryKind.SessionCommand, command.Encode())])).Replies);
+        return Assert.Single(
+            Ask<ReplyBatch>(replica, new CommandBatch([new Request(sequence, EntryKind.SessionCommand, command.Encode())])).Replies);
     }
 
     /// <summary>
@@ -214,7 +225,8 @@ public sealed class CommandAdmissionTests : PeeredTest
         return (replica, session);
     }
 
-    private static CheckCommandSupport ExpectSupportCheck(Peer peer) => (CheckCommandSupport)peer.Probe.FishForMessage(message => message is CheckCommandSupport, TimeSpan.FromSeconds(20));
+    private static CheckCommandSupport ExpectSupportCheck(Peer peer) =>
+        (CheckCommandSupport)peer.Probe.FishForMessage(message => message is CheckCommandSupport, TimeSpan.FromSeconds(20));
 
     /// <summary>Returns a support check that has already arrived, or null.</summary>
     private static CheckCommandSupport? TryReceiveSupportCheck(Peer peer)
@@ -232,5 +244,6 @@ public sealed class CommandAdmissionTests : PeeredTest
         peer.Tell(new CommandSupportResponse(question.Group, peer.Member.Identity, question.Number, objection));
 
     /// <summary>Returns the first append to n2 that ends at the given index.</summary>
-    private AppendEntries Appended(long last) => N2.FishBody<AppendEntries>(append => !append.Entries.IsEmpty && append.Entries.Span[^1].Index.Value == last);
+    private AppendEntries Appended(long last) =>
+        N2.FishBody<AppendEntries>(append => !append.Entries.IsEmpty && append.Entries.Span[^1].Index.Value == last);
 }

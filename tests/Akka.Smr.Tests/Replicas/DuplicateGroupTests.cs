@@ -144,7 +144,8 @@ public sealed class DuplicateGroupTests : PeeredTest
     }
 
     private static Raft.Log.Entry Configuration(Raft.Membership.Configuration configuration) =>
-        new(new Raft.Log.EntryId(new Raft.Log.LogIndex(1), new Raft.Log.Term(1)), Raft.Log.EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(configuration));
+        new(new Raft.Log.EntryId(new Raft.Log.LogIndex(1), new Raft.Log.Term(1)), Raft.Log.EntryKind.Configuration, 1, 0,
+            ConfigurationCodec.Encode(configuration));
 
     /// <summary>Starts the replica as a member that follows n2. The other Up nodes are the given peers, or n2 and n3 by default.</summary>
     private IActorRef StartMember(params Peer[] up)

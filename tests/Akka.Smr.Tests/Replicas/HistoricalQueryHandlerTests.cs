@@ -125,7 +125,8 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void Only_the_snapshots_needed_for_the_retained_log_are_kept()
     {
-        var kept = new KeptSnapshots(SingleMember with { PastEntries = 1, Raft = SingleMember.Raft with { SnapshotAfterEntries = 10 } }, newest: null);
+        var kept = new KeptSnapshots(
+            SingleMember with { PastEntries = 1, Raft = SingleMember.Raft with { SnapshotAfterEntries = 10 } }, newest: null);
         for (var index = 3; index <= 60; index += 3)
             kept.Add(Samples.Snapshot with { Id = Samples.Snapshot.Id with { Index = new(index) } });
 

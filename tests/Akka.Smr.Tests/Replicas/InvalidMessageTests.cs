@@ -54,7 +54,8 @@ public sealed class InvalidMessageTests : PeeredTest
             foreach (var body in new Message[]
             {
                 new AppendResponse(number, true, index, id), new HeartbeatResponse(number, number, index, number, int.MaxValue),
-                new ReadIndexRequest(number, number, true), new ReadIndexResponse(number, number, true, index), new PreVote(id), new RequestVote(id, false),
+                new ReadIndexRequest(number, number, true), new ReadIndexResponse(number, number, true, index), new PreVote(id),
+                new RequestVote(id, false),
                 new InstallSnapshotResponse(number, new TransferId(default, id, number, ulong.MaxValue), true, index),
             })
             {
@@ -88,7 +89,8 @@ public sealed class InvalidMessageTests : PeeredTest
     public void Reserved_entry_kinds_from_clients_are_invalid()
     {
         var replica = StartSingleMember();
-        var kinds = new[] { EntryKind.Noop, EntryKind.Configuration, new EntryKind(6), new EntryKind(EntryKind.FirstOfHost), new EntryKind(255) };
+        var kinds =
+            new[] { EntryKind.Noop, EntryKind.Configuration, new EntryKind(6), new EntryKind(EntryKind.FirstOfHost), new EntryKind(255) };
         var proxy = CreateTestProbe();
 
         replica.Tell(new CommandBatch([.. kinds.Select(kind => Command(new Pay(1), kind))]), proxy.Ref);
@@ -106,7 +108,8 @@ public sealed class InvalidMessageTests : PeeredTest
         var proxy = CreateTestProbe();
         var nonsense = new Request[]
         {
-            new(1, EntryKind.Command, default), new(2, EntryKind.Command, new byte[] { 9, 9, 9 }), new(3, EntryKind.SessionCommand, new byte[] { 1 }),
+            new(1, EntryKind.Command, default), new(2, EntryKind.Command, new byte[] { 9, 9, 9 }),
+            new(3, EntryKind.SessionCommand, new byte[] { 1 }),
             new(4, EntryKind.CloseSession, new byte[] { 1, 2, 3 }), new(5, EntryKind.Command, Command("no command").Payload),
         };
 
@@ -126,7 +129,9 @@ public sealed class InvalidMessageTests : PeeredTest
         foreach (var consistency in new[] { ReadConsistency.Local, ReadConsistency.Linearizable })
         {
             var probe = CreateTestProbe();
-            replica.Tell(new QueryBatch(consistency, [new Request(1, default, default), new Request(2, default, new byte[] { 7 }), Query(new Pay(3))]), probe.Ref);
+            replica.Tell(
+                new QueryBatch(consistency,
+                    [new Request(1, default, default), new Request(2, default, new byte[] { 7 }), Query(new Pay(3))]), probe.Ref);
             Assert.All(Replies(probe, 3), reply => Assert.Equal(ReplyKind.Invalid, reply.Kind));
         }
 
@@ -184,7 +189,11 @@ public sealed class InvalidMessageTests : PeeredTest
     }
 
     private void Dropped(string reason, long count, IActorRef replica) =>
-        AwaitCondition(() => _dropped.Of(reason) == count, TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(20), $"{reason}: {_dropped.Of(reason)} instead of {count}; {Status(replica)}");
+        AwaitCondition(
+            () => _dropped.Of(reason) == count,
+            TimeSpan.FromSeconds(20),
+            TimeSpan.FromMilliseconds(20),
+            $"{reason}: {_dropped.Of(reason)} instead of {count}; {Status(replica)}");
 
     private static List<Reply> Replies(Akka.TestKit.TestProbe proxy, int count)
     {

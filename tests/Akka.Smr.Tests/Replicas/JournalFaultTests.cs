@@ -103,7 +103,8 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
     {
         ExpectError("disk on fire");
         ExpectError("has not answered for");
-        var replica = StartSingleMember(SingleMember with { JournalStallTimeout = TimeSpan.FromMilliseconds(400), JournalRestartInterval = TimeSpan.FromSeconds(1) });
+        var replica = StartSingleMember(
+            SingleMember with { JournalStallTimeout = TimeSpan.FromMilliseconds(400), JournalRestartInterval = TimeSpan.FromSeconds(1) });
         InjectFaults(new JournalFaults { FailWrites = true });
         Send(replica, new Pay(1));
         Event<SmrReplicaFaulted>();

@@ -41,7 +41,8 @@ public sealed class LeaderFailureDetectorTests : PeeredTest
     public void Repeated_connection_loss_still_starts_a_pre_vote()
     {
         // With this heartbeat interval, no other check runs before the test times out.
-        var settings = Settings with { FaultHintJitter = Jitter, Raft = Settings.Raft with { HeartbeatInterval = TimeSpan.FromSeconds(25) } };
+        var settings =
+            Settings with { FaultHintJitter = Jitter, Raft = Settings.Raft with { HeartbeatInterval = TimeSpan.FromSeconds(25) } };
         StartFollower(settings);
 
         Disconnect(N2.NodeAddress);
@@ -107,5 +108,6 @@ public sealed class LeaderFailureDetectorTests : PeeredTest
         return N3.ExpectBody<PreVoteResponse>().Granted;
     }
 
-    private void Disconnect(string address) => Sys.EventStream.Publish(new DisassociatedEvent(Address.Parse(OwnAddress), Address.Parse(address), true));
+    private void Disconnect(string address) =>
+        Sys.EventStream.Publish(new DisassociatedEvent(Address.Parse(OwnAddress), Address.Parse(address), true));
 }

@@ -86,7 +86,9 @@ public sealed class MembershipTests : PeeredTest
         ExpectRemovalNotice(3);
 
         void ExpectRemovalNotice(long at) =>
-            Assert.Equal(new GroupExists(Name, GroupId, new LogIndex(at)), N3.Probe.FishForMessage(message => message is GroupExists, TimeSpan.FromSeconds(20)));
+            Assert.Equal(
+                new GroupExists(Name, GroupId, new LogIndex(at)),
+                N3.Probe.FishForMessage(message => message is GroupExists, TimeSpan.FromSeconds(20)));
     }
 
     [Fact]
@@ -115,13 +117,18 @@ public sealed class MembershipTests : PeeredTest
     {
         var settings = Settings with
         {
-            Raft = Settings.Raft with { ElectionTimeoutMin = TimeSpan.FromMilliseconds(200), ElectionTimeoutMax = TimeSpan.FromMilliseconds(400) },
+            Raft = Settings.Raft with
+            {
+                ElectionTimeoutMin = TimeSpan.FromMilliseconds(200),
+                ElectionTimeoutMax = TimeSpan.FromMilliseconds(400)
+            },
         };
         var replica = StartFollower(settings);
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, N2.Replica, MemberRole.Learner));
         AwaitStatus(replica, status => status.CommitIndex == 1);
 
-        var asked = (BootstrapHello)N3.Probe.FishForMessage(message => message is BootstrapHello { MayBootstrap: false }, TimeSpan.FromSeconds(20));
+        var asked = (BootstrapHello)N3.Probe.FishForMessage(
+            message => message is BootstrapHello { MayBootstrap: false }, TimeSpan.FromSeconds(20));
         Assert.Equal((N2.Replica, GroupId), (asked.Self.Identity, asked.Group));
         Assert.True(Status(replica).IsHealthy);
         N3.Probe.FishForMessage(message => message is BootstrapHello, TimeSpan.FromSeconds(20));
@@ -154,7 +161,8 @@ public sealed class MembershipTests : PeeredTest
         Assert.Contains("it was removed. Stop its node, or add the member again.", fault.Detail, StringComparison.Ordinal);
     }
 
-    private static void AcknowledgeNext(Peer peer, long index) => peer.Acknowledge(2, peer.FishBody<AppendEntries>(append => Ends(append, index)));
+    private static void AcknowledgeNext(Peer peer, long index) =>
+        peer.Acknowledge(2, peer.FishBody<AppendEntries>(append => Ends(append, index)));
 
     private static bool Ends(AppendEntries append, long index) => !append.Entries.IsEmpty && append.Entries.Span[^1].Index.Value == index;
 
@@ -162,5 +170,6 @@ public sealed class MembershipTests : PeeredTest
         ConfigurationAt(index, 1, new Member(self, role), N2.Member, N3.Member);
 
     private static Entry ConfigurationAt(long index, long term, params Member[] members) => new(
-        new EntryId(new LogIndex(index), new Term(term)), EntryKind.Configuration, index, 0, ConfigurationCodec.Encode(Raft.Membership.Configuration.Create(members)));
+        new EntryId(new LogIndex(index), new Term(term)), EntryKind.Configuration, index, 0,
+        ConfigurationCodec.Encode(Raft.Membership.Configuration.Create(members)));
 }

@@ -28,7 +28,9 @@ public sealed class MovedMembersTests : PeeredTest
         var corrected = N2.FishBody<AppendEntries>(HasConfiguration);
 
         var configuration = ConfigurationIn(corrected);
-        Assert.Equal((N2.NodeAddress, "n2"), (MemberNames.AddressOf(configuration.Find(N2.Member.Identity)!), MemberNames.NameOf(configuration.Find(N2.Member.Identity)!)));
+        Assert.Equal(
+            (N2.NodeAddress, "n2"),
+            (MemberNames.AddressOf(configuration.Find(N2.Member.Identity)!), MemberNames.NameOf(configuration.Find(N2.Member.Identity)!)));
         Assert.Equal((3, false), (configuration.Members.Length, configuration.IsJoint));
 
         // The configuration is not written again, although a correction is due after ten heartbeats.
@@ -50,7 +52,8 @@ public sealed class MovedMembersTests : PeeredTest
         Assert.Equal((false, true), (answer.Succeeded, answer.IsRetryable));
     }
 
-    private static bool HasConfiguration(AppendEntries append) => append.Entries.ToArray().Any(entry => entry.Kind == EntryKind.Configuration);
+    private static bool HasConfiguration(AppendEntries append) =>
+        append.Entries.ToArray().Any(entry => entry.Kind == EntryKind.Configuration);
 
     private static Raft.Membership.Configuration ConfigurationIn(AppendEntries append) =>
         ConfigurationCodec.TryDecode(append.Entries.ToArray().Last(entry => entry.Kind == EntryKind.Configuration).Payload.Span)!;
@@ -72,7 +75,8 @@ public sealed class MovedMembersTests : PeeredTest
         var moved = N2.Member with { Address = MemberNames.AddressField("n2", Nowhere) };
         N3.Tell(new BootstrapCompleted(Name, bootstrap with
         {
-            Configuration = Raft.Membership.Configuration.Create([.. bootstrap.Configuration.Members.ToArray().Where(member => member.Id != moved.Id), moved]),
+            Configuration = Raft.Membership.Configuration.Create(
+                [.. bootstrap.Configuration.Members.ToArray().Where(member => member.Id != moved.Id), moved]),
         }));
         AwaitStatus(replica, status => status.Role == "Follower");
 

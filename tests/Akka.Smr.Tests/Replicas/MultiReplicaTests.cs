@@ -93,10 +93,18 @@ public sealed class MultiReplicaTests : ReplicaTest
     {
         // Remoting drops many messages for an actor that has been recreated under the same path, so the leader must not step down and must
         // keep sending.
-        var settings = Compacting with { Raft = Compacting.Raft with { ElectionTimeoutMin = TimeSpan.FromSeconds(20), ElectionTimeoutMax = TimeSpan.FromSeconds(21) } };
+        var settings = Compacting with
+        {
+            Raft = Compacting.Raft with { ElectionTimeoutMin = TimeSpan.FromSeconds(20), ElectionTimeoutMax = TimeSpan.FromSeconds(21) }
+        };
         var first = StartSingleMember(settings);
         var system = NewSystem("second");
-        var asWitness = settings with { NodeName = "n2", Bootstrap = BootstrapMode.Join, Members = [.. settings.Members, new("n2", AddressOf(system)) { IsWitness = true }] };
+        var asWitness = settings with
+        {
+            NodeName = "n2",
+            Bootstrap = BootstrapMode.Join,
+            Members = [.. settings.Members, new("n2", AddressOf(system)) { IsWitness = true }]
+        };
         var witness = StartOn(system, asWitness);
         var added = Ask<AdministrationDone>(first, new ChangeMembership(MembershipStep.AddWitness, "n2", AddressOf(system)));
         Assert.True(added.Succeeded, added.Error);
@@ -109,7 +117,9 @@ public sealed class MultiReplicaTests : ReplicaTest
         Assert.Contains("is a witness", Ask<AdministrationDone>(witness, GetDigest.Instance).Error, StringComparison.Ordinal);
 
         system.Stop(witness);
-        AwaitCondition(() => ((ExtendedActorSystem)system).Provider.ResolveActorRef(witness.Path.ToString()) is not { } left || !left.Equals(witness), TimeSpan.FromSeconds(20));
+        AwaitCondition(
+            () => ((ExtendedActorSystem)system).Provider.ResolveActorRef(witness.Path.ToString()) is not { } left || !left.Equals(witness),
+            TimeSpan.FromSeconds(20));
         witness = StartOn(system, settings with { NodeName = "n2" });
         AwaitStatus(witness, seen => seen is { IsHealthy: true, Role: "Follower" });
 
@@ -131,7 +141,13 @@ public sealed class MultiReplicaTests : ReplicaTest
     {
         RequestTimeout = TimeSpan.FromSeconds(40),
         SnapshotChunkBytes = 1024,
-        Raft = SingleMember.Raft with { TrailingEntries = 0, HeartbeatInterval = TimeSpan.FromMilliseconds(50), ElectionTimeoutMin = TimeSpan.FromSeconds(1), ElectionTimeoutMax = TimeSpan.FromSeconds(2) },
+        Raft = SingleMember.Raft with
+        {
+            TrailingEntries = 0,
+            HeartbeatInterval = TimeSpan.FromMilliseconds(50),
+            ElectionTimeoutMin = TimeSpan.FromSeconds(1),
+            ElectionTimeoutMax = TimeSpan.FromSeconds(2)
+        },
     };
 
     private List<IActorRef> StartThree()
@@ -143,7 +159,12 @@ public sealed class MultiReplicaTests : ReplicaTest
             IntroductionInterval = TimeSpan.FromMilliseconds(50),
 
             // Long enough that a slow machine does not depose the leader and make a command's outcome unknown.
-            Raft = SingleMember.Raft with { HeartbeatInterval = TimeSpan.FromMilliseconds(50), ElectionTimeoutMin = TimeSpan.FromSeconds(4), ElectionTimeoutMax = TimeSpan.FromSeconds(5) },
+            Raft = SingleMember.Raft with
+            {
+                HeartbeatInterval = TimeSpan.FromMilliseconds(50),
+                ElectionTimeoutMin = TimeSpan.FromSeconds(4),
+                ElectionTimeoutMax = TimeSpan.FromSeconds(5)
+            },
         };
         return [.. systems.Select((system, i) => StartOn(system, settings with { NodeName = $"n{i + 1}" }))];
     }
@@ -152,7 +173,8 @@ public sealed class MultiReplicaTests : ReplicaTest
     {
         IActorRef? leader = null;
         AwaitCondition(
-            () => (leader = replicas.Find(replica => Status(replica) is { Role: "Leader" } status && status.AppliedIndex == status.LastLogIndex)) is not null,
+            () => (leader = replicas.Find(
+                replica => Status(replica) is { Role: "Leader" } status && status.AppliedIndex == status.LastLogIndex)) is not null,
             TimeSpan.FromSeconds(60));
         return leader!;
     }
@@ -184,7 +206,8 @@ public sealed class MultiReplicaTests : ReplicaTest
     private static IActorRef StartOn(ActorSystem system, GroupSettings settings)
     {
         var fault = new TillFault();
-        return ((ExtendedActorSystem)system).SystemActorOf(ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
+        return ((ExtendedActorSystem)system).SystemActorOf(
+            ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
     }
 
     private static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();

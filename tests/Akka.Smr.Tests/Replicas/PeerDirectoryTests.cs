@@ -27,14 +27,16 @@ public sealed class PeerDirectoryTests : Akka.TestKit.Xunit2.TestKit
             """)
     {
         var system = (ExtendedActorSystem)Sys;
-        _directory = new PeerDirectory(system, new GroupSettings { Name = "bank", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
+        _directory = new PeerDirectory(
+            system, new GroupSettings { Name = "bank", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
     }
 
     [Fact]
     public void Refs_and_paths_are_shared_across_address_sources_and_groups()
     {
         var listed = _directory.ReplicaOf(Ann)!;
-        var other = new PeerDirectory((ExtendedActorSystem)Sys, new GroupSettings { Name = "shop", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
+        var other = new PeerDirectory(
+            (ExtendedActorSystem)Sys, new GroupSettings { Name = "shop", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
 
         Learn((Ann, "ann", Here));
         ReceiveFrom(Ann, Here);
@@ -141,7 +143,9 @@ public sealed class PeerDirectoryTests : Akka.TestKit.Xunit2.TestKit
 
         var own = ((ExtendedActorSystem)Sys).Provider.DefaultAddress.ToString();
         var moved = _directory.MembersIfMoved(Bob)!;
-        Assert.Equal([MemberNames.AddressField("ann", Elsewhere), MemberNames.AddressField("bob", own)], moved.OrderBy(member => member.Address).Select(member => member.Address));
+        Assert.Equal(
+            [MemberNames.AddressField("ann", Elsewhere), MemberNames.AddressField("bob", own)],
+            moved.OrderBy(member => member.Address).Select(member => member.Address));
         Learn((Ann, "ann", Elsewhere), (Bob, "bob", own));
         Assert.Null(_directory.MembersIfMoved(Bob));
     }
@@ -164,12 +168,16 @@ public sealed class PeerDirectoryTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal((There, Ann), (_directory.AddressOf(Ann), _directory.MemberAt(Address.Parse(Here))));
         _directory.UpdateListedAddress("bob", Address.Parse(Elsewhere));
         _directory.UpdateListedAddress("stranger", Address.Parse("akka.tcp://s@strange:1"));
-        Assert.Equal((Bob, Identity.None), (_directory.MemberAt(Address.Parse(Elsewhere)), _directory.MemberAt(Address.Parse("akka.tcp://s@strange:1"))));
+        Assert.Equal(
+            (Bob, Identity.None),
+            (_directory.MemberAt(Address.Parse(Elsewhere)), _directory.MemberAt(Address.Parse("akka.tcp://s@strange:1"))));
     }
 
     private void Learn(params (Identity Identity, string Name, string Address)[] members) =>
         _directory.ApplyConfigured(Raft.Membership.Configuration.Create(
-            members.Select(member => new Member(member.Identity, MemberRole.Voter, Address: MemberNames.AddressField(member.Name, member.Address)))));
+            members.Select(
+                member => new Member(member.Identity, MemberRole.Voter, Address: MemberNames.AddressField(member.Name, member.Address)))));
 
-    private bool ReceiveFrom(Identity member, string address) => _directory.RecordObservedAddress(member, _directory.RefAt(Address.Parse(address)));
+    private bool ReceiveFrom(Identity member, string address) =>
+        _directory.RecordObservedAddress(member, _directory.RefAt(Address.Parse(address)));
 }

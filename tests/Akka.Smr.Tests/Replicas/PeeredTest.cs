@@ -45,7 +45,8 @@ public abstract class PeeredTest : ReplicaTest
     {
         get
         {
-            var name = Enumerable.Range(0, 1000).Select(i => $"f{i}").First(candidate => Peers.All(peer => MemberNames.IdOf(candidate).CompareTo(peer.Member.Id) < 0));
+            var name = Enumerable.Range(0, 1000).Select(i => $"f{i}").First(
+                candidate => Peers.All(peer => MemberNames.IdOf(candidate).CompareTo(peer.Member.Id) < 0));
             return Settings with { NodeName = name, Members = [new(name, OwnAddress), .. Settings.Members.Skip(1)] };
         }
     }

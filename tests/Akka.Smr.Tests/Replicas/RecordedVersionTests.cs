@@ -18,7 +18,12 @@ public sealed class RecordedVersionTests : PeeredTest
     {
         var replica = StartFollower();
         Assert.NotEmpty(Described(replica).Handled);
-        N2.Append(1, EntryId.Zero, 1, Command(1, 1), new Entry(new EntryId(new LogIndex(2), new Term(1)), EntryKind.MachineVersion, 2, 0, VersionChange.Encode(2)));
+        N2.Append(
+            1,
+            EntryId.Zero,
+            1,
+            Command(1, 1),
+            new Entry(new EntryId(new LogIndex(2), new Term(1)), EntryKind.MachineVersion, 2, 0, VersionChange.Encode(2)));
         N2.FishBody<AppendResponse>(response => response.Success);
 
         StopReplica(replica);

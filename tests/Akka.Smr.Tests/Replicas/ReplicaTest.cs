@@ -90,7 +90,8 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     private protected IActorRef StartReplica(GroupSettings settings)
     {
         var fault = Fault;
-        return ((ExtendedActorSystem)Sys).SystemActorOf(ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
+        return ((ExtendedActorSystem)Sys).SystemActorOf(
+            ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
     }
 
     /// <summary>Stops the replica, as if its process had ended.</summary>
@@ -112,7 +113,8 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         return replica;
     }
 
-    private protected void AwaitServing(IActorRef replica) => AwaitStatus(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
+    private protected void AwaitServing(IActorRef replica) =>
+        AwaitStatus(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
 
     /// <summary>Waits until the replica's status satisfies the condition.</summary>
     private protected GroupStatus AwaitStatus(IActorRef replica, Predicate<GroupStatus> condition)
@@ -179,9 +181,11 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     /// <summary>Allows an error containing this text to be logged.</summary>
     private protected void AllowError(string words) => _allowed.Add(words);
 
-    private protected void InjectFaults(JournalFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
+    private protected void InjectFaults(JournalFaults faults) =>
+        InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
 
-    private protected void InjectFaults(StoreFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
+    private protected void InjectFaults(StoreFaults faults) =>
+        InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
 
     /// <summary>Returns a probe that is notified of every write from now on.</summary>
     private protected TestProbe Observe()
@@ -214,8 +218,10 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         }
 
         base.AfterAll();
-        Assert.All(logged, error => Assert.True(_expected.Concat(_allowed).Any(error.Contains), $"An error was logged that no test expected: {error}"));
-        Assert.All(_expected, words => Assert.True(logged.Exists(error => error.Contains(words)), $"No error was logged with the words: {words}"));
+        Assert.All(logged, error =>
+            Assert.True(_expected.Concat(_allowed).Any(error.Contains), $"An error was logged that no test expected: {error}"));
+        Assert.All(
+            _expected, words => Assert.True(logged.Exists(error => error.Contains(words)), $"No error was logged with the words: {words}"));
     }
 
     private IActorRef Resolve(ActorPath path) => ((ExtendedActorSystem)Sys).Provider.ResolveActorRef(path.ToString());

@@ -111,7 +111,8 @@ public sealed class StorageOwnerTests : PeeredTest
     public void Unreadable_storage_is_not_treated_as_empty()
     {
         InjectFaults(new StoreFaults { FailLoads = true });
-        Assert.Contains("unreadable", Ask<StorageOwnersUnknown>(StartRegistry("n1"), FindStorageOwners.Instance).Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "unreadable", Ask<StorageOwnersUnknown>(StartRegistry("n1"), FindStorageOwners.Instance).Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -134,7 +135,9 @@ public sealed class StorageOwnerTests : PeeredTest
 
     private GroupSettings Renamed => SingleMember with { NodeName = "n9", Members = [new("n9", OwnAddress)] };
 
-    private IActorRef StartRegistry(string name, string group = Name) => Sys.ActorOf(StorageOwnerRegistry.Props(SingleMember with { Name = group, NodeName = name }));
+    private IActorRef StartRegistry(string name, string group = Name) =>
+        Sys.ActorOf(StorageOwnerRegistry.Props(SingleMember with { Name = group, NodeName = name }));
 
-    private IReadOnlyList<string?> Find(string name, string group = Name) => Ask<StorageOwnersFound>(StartRegistry(name, group), FindStorageOwners.Instance).Names;
+    private IReadOnlyList<string?> Find(string name, string group = Name) =>
+        Ask<StorageOwnersFound>(StartRegistry(name, group), FindStorageOwners.Instance).Names;
 }

@@ -39,7 +39,11 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
     [Fact]
     public void Refusal_on_a_full_log_includes_the_snapshot_fault()
     {
-        var replica = StartUnreadable(SingleMember with { Raft = SingleMember.Raft with { MaxLogBytes = 2000, SnapshotAfterBytes = 1000, MaxUncommittedBytes = 2000 } });
+        var replica = StartUnreadable(
+            SingleMember with
+            {
+                Raft = SingleMember.Raft with { MaxLogBytes = 2000, SnapshotAfterBytes = 1000, MaxUncommittedBytes = 2000 }
+            });
         ReplyBatch last;
         do
         {
@@ -71,7 +75,8 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
         Assert.Equal(new Total(8), Value<Total>(Execute(replica, new Pay(1))));
     }
 
-    private IActorRef StartUnreadable(GroupSettings settings) => StartWithMachine(settings, Props.Create(() => new UnreadableStateMachine()));
+    private IActorRef StartUnreadable(GroupSettings settings) =>
+        StartWithMachine(settings, Props.Create(() => new UnreadableStateMachine()));
 
     private IActorRef StartWithMachine(GroupSettings settings, Props machine)
     {

@@ -133,7 +133,8 @@ public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
         var answer = Proposed();
         Assert.InRange(EffectResult.HeaderBytes + answer.Command.Length, 0, MaxBytes);
         Assert.Equal(
-            new EffectGivenUp(charge, new string('ü', Math.Min(reasonLength, 992))), UserPayload.Decode(Sys.Serialization, GivenUpCodec.Complete(answer.Command, call.Message)));
+            new EffectGivenUp(charge, new string('ü', Math.Min(reasonLength, 992))),
+            UserPayload.Decode(Sys.Serialization, GivenUpCodec.Complete(answer.Command, call.Message)));
     }
 
     [Theory]
@@ -148,7 +149,8 @@ public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
     {
         _options = _options with { MaxConcurrent = 2 };
         StartExecutor(Call(9, 1), Call(7, 1), Call(8, 1), Call(7, 2));
-        Assert.Equal(["group-0-7-1", "group-0-7-2"], new[] { _work.ExpectMsg<EffectCall>().Key, _work.ExpectMsg<EffectCall>().Key }.Order());
+        Assert.Equal(
+            ["group-0-7-1", "group-0-7-2"], new[] { _work.ExpectMsg<EffectCall>().Key, _work.ExpectMsg<EffectCall>().Key }.Order());
         _work.LastSender.Tell(new Charged("a", 1));
         Assert.Equal("group-0-8-1", _work.ExpectMsg<EffectCall>().Key);
         Assert.False(_work.HasMessages);
@@ -174,13 +176,15 @@ public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
     private IActorRef StartExecutor(params PendingEffect[] open)
     {
         var probe = _work.Ref;
-        var settings = new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MaxBytes } };
+        var settings =
+            new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MaxBytes } };
         var executor = Sys.ActorOf(EffectExecutor.Props(settings, Props.Create(() => new ForwardingWorker(probe))));
         executor.Tell(new StartEffects("group-0", open), _replica);
         return executor;
     }
 
-    private PendingEffect Call(long index, int ordinal) => new(new WorkId(index, ordinal), UserPayload.Encode(Sys.Serialization, new Charge("a", 1)));
+    private PendingEffect Call(long index, int ordinal) =>
+        new(new WorkId(index, ordinal), UserPayload.Encode(Sys.Serialization, new Charge("a", 1)));
 
     private EffectResult Proposed()
     {
@@ -193,7 +197,8 @@ public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
     private object? Read(in EffectResult answer) => UserPayload.Decode(Sys.Serialization, answer.Command);
 
     private void Reply(in Request request, ReplyKind kind) =>
-        _replica.LastSender.Tell(new ReplyBatch([new Reply(request.Id, kind, EntryId.Zero, RefusalReason.None, default)], null, null, TimeSpan.Zero), _replica);
+        _replica.LastSender.Tell(
+            new ReplyBatch([new Reply(request.Id, kind, EntryId.Zero, RefusalReason.None, default)], null, null, TimeSpan.Zero), _replica);
 
     /// <summary>Returns the worker of the attempt that sent the last message.</summary>
     private ActorSelection Worker() => Sys.ActorSelection(_work.LastSender.Path / "worker");

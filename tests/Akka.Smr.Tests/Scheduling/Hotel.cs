@@ -78,7 +78,9 @@ public sealed class Hotel : StateMachineActor
             _diary.Add("never seen");
             throw new InvalidOperationException("regretted");
         });
-        Command<Expire>(expire => expire.Room == "broken" ? throw new InvalidOperationException("It is broken.") : Note($"{expire.Room} expired at {Apply.ClusterTime.TotalSeconds:0}"));
+        Command<Expire>(expire => expire.Room == "broken"
+            ? throw new InvalidOperationException("It is broken.")
+            : Note($"{expire.Room} expired at {Apply.ClusterTime.TotalSeconds:0}"));
         Command<Charge>(charge =>
         {
             Effects.Run(charge);

@@ -20,11 +20,14 @@ public sealed class ScheduledWorkTests : MachineTest
     {
         var hotel = Open();
         ApplySteps(hotel, new Book("late", 30 * Second), new Book("soon", 10 * Second), new Book("soon too", 10 * Second));
-        Assert.Equal([11 * Second, 11 * Second, 31 * Second], ChangesAfter(hotel, AdvanceTime(9 * Second)).Due.ToArray().Select(ticks => new TimeSpan(ticks)));
+        Assert.Equal(
+            [11 * Second, 11 * Second, 31 * Second],
+            ChangesAfter(hotel, AdvanceTime(9 * Second)).Due.ToArray().Select(ticks => new TimeSpan(ticks)));
         ApplySteps(hotel, Second, Second, AtOnce, AtOnce, 30 * Second, AtOnce);
 
         Assert.Equal(
-            ["late booked", "soon booked", "soon too booked", "soon expired at 11", "soon too expired at 12", "late expired at 42"], DiaryOf(hotel));
+            ["late booked", "soon booked", "soon too booked", "soon expired at 11", "soon too expired at 12", "late expired at 42"],
+            DiaryOf(hotel));
         Assert.Empty(ChangesAfter(hotel, AdvanceTime()).Due.ToArray());
     }
 
@@ -80,7 +83,13 @@ public sealed class ScheduledWorkTests : MachineTest
     public void Commands_replayed_after_a_rollback_see_the_same_timers_as_before()
     {
         var hotel = Open();
-        ApplySteps(hotel, new BookIfFree("a", 10 * Second), new BookIfFree("a", 10 * Second), 10 * Second, new BookIfFree("a", 10 * Second), new Charge("a", 1));
+        ApplySteps(
+            hotel,
+            new BookIfFree("a", 10 * Second),
+            new BookIfFree("a", 10 * Second),
+            10 * Second,
+            new BookIfFree("a", 10 * Second),
+            new Charge("a", 1));
         var expected = DiaryOf(hotel);
         Assert.Equal(["a booked, True", "a taken", "a expired at 11", "a booked, True", "a to be charged"], expected);
 
@@ -153,7 +162,8 @@ public sealed class ScheduledWorkTests : MachineTest
         Assert.Equal(one.Digest().Chain, other.Digest().Chain);
 
         // The same entry produces the same reply but a different timer.
-        var (third, fourth) = (Start(Props.Create(() => new VariableTimerMachine(1))), Start(Props.Create(() => new VariableTimerMachine(2))));
+        var (third,
+            fourth) = (Start(Props.Create(() => new VariableTimerMachine(1))), Start(Props.Create(() => new VariableTimerMachine(2))));
         entry = new LogScript(Sys).Command(new Leave("a"));
         Assert.Equal(third.Reply(entry), fourth.Reply(entry));
         Assert.NotEqual(third.Digest().Chain, fourth.Digest().Chain);

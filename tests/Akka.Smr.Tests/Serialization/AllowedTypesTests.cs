@@ -97,7 +97,8 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
         Assert.Throws<ConfigurationException>(() => SmrSettings.Create($"akka.smr.allowed-payload-types = [\"{name}\"]")).Message,
         StringComparison.Ordinal);
 
-    private byte[] Encode(object request, PayloadFormatVersion form) => UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
+    private byte[] Encode(object request, PayloadFormatVersion form) =>
+        UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
 
     private string? Objection(byte[] payload) =>
         Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;

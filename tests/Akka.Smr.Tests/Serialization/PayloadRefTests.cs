@@ -62,7 +62,9 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
             var guest = Sys.ActorOf(Props.Create<Guest>(), "guest");
             var sent = UserPayload.Encode(Sys.Serialization, guest.Path, PayloadUse.Request, PayloadFormatVersion.Second);
             var there = Assert.IsAssignableFrom<ActorPath>(UserPayload.Decode(other.Serialization, sent));
-            Assert.Equal(guest.Path.ToSerializationFormatWithAddress(((ExtendedActorSystem)Sys).Provider.DefaultAddress), there.ToSerializationFormat());
+            Assert.Equal(
+                guest.Path.ToSerializationFormatWithAddress(((ExtendedActorSystem)Sys).Provider.DefaultAddress),
+                there.ToSerializationFormat());
         }
         finally
         {
@@ -71,7 +73,8 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
     }
 
     private static byte[] Reserialize(ActorSystem system, byte[] payload, byte form) =>
-        UserPayload.Encode(system.Serialization, UserPayload.Decode(system.Serialization, payload), PayloadUse.Reply, (PayloadFormatVersion)form);
+        UserPayload.Encode(
+            system.Serialization, UserPayload.Decode(system.Serialization, payload), PayloadUse.Reply, (PayloadFormatVersion)form);
 
     public sealed record Join(IActorRef? Who);
 

@@ -34,10 +34,15 @@ public sealed class PayloadTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel 
     [Hazard(63)]
     public void Records_with_collection_expressions_and_linq_sequences_round_trip()
     {
-        var order = new Order(Guid.Empty, new Place(1, "x"), [new Line("a", 1.50m, [1, 2]), new Line("b", 0.00m, [])], Note: 5L, Colour.Red);
+        var order = new Order(
+            Guid.Empty, new Place(1, "x"), [new Line("a", 1.50m, [1, 2]), new Line("b", 0.00m, [])], Note: 5L, Colour.Red);
         Assert.Equal(Structure.Of(order), Structure.Of(RoundTrip(order)));
 
-        var loaded = new Loaded("n", Enumerable.Range(1, 3).Select(n => n * n), new Dictionary<Place, Line> { [new Place(1, "x")] = order.Lines[0] }, new SortedList<string, object?> { ["a"] = 1.0m });
+        var loaded = new Loaded(
+            "n",
+            Enumerable.Range(1, 3).Select(n => n * n),
+            new Dictionary<Place, Line> { [new Place(1, "x")] = order.Lines[0] },
+            new SortedList<string, object?> { ["a"] = 1.0m });
         Assert.Equal(Structure.Of(loaded with { Numbers = new[] { 1, 4, 9 } }), Structure.Of(RoundTrip(loaded)));
         Assert.Equal([2, 3], Assert.IsType<int[]>(RoundTrip(new[] { 1, 2 }.Select(n => n + 1))));
     }
@@ -89,8 +94,24 @@ public sealed class PayloadTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel 
     [Hazard(58)]
     public void Malformed_payloads_are_refused()
     {
-        foreach (var json in new[] { "", "1.5", "{", "[", "[]", "[1]", "[\"int\"]", "[\"No.Such, Type\",1]", "[\"guid\",\"x\"]", "[\"long\",1,2]", "1 2", "99999999999", "{\"$type\":\"No.Such, Type\"}" })
-            Assert.ThrowsAny<Exception>(() => UserPayload.Decode(Sys.Serialization, new byte[] { 2 }.Concat(Encoding.UTF8.GetBytes(json)).ToArray()));
+        foreach (var json in new[]
+        {
+            "",
+            "1.5",
+            "{",
+            "[",
+            "[]",
+            "[1]",
+            "[\"int\"]",
+            "[\"No.Such, Type\",1]",
+            "[\"guid\",\"x\"]",
+            "[\"long\",1,2]",
+            "1 2",
+            "99999999999",
+            "{\"$type\":\"No.Such, Type\"}"
+        })
+            Assert.ThrowsAny<Exception>(
+                () => UserPayload.Decode(Sys.Serialization, new byte[] { 2 }.Concat(Encoding.UTF8.GetBytes(json)).ToArray()));
         Assert.Throws<InvalidDataException>(() => UserPayload.Decode(Sys.Serialization, new byte[] { 9, 0, 0, 0, 0, 0, 0 }));
     }
 
@@ -103,10 +124,12 @@ public sealed class PayloadTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel 
         var json = Sys.Serialization.FindSerializerFor(order);
         Assert.Equal([1, 1, 0, 0, 0, 0, 0, .. json.ToBinary(order)], bytes);
         Assert.Equal(bytes, UserPayload.Encode(Sys.Serialization, order, PayloadUse.Request, PayloadFormatVersion.First));
-        Assert.Equal((PayloadFormatVersion.First, PayloadFormatVersion.Second), (UserPayload.FormatOf(bytes), UserPayload.FormatOf(Encode(order))));
+        Assert.Equal(
+            (PayloadFormatVersion.First, PayloadFormatVersion.Second), (UserPayload.FormatOf(bytes), UserPayload.FormatOf(Encode(order))));
     }
 
-    private byte[] Encode(object? value, PayloadUse use = PayloadUse.State) => UserPayload.Encode(Sys.Serialization, value, use, PayloadFormatVersion.Second);
+    private byte[] Encode(object? value, PayloadUse use = PayloadUse.State) =>
+        UserPayload.Encode(Sys.Serialization, value, use, PayloadFormatVersion.Second);
 
     private object? RoundTrip(object value, PayloadUse use = PayloadUse.State)
     {

@@ -43,14 +43,20 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
     [InlineData(2)]
     public void All_other_times_are_the_same_in_every_time_zone(byte form)
     {
-        var sent = new Times(Noon, DateTime.SpecifyKind(Noon, DateTimeKind.Utc), new DateTimeOffset(Noon, TimeSpan.FromHours(-3)), TimeOnly.FromDateTime(Noon), DateOnly.FromDateTime(Noon));
+        var sent = new Times(
+            Noon,
+            DateTime.SpecifyKind(Noon, DateTimeKind.Utc),
+            new DateTimeOffset(Noon, TimeSpan.FromHours(-3)),
+            TimeOnly.FromDateTime(Noon),
+            DateOnly.FromDateTime(Noon));
         byte[] bytes = [];
         In("Europe/Berlin", () => bytes = Encode(sent, PayloadUse.Request, (PayloadFormatVersion)form));
         In("America/New_York", () =>
         {
             var read = Assert.IsType<Times>(UserPayload.Decode(Sys.Serialization, bytes));
             Assert.Equal(sent, read);
-            Assert.Equal((DateTimeKind.Unspecified, DateTimeKind.Utc, TimeSpan.FromHours(-3)), (read.Hour.Kind, read.Utc.Kind, read.Offset.Offset));
+            Assert.Equal(
+                (DateTimeKind.Unspecified, DateTimeKind.Utc, TimeSpan.FromHours(-3)), (read.Hour.Kind, read.Utc.Kind, read.Offset.Offset));
         });
     }
 
@@ -69,7 +75,8 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
 
     private static DateTime Local => DateTime.SpecifyKind(Noon, DateTimeKind.Local);
 
-    private byte[] Encode(object message, PayloadUse use, PayloadFormatVersion form = PayloadFormatVersion.Second) => UserPayload.Encode(Sys.Serialization, message, use, form);
+    private byte[] Encode(object message, PayloadUse use, PayloadFormatVersion form = PayloadFormatVersion.Second) =>
+        UserPayload.Encode(Sys.Serialization, message, use, form);
 
     private static void In(string zone, Action act)
     {

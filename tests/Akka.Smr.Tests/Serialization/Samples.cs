@@ -22,7 +22,8 @@ internal static class Samples
     public static SnapshotMeta Snapshot { get; } = new(
         Group,
         At,
-        Raft.Membership.Configuration.Create([new Member(Ann, MemberRole.Voter, MemberKind.Full, 2, "n1|akka.tcp://s@h:1"), new Member(Bob, MemberRole.Learner)]),
+        Raft.Membership.Configuration.Create(
+            [new Member(Ann, MemberRole.Voter, MemberKind.Full, 2, "n1|akka.tcp://s@h:1"), new Member(Bob, MemberRole.Learner)]),
         new LogIndex(17),
         123_456_789,
         new StorageId(-1),
@@ -61,18 +62,23 @@ internal static class Samples
     /// <summary>Small, human-readable samples of the most frequent messages.</summary>
     public static CommandBatch SmallCommands { get; } = new([new Request(1, EntryKind.SessionCommand, new byte[] { 1 })]);
 
-    public static ReplyBatch SmallReplies { get; } = new([new Reply(1, ReplyKind.Done, At, RefusalReason.None, new byte[] { 1, 2 })], "x", null, TimeSpan.FromMilliseconds(1));
+    public static ReplyBatch SmallReplies { get; } = new(
+        [new Reply(1, ReplyKind.Done, At, RefusalReason.None, new byte[] { 1, 2 })], "x", null, TimeSpan.FromMilliseconds(1));
 
-    public static Envelope SmallEnvelope { get; } = new(Group, Bob, Bob, new Term(5), new AppendEntries(1, At, new LogIndex(300), Entries[..1]));
+    public static Envelope SmallEnvelope { get; } = new(
+        Group, Bob, Bob, new Term(5), new AppendEntries(1, At, new LogIndex(300), Entries[..1]));
 
     public static JournalRecord SmallRecord { get; } =
-        JournalRecord.Of(new StoredRecord(Group, Bob, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, null, new LogIndex(301), Entries[..1])));
+        JournalRecord.Of(
+            new StoredRecord(
+                Group, Bob, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, null, new LogIndex(301), Entries[..1])));
 
     public static IReadOnlyList<object> All { get; } =
     [
         .. Bodies.Select(body => new Envelope(Group, Ann, Bob, new Term(5), body)),
         new Envelope(default, default, default, Term.Zero, new TimeoutNow()),
-        new CommandBatch([new Request(1, EntryKind.SessionCommand, "one"u8.ToArray()), new Request(long.MaxValue, default, new byte[1000]), default]),
+        new CommandBatch(
+            [new Request(1, EntryKind.SessionCommand, "one"u8.ToArray()), new Request(long.MaxValue, default, new byte[1000]), default]),
         new CommandBatch([]),
         new CommandBatch([new Request(7, EntryKind.SessionCommand, new byte[1]), new Request(8, EntryKind.SessionCommand, new byte[1])])
         {
@@ -82,7 +88,8 @@ internal static class Samples
         new QueryBatch(
             ReadConsistency.Linearizable,
             [
-                new Request(1, default, "q"u8.ToArray()) { Bound = ReadBound.AtLeast(300).And(ReadBound.NoOlderThan(TimeSpan.FromSeconds(2))) },
+                new Request(1, default,
+                    "q"u8.ToArray()) { Bound = ReadBound.AtLeast(300).And(ReadBound.NoOlderThan(TimeSpan.FromSeconds(2))) },
                 new Request(2, default, "q"u8.ToArray()) { Bound = ReadBound.AtLeast(long.MaxValue) },
                 new Request(3, default, "q"u8.ToArray()) { Bound = ReadBound.NoOlderThan(TimeSpan.FromTicks(1)) },
             ])
@@ -90,7 +97,9 @@ internal static class Samples
         new PastQuery(new Request(7, default, "q"u8.ToArray()), new StateAt(300)),
         new PastQuery(new Request(-1, default, default), new StateAt(new DateTimeOffset(2026, 2, 3, 4, 5, 6, TimeSpan.Zero))),
         new ReplyBatch(
-            [new Reply(1, ReplyKind.Done, At, RefusalReason.None, "yes"u8.ToArray()), new Reply(2, ReplyKind.Refused, default, RefusalReason.TimedOut, default), new Reply(3, ReplyKind.Invalid, default, default, default) { IsUnsupportedByMember = true }, default],
+            [new Reply(1, ReplyKind.Done, At, RefusalReason.None, "yes"u8.ToArray()),
+                new Reply(2, ReplyKind.Refused, default, RefusalReason.TimedOut, default),
+                new Reply(3, ReplyKind.Invalid, default, default, default) { IsUnsupportedByMember = true }, default],
             "akka.tcp://s@h:1", "n1", TimeSpan.FromMilliseconds(20)),
         new ReplyBatch([], null, null, TimeSpan.Zero),
         new ReplyBatch([], "", "", TimeSpan.Zero) { Fault = "out of order", PayloadFormat = PayloadFormatVersion.Second },
@@ -99,7 +108,8 @@ internal static class Samples
         new GroupDescription("bank", [], [], null, 0),
         new LeaderKnown("bank", 7, "akka.tcp://bank@n2:4051", "n2"),
         new LeaderKnown("", 0, "", null),
-        new GroupDescription("bank", [], [], null, 0) { Fault = "out of order", PayloadFormat = PayloadFormatVersion.Second, WindowCommands = 512 },
+        new GroupDescription("bank", [], [], null,
+            0) { Fault = "out of order", PayloadFormat = PayloadFormatVersion.Second, WindowCommands = 512 },
         new SnapshotChunk(Group, Ann, Bob, Snapshot.Transfer, 1L << 33, new byte[200]),
         new SnapshotChunkReceived(Group, Ann, Bob, Snapshot.Transfer, 77, true),
         new DigestReport("n1", At.Index, new byte[32]),
@@ -108,7 +118,9 @@ internal static class Samples
         new CommandSupportResponse(Group, Ann, 12, "not handled"),
         new GetSupportedVersion(Group),
         new SupportedVersionResponse(Group, Ann, 3),
-        new MessageBatch([new BatchedMessage(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]), new BatchedMessage(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
+        new MessageBatch(
+            [new BatchedMessage(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]),
+                new BatchedMessage(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
         new HeartbeatBatch([new Beat("bank", SmallEnvelope)]),
         new LivenessProbe(12, [new GroupTerm("bank", 7), new GroupTerm("", 0)]),
         new LivenessProbeResponse(12, ["bank", ""]),
@@ -116,7 +128,8 @@ internal static class Samples
         new BackupPart(new byte[] { 1, 2, 3 }, new byte[] { 4 }, "akka.tcp://bank@n1:4051", 17),
         ResumeScheduledWork.Instance,
         new CommandSupportResponse(default, default, 0, ""),
-        new BootstrapHello("bank", new Member(Ann, MemberRole.Voter | MemberRole.OutgoingVoter, MemberKind.Witness, 3, "n1|here"), true, default),
+        new BootstrapHello(
+            "bank", new Member(Ann, MemberRole.Voter | MemberRole.OutgoingVoter, MemberKind.Witness, 3, "n1|here"), true, default),
         new BootstrapHello("", new Member(Bob, MemberRole.Learner), false, Group) { SupportedVersion = 0 },
         new BootstrapCompleted("bank", Snapshot),
         new GroupExists("bank", Group, At.Index),
@@ -152,7 +165,15 @@ internal static class Samples
             IsCountingEvents = true,
             IsAsleep = true,
             Lease = new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.FromTicks(1)),
-            Sessions = new SessionOptions { MaxSessions = 1, WindowCommands = 2, MaxReplyBytes = 3, ExpireAfter = TimeSpan.FromTicks(4), MaxNameBytes = 5, MaxExpiredNames = 6 },
+            Sessions = new SessionOptions
+            {
+                MaxSessions = 1,
+                WindowCommands = 2,
+                MaxReplyBytes = 3,
+                ExpireAfter = TimeSpan.FromTicks(4),
+                MaxNameBytes = 5,
+                MaxExpiredNames = 6
+            },
         }),
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [] }),
         new DigestAnswer(new StateDigest(9, "abc", "def", "012")),
@@ -168,7 +189,9 @@ internal static class Samples
         new ChangeSessions(new SessionOptions()),
         new AdministrationDone(true, true, "why", "n2") { IsRetryable = true },
         new AdministrationDone(false, false, "", null),
-        JournalRecord.Of(new StoredRecord(Group, Ann, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, Snapshot, LogIndex.Zero, Entries))),
+        JournalRecord.Of(
+            new StoredRecord(
+                Group, Ann, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, Snapshot, LogIndex.Zero, Entries))),
         StorageIdentity.Of("bank", Ann),
         HighWaterMark.Of(Ann.Storage, 12),
         new MarkList([new ListedMark("smr:bank:ann:1:mark", 12)]),
@@ -185,8 +208,13 @@ internal static class Samples
         new DigestReport("", LogIndex.Zero, default),
         new CheckCommandSupport(Group, -1, new byte[200]),
         new CommandSupportResponse(Group, Bob, -1, new string('ß', 100)),
-        new BootstrapHello("bank", new Member(Identity.None, MemberRole.OutgoingVoter, MemberKind.Full, Member.MaxPriority, new string('a', 200)), false, Group),
-        new BootstrapCompleted("", new SnapshotMeta(default, default, Raft.Membership.Configuration.Create([]), default, -1, default, 0, 0)),
+        new BootstrapHello(
+            "bank",
+            new Member(Identity.None, MemberRole.OutgoingVoter, MemberKind.Full, Member.MaxPriority, new string('a', 200)),
+            false,
+            Group),
+        new BootstrapCompleted(
+            "", new SnapshotMeta(default, default, Raft.Membership.Configuration.Create([]), default, -1, default, 0, 0)),
         new GetIdentity(""),
         new GetGroupId("", default, ""),
         new StatusReport(new GroupStatus

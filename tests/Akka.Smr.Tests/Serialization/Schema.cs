@@ -32,5 +32,6 @@ internal static class Schema
     }
 
     private static MessageDescriptor Find(string name) =>
-        Proto.FrequentReflection.Descriptor.FindTypeByName<MessageDescriptor>(name) ?? SmrReflection.Descriptor.FindTypeByName<MessageDescriptor>(name);
+        Proto.FrequentReflection.Descriptor.FindTypeByName<MessageDescriptor>(name)
+            ?? SmrReflection.Descriptor.FindTypeByName<MessageDescriptor>(name);
 }

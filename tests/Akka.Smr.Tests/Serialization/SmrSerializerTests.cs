@@ -38,7 +38,8 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [Hazard("57b")]
     public void Every_message_type_has_a_sample()
     {
-        var types = typeof(ISmrMessage).Assembly.GetTypes().Where(t => t.IsAssignableTo(typeof(ISmrMessage)) && t is { IsAbstract: false, IsInterface: false });
+        var types = typeof(ISmrMessage).Assembly.GetTypes().Where(
+            t => t.IsAssignableTo(typeof(ISmrMessage)) && t is { IsAbstract: false, IsInterface: false });
         Assert.Empty(types.Except(Samples.All.Select(message => message.GetType())));
 
         var bodies = typeof(Message).Assembly.GetTypes().Where(t => t.IsAssignableTo(typeof(Message)) && !t.IsAbstract);
@@ -71,7 +72,8 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
         Assert.Throws<SerializationException>(() => _serializer.ToBinary("a text"));
         Assert.Throws<SerializationException>(() => _serializer.Manifest("a text"));
         Assert.Throws<SerializationException>(() => _serializer.ToBinary(new CommandBatch(null!)));
-        Assert.Throws<SerializationException>(() => _serializer.ToBinary(new Envelope(default, default, default, default, new UnknownBody())));
+        Assert.Throws<SerializationException>(
+            () => _serializer.ToBinary(new Envelope(default, default, default, default, new UnknownBody())));
     }
 
     [Fact]
@@ -133,7 +135,8 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [InlineData("FW1", "0A01FF")] // A name that is not valid UTF-8.
     [InlineData("AC1", "088180808010")] // A step that is valid only if truncated to 32 bits.
     [Hazard(58)]
-    public void Input_that_a_lenient_parser_would_misread_is_refused(string manifest, string bytes) => Refuses(manifest, Convert.FromHexString(bytes));
+    public void Input_that_a_lenient_parser_would_misread_is_refused(string manifest, string bytes) =>
+        Refuses(manifest, Convert.FromHexString(bytes));
 
     [Theory]
     [InlineData("C1", "0A07080110051A0101")]
@@ -163,7 +166,8 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
         return Convert.ToHexString(_serializer.ToBinary(message));
     }
 
-    private void Refuses(string manifest, byte[] bytes) => Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, manifest));
+    private void Refuses(string manifest, byte[] bytes) =>
+        Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, manifest));
 
     /// <summary>Corrupt bytes that are accepted yield a message with new values, which must round-trip like any other.</summary>
     private void ReadCorrupt(byte[] bytes, string manifest)

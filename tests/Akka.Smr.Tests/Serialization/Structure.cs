@@ -9,7 +9,8 @@ namespace Akka.Smr.Tests.Serialization;
 /// <summary>Renders the full contents of an object as text, so that objects can be compared structurally.</summary>
 internal static class Structure
 {
-    private static readonly MethodInfo ToArrayOfMemory = typeof(Structure).GetMethod(nameof(MemoryItems), BindingFlags.NonPublic | BindingFlags.Static)!;
+    private static readonly MethodInfo ToArrayOfMemory = typeof(Structure).GetMethod(
+        nameof(MemoryItems), BindingFlags.NonPublic | BindingFlags.Static)!;
 
     public static void AssertEqual(object? expected, object? actual) => Assert.Equal(Of(expected), Of(actual));
 
@@ -40,7 +41,8 @@ internal static class Structure
         // Use fields rather than properties, because some properties are computed.
         var fields = new List<FieldInfo>();
         for (var level = type; level is not null; level = level.BaseType)
-            fields.AddRange(level.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly));
+            fields.AddRange(
+                level.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly));
         return $"{type.Name} {{ {string.Join(", ", fields.Select(f => $"{f.Name} = {Of(f.GetValue(value))}"))} }}";
     }
 

@@ -35,8 +35,10 @@ public partial class ReferenceTests
     public void Every_key_of_a_group_is_read(string key)
     {
         var written = NonDefaultValue(SmrSettings.Reference.GetString($"akka.smr.group.{key}"), key);
-        var own = GroupSettings.Create("g", ConfigurationFactory.ParseString($"akka.smr.groups.g.{key} = {written}").WithFallback(WithLease));
-        var default_ = GroupSettings.Create("g", ConfigurationFactory.ParseString($"akka.smr.group.{key} = {written}").WithFallback(WithLease));
+        var own = GroupSettings.Create(
+            "g", ConfigurationFactory.ParseString($"akka.smr.groups.g.{key} = {written}").WithFallback(WithLease));
+        var default_ = GroupSettings.Create(
+            "g", ConfigurationFactory.ParseString($"akka.smr.group.{key} = {written}").WithFallback(WithLease));
         Assert.True(own.IsSameAs(default_));
         Assert.Equal([PropertyOf(key)], Differences(GroupSettings.Create("g", WithLease), own, ""));
     }
@@ -84,7 +86,8 @@ public partial class ReferenceTests
     private static IEnumerable<string> AllGroupKeys() => Keys(SmrSettings.Reference.GetValue("akka.smr.group"), "");
 
     private static IEnumerable<string> AllNodeKeys() =>
-        Keys(SmrSettings.Reference.GetValue("akka.smr"), "").Where(key => !key.StartsWith("group", StringComparison.Ordinal) && !key.StartsWith("dispatchers.", StringComparison.Ordinal));
+        Keys(SmrSettings.Reference.GetValue("akka.smr"), "").Where(
+            key => !key.StartsWith("group", StringComparison.Ordinal) && !key.StartsWith("dispatchers.", StringComparison.Ordinal));
 
     private static IEnumerable<string> Keys(HoconValue section, string path)
     {
@@ -111,7 +114,8 @@ public partial class ReferenceTests
         null when key == "allowed-payload-types" => "[\"Shop.*\"]",
         null => "[\"n9=akka.tcp://s@h:9\"]",
         _ when long.TryParse(value, out var count) => $"{count + 1}",
-        _ when value.EndsWith("iB", StringComparison.Ordinal) => $"{int.Parse(value[..^3].Trim(), System.Globalization.CultureInfo.InvariantCulture) + 1} KiB",
+        _ when value.EndsWith("iB", StringComparison.Ordinal) =>
+            $"{int.Parse(value[..^3].Trim(), System.Globalization.CultureInfo.InvariantCulture) + 1} KiB",
         _ when TimeText().Match(value) is { Success: true } time => $"1{time.Value}",
         _ => throw new InvalidOperationException($"{key} = {value} is of no known form."),
     };
@@ -119,7 +123,8 @@ public partial class ReferenceTests
     // Both lease keys map to one property: a lease has both values or does not exist.
     private static string PropertyOf(string key) => key.StartsWith("lease.", StringComparison.Ordinal)
         ? nameof(GroupSettings.Lease)
-        : string.Join('.', key.Split('.').Select(part => string.Concat(part.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]))));
+        : string.Join(
+            '.', key.Split('.').Select(part => string.Concat(part.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]))));
 
     private static IEnumerable<string> Properties(Type type, string path) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.Instance).SelectMany(property =>
@@ -140,7 +145,9 @@ public partial class ReferenceTests
         }
     }
 
-    private static bool IsSection(PropertyInfo property) => property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions) || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions);
+    private static bool IsSection(PropertyInfo property) =>
+        property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions)
+            || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions);
 
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();

@@ -172,14 +172,16 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("ä")]
     [InlineData("a2345678901234567890123456789012345678901234567890123456789012345")]
     public void Invalid_group_name_is_refused(string name) =>
-        Assert.Contains("is not a valid group name", Assert.Throws<ConfigurationException>(() => GroupSettings.Create(name, Config.Empty)).Message);
+        Assert.Contains(
+            "is not a valid group name", Assert.Throws<ConfigurationException>(() => GroupSettings.Create(name, Config.Empty)).Message);
 
     [Theory]
     [InlineData("membres", "The closest valid key is members.")]
     [InlineData("request-timout", "The closest valid key is request-timeout.")]
     [InlineData("nodes", "The valid keys are: allow-local-snapshot-store, ")]
     public void Misspelled_key_gets_a_suggestion(string key, string advice) =>
-        Assert.Contains(advice, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", $"akka.smr.groups.g.{key} = 1")).Message);
+        Assert.Contains(
+            advice, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", $"akka.smr.groups.g.{key} = 1")).Message);
 
     [Fact]
     public void Group_name_may_contain_dots() =>
@@ -191,7 +193,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("akka.smr.form-cluster-after = 2 h", "form-cluster-after")]
     [InlineData("akka.smr.auto-start = perhaps", "auto-start")]
     public void Node_level_keys_are_validated(string config, string key) =>
-        Assert.Contains($"akka.smr.{key}", Assert.Throws<ConfigurationException>(() => SmrSettingsValidator.Check(SmrSettings.Create(config))).Message);
+        Assert.Contains(
+            $"akka.smr.{key}", Assert.Throws<ConfigurationException>(() => SmrSettingsValidator.Check(SmrSettings.Create(config))).Message);
 
     [Fact]
     public void All_validation_errors_are_reported_together()
@@ -214,11 +217,13 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("members", "members = [\"OWN\", \"n2=akka.tcp://s\"]")]
     [InlineData("members", "members = [\"OWN\", \"n|2=akka.tcp://s@h:1\"]")]
     [InlineData("members", "members = [\"OWN witness\"]")]
-    [InlineData("members", "members = [\"OWN\", \"n2=akka.tcp://s@h:1 witness\", \"n3=akka.tcp://s@h:2 witness\", \"n4=akka.tcp://s@h:3\"]")]
+    [InlineData(
+        "members", "members = [\"OWN\", \"n2=akka.tcp://s@h:1 witness\", \"n3=akka.tcp://s@h:2 witness\", \"n4=akka.tcp://s@h:3\"]")]
     [InlineData("members", "raft.max-witnesses = 0, members = [\"OWN\", \"n2=akka.tcp://s@h:1 witness\"]")]
     [InlineData("bootstrap-expect", "bootstrap-expect = 3")]
     [InlineData("bootstrap-expect", "members = [], bootstrap-expect = 3")]
-    public void Settings_that_cannot_bootstrap_a_group_are_refused(string key, string section) => Refused(key, section.Replace("OWN", OwnMember, StringComparison.Ordinal));
+    public void Settings_that_cannot_bootstrap_a_group_are_refused(string key, string section) =>
+        Refused(key, section.Replace("OWN", OwnMember, StringComparison.Ordinal));
 
     [Fact]
     public void More_than_seven_members_are_refused()
@@ -250,7 +255,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         var settings = Complete("");
         Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 1 s", settings, usesRemoting: true));
-        Assert.Contains("retry-gate-closed-for", Assert.Single(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, usesRemoting: true)));
+        Assert.Contains(
+            "retry-gate-closed-for",
+            Assert.Single(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, usesRemoting: true)));
         Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, usesRemoting: false));
     }
 
@@ -260,7 +267,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         var settings = Complete("");
         Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = off", settings, usesRemoting: true));
-        Assert.Contains("use-passive-connections", Assert.Single(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, usesRemoting: true)));
+        Assert.Contains(
+            "use-passive-connections",
+            Assert.Single(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, usesRemoting: true)));
         Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, usesRemoting: false));
     }
 
@@ -269,7 +278,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         const string remoting = "akka.remote { use-dispatcher = akka.remote.of-its-own, of-its-own ";
         var settings = Complete("");
-        Assert.Contains("akka.remote.of-its-own", Assert.Single(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, usesRemoting: true)));
+        Assert.Contains(
+            "akka.remote.of-its-own",
+            Assert.Single(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, usesRemoting: true)));
         Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, usesRemoting: false));
         Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ type = ForkJoinDispatcher } }", settings, usesRemoting: true));
         Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = fork-join-executor } }", settings, usesRemoting: true));
@@ -292,21 +303,27 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         const string ofCluster = "akka.remote.quarantine-after-silence = 2 d\nakka.actor.provider = ";
         Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "cluster", Complete(""), usesRemoting: true));
-        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), usesRemoting: true));
+        Assert.Empty(
+            ActorSystemValidator.Warnings(
+                ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), usesRemoting: true));
     }
 
     [Fact]
     public void Unsuitable_timeouts_and_replay_size_cause_warnings()
     {
         var settings = Complete("");
-        Assert.Contains("ask-timeout", Assert.Single(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 4 s", settings, usesRemoting: true)));
+        Assert.Contains(
+            "ask-timeout", Assert.Single(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 4 s", settings, usesRemoting: true)));
         Assert.Empty(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 5 s", settings, usesRemoting: true));
 
-        Assert.Contains("request-timeout", Assert.Single(ActorSystemValidator.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, usesRemoting: true)));
+        Assert.Contains(
+            "request-timeout", Assert.Single(
+                ActorSystemValidator.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, usesRemoting: true)));
         var shortExpiry = settings with { Sessions = settings.Sessions with { ExpireAfter = TimeSpan.FromSeconds(39) } };
         Assert.Contains("expire-after", Assert.Single(ActorSystemValidator.Warnings("", shortExpiry, usesRemoting: true)));
 
-        Assert.Contains("Set it to 256.", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, usesRemoting: true)));
+        Assert.Contains(
+            "Set it to 256.", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, usesRemoting: true)));
         Assert.Empty(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 256 }, usesRemoting: true));
     }
 
@@ -316,7 +333,10 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         var members = section.Contains("members", StringComparison.Ordinal) ? "" : $"members = [\"{OwnMember}\"]\n";
         var node = section.Contains("OWN", StringComparison.Ordinal) ? "n1" : "";
-        return NodeSettingsResolver.Complete(System, GroupSettings.Create("g", InGroup(members + section).WithFallback(Sys.Settings.Config)) with { NodeName = node }, hostsReplica: true);
+        return NodeSettingsResolver.Complete(
+            System,
+            GroupSettings.Create("g", InGroup(members + section).WithFallback(Sys.Settings.Config)) with { NodeName = node },
+            hostsReplica: true);
     }
 
     private void Check(string section)

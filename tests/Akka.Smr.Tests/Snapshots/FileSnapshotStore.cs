@@ -37,7 +37,8 @@ public sealed class FileSnapshotStore : SnapshotStore
     }
 
     /// <inheritdoc />
-    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    protected override Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
@@ -48,7 +49,8 @@ public sealed class FileSnapshotStore : SnapshotStore
             using var file = File.OpenHandle(_path);
             if (RandomAccess.Read(file, bytes, location.Offset) < bytes.Length)
                 throw new EndOfStreamException();
-            return Task.FromResult<SelectedSnapshot?>(new SelectedSnapshot(location.Metadata, _serialization.Deserialize(bytes, location.Serializer, location.Manifest)));
+            return Task.FromResult<SelectedSnapshot?>(
+                new SelectedSnapshot(location.Metadata, _serialization.Deserialize(bytes, location.Serializer, location.Manifest)));
         }
     }
 
@@ -60,7 +62,8 @@ public sealed class FileSnapshotStore : SnapshotStore
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, snapshot);
         lock (_gate)
         {
-            LocationsOf(metadata.PersistenceId)[metadata.SequenceNr] = new Location(metadata, _end, bytes.Length, serializer.Identifier, manifest);
+            LocationsOf(metadata.PersistenceId)[metadata.SequenceNr] = new Location(
+                metadata, _end, bytes.Length, serializer.Identifier, manifest);
             using var file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write);
             RandomAccess.Write(file, bytes, _end);
             _end += bytes.Length;

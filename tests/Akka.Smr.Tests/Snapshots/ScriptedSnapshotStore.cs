@@ -27,7 +27,8 @@ public sealed class ScriptedSnapshotStore : SnapshotStore
     private readonly StoreScript _script = StoreScript.Of(Context.System);
 
     /// <inheritdoc />
-    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => _script.Run<SelectedSnapshot?>(
+    protected override Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => _script.Run<SelectedSnapshot?>(
         new StoreCall(StoreOperation.Load, persistenceId, criteria.MaxSequenceNr, null),
         rows => rows.LastOrDefault(row => row.Key.Id == persistenceId && row.Key.Number <= criteria.MaxSequenceNr).Value,
         null);
@@ -49,7 +50,8 @@ public sealed class ScriptedSnapshotStore : SnapshotStore
         0);
 
     /// <inheritdoc />
-    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => _script.Run(
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
+        _script.Run(
         new StoreCall(StoreOperation.DeleteUpTo, persistenceId, criteria.MaxSequenceNr, null),
         rows =>
         {

@@ -21,8 +21,11 @@ public sealed class SnapshotDeleterTests : SnapshotTest
         AwaitAssert(() => Assert.Empty(Script.RowsOf("-snap-a1-9")));
         AwaitAssert(() => Assert.Equal([SnapshotName.Of(kept)], Listed()));
 
-        var deletions = Script.Calls.Skip(before).Where(call => call.PersistenceId.EndsWith("-snap-a1-9", StringComparison.Ordinal) && call.Operation != StoreOperation.Load).ToList();
-        Assert.Equal([StoreOperation.Delete, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo], deletions.Select(call => call.Operation));
+        var deletions = Script.Calls.Skip(before).Where(call =>
+            call.PersistenceId.EndsWith("-snap-a1-9", StringComparison.Ordinal) && call.Operation != StoreOperation.Load).ToList();
+        Assert.Equal(
+            [StoreOperation.Delete, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo],
+            deletions.Select(call => call.Operation));
         Assert.Equal(deletions[0].Number, SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(deletions[0].Number)));
         Assert.Equal(256, SnapshotNumbers.PiecesBelow(deletions[1].Number));
         Assert.Contains("missing", ExpectReadFailure(store, old), StringComparison.Ordinal);

@@ -19,7 +19,8 @@ public sealed class SnapshotFormatTests : SnapshotTest
             Script.Replace(snapshot, snapshot.Snapshot);
         var former = Assert.Single(Script.Rows.Select(row => row.Snapshot).OfType<SnapshotManifest>()).Snapshot;
         var (_, self) = Assert.IsType<StorageIdentity>(FormatOne.EventsIn(Sys).First().Payload).Read();
-        var store = Sys.ActorOf(ForwardingParent.Props(SnapshotsActor.Props(Settings with { Name = "store" }, former.Group, self), Replica.Ref));
+        var store = Sys.ActorOf(
+            ForwardingParent.Props(SnapshotsActor.Props(Settings with { Name = "store" }, former.Group, self), Replica.Ref));
 
         Assert.Equal(former.Digest, Raft.Snapshots.SnapshotDigest.Of(Read(store, former)));
 

@@ -86,7 +86,8 @@ public sealed class SnapshotMemoryTests : SnapshotTest
         var relay = Sys.ActorOf(Relay.Props(_leaderStore, _followerStore, 1, 0, counts));
         _followerStore.Tell(new StageSnapshotFrom(Member(1), taken));
         _leaderStore.Tell(new SendSnapshotTo(Member(2), relay, taken));
-        Replica.ExpectMsgAllOf<object>(WaitTimeout, new SnapshotStagedHere(taken.Transfer), new SnapshotSent(Member(2).Member, taken.Transfer, true));
+        Replica.ExpectMsgAllOf<object>(
+            WaitTimeout, new SnapshotStagedHere(taken.Transfer), new SnapshotSent(Member(2).Member, taken.Transfer, true));
     }
 
     private void Restore(SnapshotMeta taken)

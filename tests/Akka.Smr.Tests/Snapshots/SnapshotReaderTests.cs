@@ -66,7 +66,8 @@ public sealed class SnapshotReaderTests : SnapshotTest
         var store = Store();
         var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Assert.Contains("another snapshot", ExpectReadFailure(store, stored with { Digest = 1 }), StringComparison.Ordinal);
-        Assert.Contains("another snapshot", ExpectReadFailure(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
+        Assert.Contains(
+            "another snapshot", ExpectReadFailure(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
         Assert.Contains("no piece 5", ExpectReadFailure(store, stored, 5, isDamage: false), StringComparison.Ordinal);
         Assert.Contains("no piece -1", ExpectReadFailure(store, stored, -1, isDamage: false), StringComparison.Ordinal);
         Assert.Contains("missing", ExpectReadFailure(store, WithDigest(Meta(8), Bytes(450))), StringComparison.Ordinal);
@@ -78,7 +79,8 @@ public sealed class SnapshotReaderTests : SnapshotTest
         var store = Store();
         var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         var failures = 0;
-        Script.Rule = call => call.Operation == StoreOperation.Load && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal) && failures++ % 3 != 2
+        Script.Rule = call => call.Operation == StoreOperation.Load && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal)
+            && failures++ % 3 != 2
             ? StoreFault.Fails
             : StoreFault.None;
         Assert.Equal(Bytes(450), Read(store, stored));

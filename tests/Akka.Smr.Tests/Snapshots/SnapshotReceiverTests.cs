@@ -146,7 +146,9 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     public void Store_failure_restarts_the_transfer(bool atTheManifest)
     {
         var failures = 0;
-        Script.Rule = call => (atTheManifest ? call.Record is SnapshotManifest : call.Record is SnapshotPiece && Script.RowsOf(Nine).Count == 3) && failures++ == 0
+        Script.Rule = call => (atTheManifest
+            ? call.Record is SnapshotManifest
+            : call.Record is SnapshotPiece && Script.RowsOf(Nine).Count == 3) && failures++ == 0
             ? StoreFault.Fails
             : StoreFault.None;
         var store = Expecting(_meta);
@@ -157,7 +159,8 @@ public sealed class SnapshotReceiverTests : SnapshotTest
         AwaitAssert(() =>
         {
             Send(store, 0);
-            _peer.FishForMessage<SnapshotChunkReceived>(ack => ack.Received == 100 && Script.Calls.Count(IsFirstPiece) > 1, TimeSpan.FromMilliseconds(500));
+            _peer.FishForMessage<SnapshotChunkReceived>(
+                ack => ack.Received == 100 && Script.Calls.Count(IsFirstPiece) > 1, TimeSpan.FromMilliseconds(500));
         });
         Assert.False(Replica.HasMessages);
         SendRest(store, 1);
@@ -252,5 +255,6 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     private void Deliver(IActorRef store, SnapshotChunk chunk) => store.Tell(new FromPeer(_peer.Ref, chunk));
 
     private void ExpectReceived(long received, bool isGap = false) =>
-        _peer.FishForMessage<SnapshotChunkReceived>(ack => (ack.Received, ack.IsGap, ack.From, ack.To) == (received, isGap, Member(1), Member(2)));
+        _peer.FishForMessage<SnapshotChunkReceived>(
+            ack => (ack.Received, ack.IsGap, ack.From, ack.To) == (received, isGap, Member(1), Member(2)));
 }

@@ -30,7 +30,10 @@ public sealed class SnapshotRestorerTests : MachineTest
         Assert.NotNull(second.Digest().State);
 
         // Sessions were restored too, so earlier commands are not run again.
-        Entry[] more = [Script.InSession("s", 1, new Add("s", 5)), Script.InSession("s", 2, new Break("s")), Script.InSession("s", 3, new Add("s", 5))];
+        Entry[] more =
+        [
+            Script.InSession("s", 1, new Add("s", 5)), Script.InSession("s", 2, new Break("s")), Script.InSession("s", 3, new Add("s", 5))
+        ];
         var here = first.Apply(more);
         var there = second.Apply(more);
         Assert.Equal(here.Select(outcome => (outcome.Kind, outcome.At)), there.Select(outcome => (outcome.Kind, outcome.At)));

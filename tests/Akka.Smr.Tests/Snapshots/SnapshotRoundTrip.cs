@@ -50,7 +50,8 @@ public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
 }
 
 /// <summary>Runs the tests on Akka's in-memory store.</summary>
-public sealed class MemoryRoundTripTests() : SnapshotRoundTrip("akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem");
+public sealed class MemoryRoundTripTests()
+    : SnapshotRoundTrip("akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem");
 
 /// <summary>Runs the tests on the scripted store, without faults.</summary>
 public sealed class FaultlessRoundTripTests() : SnapshotRoundTrip(ScriptedSnapshotStore.Config);

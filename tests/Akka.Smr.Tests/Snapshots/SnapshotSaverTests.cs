@@ -17,7 +17,8 @@ public sealed class SnapshotSaverTests : SnapshotTest
     public void Fixed_size_pieces_are_written_one_at_a_time_and_the_manifest_last()
     {
         SaveSnapshotBytes(Store(), Meta(9), Bytes(1050));
-        var saves = Script.Calls.Where(call => call.Operation == StoreOperation.Save && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal)).ToList();
+        var saves = Script.Calls.Where(call =>
+            call.Operation == StoreOperation.Save && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal)).ToList();
         var sizes = saves.Select(save => (save.Record as SnapshotPiece)?.Bytes.Length);
         Assert.Equal([.. Enumerable.Repeat<int?>(PieceBytes, 10), 50, null], sizes);
         Assert.IsType<SnapshotManifest>(saves[^1].Record);
@@ -77,7 +78,9 @@ public sealed class SnapshotSaverTests : SnapshotTest
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
         AppendUntilFailure(store, Bytes(1000));
-        Assert.Equal(Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>(failure => Assert.Contains("the disk is full", failure.Reason, StringComparison.Ordinal)).Id);
+        Assert.Equal(
+            Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>(failure =>
+                Assert.Contains("the disk is full", failure.Reason, StringComparison.Ordinal)).Id);
         Script.Rule = _ => StoreFault.None;
         AwaitAssert(() => Assert.DoesNotContain(Script.RowsOf(Nine), row => row.Snapshot is SnapshotManifest));
 
@@ -93,7 +96,9 @@ public sealed class SnapshotSaverTests : SnapshotTest
     public void Save_times_out_and_its_late_completion_does_not_affect_a_newer_snapshot()
     {
         var store = Store(settings: ShortTimeout);
-        Script.Rule = call => call.Record is SnapshotPiece { Bytes: var bytes } && bytes.Span.SequenceEqual(Bytes(PieceBytes, 1)) ? StoreFault.Held : StoreFault.None;
+        Script.Rule = call => call.Record is SnapshotPiece { Bytes: var bytes } && bytes.Span.SequenceEqual(Bytes(PieceBytes, 1))
+            ? StoreFault.Held
+            : StoreFault.None;
         store.Tell(new BeginSnapshot(Meta(9)));
         Machine.Send(store, new AppendSnapshot(Meta(9).Id, Bytes(PieceBytes, 1), IsLast: true));
         Machine.ExpectMsg<SnapshotNotStored>();
@@ -123,7 +128,8 @@ public sealed class SnapshotSaverTests : SnapshotTest
         store = Store();
         SaveSnapshotBytes(store, Meta(10), Bytes(300));
         Script.Release();
-        AwaitCondition(() => Script.RowsOf("-snaps").Any(row => ((SnapshotList)row.Snapshot).Snapshots.Any(known => known.Name.Index.Value == 9)));
+        AwaitCondition(
+            () => Script.RowsOf("-snaps").Any(row => ((SnapshotList)row.Snapshot).Snapshots.Any(known => known.Name.Index.Value == 9)));
         StopAndWait(store);
 
         store = Store();

@@ -47,7 +47,9 @@ public sealed class SnapshotSenderTests : SnapshotTest
         {
             var chunk = _peer.ExpectMsg<SnapshotChunk>();
             Assert.Equal(store, _peer.LastSender); // Acknowledgements go to the replica, which is the only actor that handles them.
-            Assert.Equal((Group, Member(1), Member(2), stored.Transfer, (long)offset), (chunk.Group, chunk.From, chunk.To, chunk.Transfer, chunk.Offset));
+            Assert.Equal(
+                (Group, Member(1), Member(2), stored.Transfer, (long)offset),
+                (chunk.Group, chunk.From, chunk.To, chunk.Transfer, chunk.Offset));
             Assert.Equal(Bytes(250)[offset..Math.Min(offset + 100, 250)], chunk.Bytes.ToArray());
         }
 
@@ -91,7 +93,9 @@ public sealed class SnapshotSenderTests : SnapshotTest
         Acknowledge(store, stored.Transfer, 1000, from: 3);
         Acknowledge(store, stored.Transfer, 1001);
         Acknowledge(store, stored.Transfer, -1);
-        store.Tell(new FromPeer(_peer.Ref, new SnapshotChunkReceived(new GroupId(default, 1), Member(2), Member(1), stored.Transfer, 1000, false)));
+        store.Tell(
+            new FromPeer(
+                _peer.Ref, new SnapshotChunkReceived(new GroupId(default, 1), Member(2), Member(1), stored.Transfer, 1000, false)));
         store.Tell(new FromPeer(_peer.Ref, new SnapshotChunkReceived(Group, Member(2), Member(3), stored.Transfer, 1000, false)));
         Acknowledge(store, stored.Transfer, 100);
         Assert.Equal([400L], Offsets(1));
@@ -131,7 +135,13 @@ public sealed class SnapshotSenderTests : SnapshotTest
     [Hazard(51)]
     public void A_chunk_of_the_default_size_fits_a_frame()
     {
-        var chunk = new SnapshotChunk(Group, Member(1), Member(2), Meta(long.MaxValue).Transfer, long.MaxValue, new byte[new GroupSettings { Name = "g", NodeName = "n" }.SnapshotChunkBytes]);
+        var chunk = new SnapshotChunk(
+            Group,
+            Member(1),
+            Member(2),
+            Meta(long.MaxValue).Transfer,
+            long.MaxValue,
+            new byte[new GroupSettings { Name = "g", NodeName = "n" }.SnapshotChunkBytes]);
         Assert.InRange(new SmrSerializer((ExtendedActorSystem)Sys).ToBinary(chunk).Length, 1, 128_000 - 4096);
     }
 
@@ -142,5 +152,6 @@ public sealed class SnapshotSenderTests : SnapshotTest
 
     /// <summary>Returns the next offsets from the given one on, ignoring resent chunks.</summary>
     private List<long> FishFrom(long offset, int count) =>
-        [.. Enumerable.Range(0, count).Select(i => _peer.FishForMessage<SnapshotChunk>(chunk => chunk.Offset == offset + (i * 100L)).Offset)];
+        [.. Enumerable.Range(0, count).Select(
+            i => _peer.FishForMessage<SnapshotChunk>(chunk => chunk.Offset == offset + (i * 100L)).Offset)];
 }

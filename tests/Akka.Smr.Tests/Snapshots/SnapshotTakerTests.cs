@@ -22,7 +22,8 @@ public sealed class SnapshotTakerTests : MachineTest
         var digest = first.Digest();
         var pieces = first.Capture(at, between: _ =>
         {
-            first.Apply(Script.Command(new Add("key-00", 1000)), Script.InSession("late", Script.Last, new Add("key-39", 1)), Script.OpenSession());
+            first.Apply(
+                Script.Command(new Add("key-00", 1000)), Script.InSession("late", Script.Last, new Add("key-39", 1)), Script.OpenSession());
             first.Apply(Script.Command(new Break("key-10")));
         });
 

@@ -86,7 +86,8 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         return bytes;
     }
 
-    private protected static SnapshotMeta WithDigest(SnapshotMeta meta, byte[] bytes) => meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
+    private protected static SnapshotMeta WithDigest(SnapshotMeta meta, byte[] bytes) =>
+        meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
 
     private protected IActorRef Store(long member = 1, GroupSettings? settings = null, TestProbe? replica = null)
     {
@@ -102,7 +103,8 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Saves a snapshot in pieces of the given size and returns its stored metadata.</summary>
-    private protected SnapshotMeta SaveSnapshotBytes(IActorRef store, SnapshotMeta meta, byte[] bytes, int pieceBytes = PieceBytes, TestProbe? replica = null)
+    private protected SnapshotMeta SaveSnapshotBytes(
+        IActorRef store, SnapshotMeta meta, byte[] bytes, int pieceBytes = PieceBytes, TestProbe? replica = null)
     {
         store.Tell(new BeginSnapshot(meta), Machine.Ref);
         Append(store, meta, bytes, pieceBytes);

@@ -100,7 +100,8 @@ public sealed class SnapshotTransferTests : SnapshotTest
         var follower = Store(2, replica: _follower);
         var stored = SaveSnapshotBytes(leader, Meta(9), Bytes(3333));
         var failures = 0;
-        Script.Rule = call => call is { Operation: StoreOperation.Save, Record: SnapshotPiece } && SnapshotNumbers.PiecesBelow(call.Number) == 20 && failures++ < 2
+        Script.Rule = call => call is { Operation: StoreOperation.Save, Record: SnapshotPiece }
+            && SnapshotNumbers.PiecesBelow(call.Number) == 20 && failures++ < 2
             ? StoreFault.Fails
             : StoreFault.None;
         Transfer(leader, follower, stored, Relay(leader, follower, 1, 10, new RelayCounts()));
@@ -115,7 +116,8 @@ public sealed class SnapshotTransferTests : SnapshotTest
     {
         const int PieceSize = 64 * 1024;
         const int Length = 50 << 20;
-        var settings = Settings with { SnapshotChunkBytes = PieceSize, SnapshotWindowChunks = 8, SnapshotRetryInterval = TimeSpan.FromSeconds(10) };
+        var settings =
+            Settings with { SnapshotChunkBytes = PieceSize, SnapshotWindowChunks = 8, SnapshotRetryInterval = TimeSpan.FromSeconds(10) };
         var leader = Store(1, settings);
         var follower = Store(2, settings, _follower);
         var bytes = Bytes(Length);
@@ -134,7 +136,8 @@ public sealed class SnapshotTransferTests : SnapshotTest
     private static bool IsTwelfthOfFollower(StoreCall call) => call.Record is SnapshotPiece &&
         call.PersistenceId.StartsWith("smr-g-n2-", StringComparison.Ordinal) && SnapshotNumbers.PiecesBelow(call.Number) == 12;
 
-    private void Transfer(IActorRef leader, IActorRef follower, SnapshotMeta stored, IActorRef relay, long to = 2, long from = 1, TestProbe? staged = null)
+    private void Transfer(
+        IActorRef leader, IActorRef follower, SnapshotMeta stored, IActorRef relay, long to = 2, long from = 1, TestProbe? staged = null)
     {
         follower.Tell(new StageSnapshotFrom(Member(from), stored));
         leader.Tell(new SendSnapshotTo(Member(to), relay, stored));

@@ -51,7 +51,8 @@ public sealed class ActorApiMisuseTests : MachineTest
         var probe = CreateTestProbe();
         Sys.ActorOf(Props.Create(() => new MachineParent(Props.Create(() => new Timed()), probe.Ref)));
         probe.ExpectMsg<MachineParent.Created>();
-        Assert.Contains("can't be IWithTimers", probe.ExpectMsg<MachineParent.Crashed>().Cause.GetBaseException().Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "can't be IWithTimers", probe.ExpectMsg<MachineParent.Crashed>().Cause.GetBaseException().Message, StringComparison.Ordinal);
         ExpectErrorLogged();
     }
 

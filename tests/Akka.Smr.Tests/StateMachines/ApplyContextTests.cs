@@ -52,7 +52,9 @@ public sealed class ApplyContextTests : MachineTest
     public void Random_sequence_is_stable_across_versions()
     {
         var random = new ReplicatedRandom(1, 2, 3);
-        Assert.Equal([8362582858855705859UL, 15962466024085613382UL, 12715713896864878112UL], [random.NextUInt64(), random.NextUInt64(), random.NextUInt64()]);
+        Assert.Equal(
+            [8362582858855705859UL, 15962466024085613382UL, 12715713896864878112UL],
+            [random.NextUInt64(), random.NextUInt64(), random.NextUInt64()]);
         Assert.Equal(322503188148, random.NextInt64(1_000_000_000_000));
         Assert.Equal(3, random.Next(1000));
         Assert.Equal(238, random.Next(-1000, 1000));

@@ -27,7 +27,8 @@ public sealed class ApplyTests : MachineTest
     [Fact]
     public void Commands_are_run_in_log_order_and_every_entry_has_its_outcome()
     {
-        var outcomes = _replica.Apply(Script.Noop(), Script.Command(new Add("a", 1)), Script.Command(new Add("a", 2)), Script.Command(new Silent()));
+        var outcomes = _replica.Apply(
+            Script.Noop(), Script.Command(new Add("a", 1)), Script.Command(new Add("a", 2)), Script.Command(new Silent()));
         Assert.Equal([1, 2, 3, 4], outcomes.Select(outcome => outcome.At.Index.Value));
         Assert.All(outcomes, outcome => Assert.Equal(ReplyKind.Done, outcome.Kind));
         Assert.Equal([null, new Sum(1), new Sum(3), null], outcomes.Select(outcome => Decode(outcome)));

@@ -14,7 +14,8 @@ public sealed class DigestTests : MachineTest
     [Fact]
     public void Digest_does_not_depend_on_entry_batching()
     {
-        Entry[] entries = [.. Enumerable.Range(0, 500).Select(i => Script.Command(i % 50 == 3 ? new Break("a") : new Add($"key-{i % 7}", i)))];
+        Entry[] entries =
+            [.. Enumerable.Range(0, 500).Select(i => Script.Command(i % 50 == 3 ? new Break("a") : new Add($"key-{i % 7}", i)))];
         var one = StartLedger();
         one.Apply(entries);
         var many = StartLedger();
@@ -29,7 +30,8 @@ public sealed class DigestTests : MachineTest
     [Fact]
     public void One_differing_reply_changes_the_digest_chain_permanently()
     {
-        var entries = Enumerable.Range(0, 200).Select(i => i == 5 ? Script.Command(new Misuse("")) : Script.Command(new Add("a", i))).ToArray();
+        var entries = Enumerable.Range(0, 200).Select(i => i == 5 ? Script.Command(new Misuse("")) : Script.Command(new Add("a", i)))
+            .ToArray();
         var here = StartLedger(new Spy { Act = _ => new Sum(1) });
         var there = StartLedger(new Spy { Act = _ => new Sum(2) });
         here.Apply(entries[..5]);
@@ -87,7 +89,8 @@ public sealed class DigestTests : MachineTest
         Assert.Equal(first.Digest(), restored.Digest());
 
         // Both replicas continue identically and evict the same replies.
-        Entry[] more = [Script.InSession("s3", 10, new Add("a", 1), lowWater: 8), Script.InSession("s1", 1, new Add("a", 1)), Script.OpenSession()];
+        Entry[] more =
+            [Script.InSession("s3", 10, new Add("a", 1), lowWater: 8), Script.InSession("s1", 1, new Add("a", 1)), Script.OpenSession()];
         first.Apply(more);
         restored.Apply(more);
         Assert.Equal(first.Digest(), restored.Digest());
@@ -116,7 +119,8 @@ public sealed class DigestTests : MachineTest
         var chain = new DigestChain();
         Assert.Equal("66687AADF862BD776C8FC18B8E9F8E20089714856EE233B3902A591D0D5F2925", Convert.ToHexString(chain.Digest()));
         for (var i = 1; i <= 1000; i++)
-            chain.Append(new Entry(new EntryId(new LogIndex(i), new Term(2)), EntryKind.Command, i, 0, new byte[i]), ReplyKind.Done, new byte[i]);
+            chain.Append(
+                new Entry(new EntryId(new LogIndex(i), new Term(2)), EntryKind.Command, i, 0, new byte[i]), ReplyKind.Done, new byte[i]);
         Assert.Equal("F3D2F5C62825B1EE5ECB791EC4EED1285A96F005F5D84C32CAF5CCED37E85C8F", Convert.ToHexString(chain.Digest()));
     }
 

@@ -19,7 +19,8 @@ public sealed class EquivalenceTests : MachineTest
     [InlineData(4, 300, 1000)]
     [InlineData(5, 0, 1 << 20)]
     [InlineData(6, 0, 1000)]
-    public void Snapshots_restarts_and_rollbacks_do_not_change_outcomes_or_digests(long seed, int rollbackCheckpointBytes, int maxReplyBytes)
+    public void Snapshots_restarts_and_rollbacks_do_not_change_outcomes_or_digests(
+        long seed, int rollbackCheckpointBytes, int maxReplyBytes)
     {
         Settings = Settings with { Sessions = Settings.Sessions with { MaxReplyBytes = maxReplyBytes } };
         var baseline = StartLedger();

@@ -43,7 +43,8 @@ internal sealed class Spy
 internal sealed class Ledger : StateMachineActor
 {
     private readonly Spy _spy;
-    private ImmutableSortedDictionary<string, long> _sums = ImmutableSortedDictionary<string, long>.Empty.WithComparers(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, long> _sums =
+        ImmutableSortedDictionary<string, long>.Empty.WithComparers(StringComparer.Ordinal);
 
     public Ledger(Spy spy)
     {

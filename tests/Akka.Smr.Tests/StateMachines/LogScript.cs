@@ -32,7 +32,8 @@ internal sealed class LogScript(ActorSystem system)
 
     public Entry InSession(long id, long sequence, object command, long lowWater = 0) => InSession(id, "", sequence, command, lowWater);
 
-    public Entry InSession(string name, long sequence, object command, long lowWater = 0) => InSession(0, name, sequence, command, lowWater);
+    public Entry InSession(string name, long sequence, object command, long lowWater = 0) =>
+        InSession(0, name, sequence, command, lowWater);
 
     public Entry Write(EntryKind kind, byte[] payload)
     {

@@ -32,7 +32,8 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 
     internal LogScript Script { get; }
 
-    internal GroupSettings Settings { get; set; } = new() { Name = "group", NodeName = "n1", SnapshotChunkBytes = 100, DigestIntervalEntries = 0 };
+    internal GroupSettings Settings { get; set; } =
+        new() { Name = "group", NodeName = "n1", SnapshotChunkBytes = 100, DigestIntervalEntries = 0 };
 
     protected override void AfterAll()
     {
@@ -79,7 +80,8 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
     internal static string Text(in Outcome outcome) => Encoding.UTF8.GetString(outcome.Payload.Span);
 
     internal static SnapshotMeta MetaOf(EntryId id, long length = 0) =>
-        new(new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 0), id, Raft.Membership.Configuration.Create([]), LogIndex.Zero, 0, default, length, 0);
+        new(new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 0), id, Raft.Membership.Configuration.Create([]), LogIndex.Zero, 0,
+            default, length, 0);
 
     /// <summary>A state machine and the probe that plays its replica.</summary>
     internal sealed class Replica(MachineTest test, TestProbe probe, IActorRef machine)

@@ -37,7 +37,9 @@ public sealed class NonDeterministicFailureTests() : MachineTest("""
     {
         var spy = new Spy { Act = _ => throw thrown };
         var replica = StartLedger(spy);
-        replica.Tell(new ApplyEntries(new[] { Script.Command(new Add("a", 1)), Script.Command(new Misuse("")), Script.Command(new Add("a", 1)) }, true));
+        replica.Tell(
+            new ApplyEntries(
+                new[] { Script.Command(new Add("a", 1)), Script.Command(new Misuse("")), Script.Command(new Add("a", 1)) }, true));
         var failed = replica.ExpectFailed();
         Assert.Equal(2, failed.At.Value);
         Assert.Same(thrown, failed.Cause);

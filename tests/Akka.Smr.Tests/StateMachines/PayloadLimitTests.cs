@@ -131,7 +131,10 @@ public sealed class PayloadLimitTests : MachineTest
         var at = Run(replica, Checked, new Produce("state", OverflowsTheStack), isFirstForm: false).At;
         var store = CreateTestProbe();
 
-        replica.Tell(new TakeSnapshot(MetaOf(at), store.Ref) { FormatVersion = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second });
+        replica.Tell(
+            new TakeSnapshot(MetaOf(at),
+                store.Ref)
+            { FormatVersion = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second });
 
         object next;
         while ((next = store.ExpectMsg<object>()) is AppendSnapshot)

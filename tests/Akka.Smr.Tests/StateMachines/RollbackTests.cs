@@ -17,7 +17,8 @@ public sealed class RollbackTests : MachineTest
     {
         var replica = StartLedger(_spy);
         var outcomes = replica.Apply(
-            Script.Command(new Add("a", 1)), Script.Command(new Add("b", 2)), Script.Command(new Break("a")), Script.Command(new Add("a", 10)));
+            Script.Command(new Add("a", 1)), Script.Command(new Add("b", 2)), Script.Command(new Break("a")),
+            Script.Command(new Add("a", 10)));
         Assert.Equal(ReplyKind.Failed, outcomes[2].Kind);
         Assert.Equal("a is broken", Text(outcomes[2]));
         Assert.Equal(3, outcomes[2].At.Index.Value);
@@ -114,7 +115,8 @@ public sealed class RollbackTests : MachineTest
     {
         var replica = Start(Props.Create(() => new Counter()));
         var outcomes = replica.Apply(
-            Script.Command(new Add("", 5)), Script.Command(new Break("")), Script.Command(new Refuse("no")), Script.Command(new Add("", 1)));
+            Script.Command(new Add("", 5)), Script.Command(new Break("")), Script.Command(new Refuse("no")),
+            Script.Command(new Add("", 1)));
         Assert.Equal([ReplyKind.Done, ReplyKind.Failed, ReplyKind.Failed, ReplyKind.Done], outcomes.Select(outcome => outcome.Kind));
         Assert.Equal(new Sum(6), Decode(outcomes[3]));
         Assert.Equal(new Sum(6), replica.Value(new Get("")));
@@ -143,7 +145,9 @@ public sealed class RollbackTests : MachineTest
         replica.Tell(new ApplyEntries(new[] { Script.Command(new Add("b", 4)) }, WantReplies: true));
         replica.Tell(new RunQueries(new[] { new PendingQuery(1, Encode(new Get("b"))) }));
         replica.Serve(at, pieces);
-        Assert.Equal([ReplyKind.Failed, ReplyKind.Done], replica.Probe.ExpectMsg<EntriesApplied>().Outcomes.ToArray().Select(outcome => outcome.Kind));
+        Assert.Equal(
+            [ReplyKind.Failed, ReplyKind.Done],
+            replica.Probe.ExpectMsg<EntriesApplied>().Outcomes.ToArray().Select(outcome => outcome.Kind));
         Assert.Equal(new Sum(9), Decode(replica.Probe.ExpectMsg<EntriesApplied>().Outcomes.Span[0]));
         Assert.Equal(new Sum(9), Decode(replica.Probe.ExpectMsg<QueriesRun>().Outcomes.Span[0]));
         Assert.Equal(before + 3, _spy.Commands);

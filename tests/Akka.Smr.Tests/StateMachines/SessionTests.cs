@@ -13,7 +13,8 @@ public sealed class SessionTests : MachineTest
 
     public SessionTests()
     {
-        Settings = Settings with { Sessions = new SessionOptions { MaxSessions = 2, WindowCommands = 4, ExpireAfter = TimeSpan.FromMinutes(1) } };
+        Settings =
+            Settings with { Sessions = new SessionOptions { MaxSessions = 2, WindowCommands = 4, ExpireAfter = TimeSpan.FromMinutes(1) } };
         _replica = StartLedger(_spy);
     }
 
@@ -33,8 +34,10 @@ public sealed class SessionTests : MachineTest
     [Fact]
     public void Duplicate_of_a_failed_command_returns_the_original_failure()
     {
-        _replica.Apply(Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
-        var again = _replica.Apply(Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
+        _replica.Apply(
+            Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
+        var again = _replica.Apply(
+            Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
         Assert.Equal([ReplyKind.Failed, ReplyKind.Failed, ReplyKind.Invalid], again.Select(outcome => outcome.Kind));
         Assert.Equal([1, 2, 3], again.Select(outcome => outcome.At.Index.Value));
         Assert.Equal("a is broken", Text(again[0]));
@@ -78,7 +81,8 @@ public sealed class SessionTests : MachineTest
             Script.InSession("t", 1, new Add("a", 1)),
             Script.InSession("u", 1, new Add("a", 1)));
         Assert.Equal(
-            [ReplyKind.Done, ReplyKind.Done, ReplyKind.StaleSequence, ReplyKind.OutsideWindow, ReplyKind.SessionExpired, ReplyKind.Done, ReplyKind.SessionTableFull],
+            [ReplyKind.Done, ReplyKind.Done, ReplyKind.StaleSequence, ReplyKind.OutsideWindow, ReplyKind.SessionExpired, ReplyKind.Done,
+                ReplyKind.SessionTableFull],
             outcomes.Select(outcome => outcome.Kind));
         Assert.Equal(new Sum(3), _replica.Value(new Get("a")));
     }
@@ -90,11 +94,16 @@ public sealed class SessionTests : MachineTest
         // Room for two of these replies, but not for three.
         Settings = Settings with { Sessions = Settings.Sessions with { MaxReplyBytes = 500 } };
         var replica = StartLedger(_spy);
-        replica.Apply(Script.InSession("s", 1, new Add("a", 1)), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
-        replica.Apply(Script.InSession("t", 1, new Add("a", 1)), Script.InSession("t", 2, new Add("a", 1)), Script.InSession("t", 3, new Add("a", 1)));
+        replica.Apply(
+            Script.InSession("s", 1, new Add("a", 1)), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
+        replica.Apply(
+            Script.InSession("t", 1, new Add("a", 1)),
+            Script.InSession("t", 2, new Add("a", 1)),
+            Script.InSession("t", 3, new Add("a", 1)));
         Assert.Equal(4, _spy.Commands);
 
-        var again = replica.Apply(Script.InSession("s", 1, new Add("a", 1)), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
+        var again = replica.Apply(
+            Script.InSession("s", 1, new Add("a", 1)), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
         Assert.Equal([ReplyKind.ReplyForgotten, ReplyKind.Failed, ReplyKind.Failed], again.Select(outcome => outcome.Kind));
         Assert.StartsWith("It was done", Text(again[0]), StringComparison.Ordinal);
         Assert.All(again, outcome => Assert.Contains("sessions.max-reply-bytes", Text(outcome), StringComparison.Ordinal));
@@ -133,7 +142,8 @@ public sealed class SessionTests : MachineTest
     [Fact]
     public void Closed_session_is_reported_as_expired()
     {
-        var outcomes = _replica.Apply(Script.OpenSession(), Script.CloseSession(1), Script.CloseSession(1), Script.InSession(1, 1, new Add("a", 1)));
+        var outcomes = _replica.Apply(
+            Script.OpenSession(), Script.CloseSession(1), Script.CloseSession(1), Script.InSession(1, 1, new Add("a", 1)));
         Assert.Equal(
             [ReplyKind.Done, ReplyKind.Done, ReplyKind.SessionExpired, ReplyKind.SessionExpired], outcomes.Select(outcome => outcome.Kind));
     }

@@ -24,7 +24,8 @@ public sealed class VettedTests() : MachineTest("""
     public void A_vetted_command_is_run_like_any_other()
     {
         var replica = StartLedger();
-        var outcomes = replica.Apply(Vetted(new Add("a", 1)), VettedInSession(1, new Add("a", 2)), VettedInSession(1, new Add("a", 2)), Vetted(new Break("a")));
+        var outcomes = replica.Apply(
+            Vetted(new Add("a", 1)), VettedInSession(1, new Add("a", 2)), VettedInSession(1, new Add("a", 2)), Vetted(new Break("a")));
         Assert.Equal([ReplyKind.Done, ReplyKind.Done, ReplyKind.Done, ReplyKind.Failed], outcomes.Select(outcome => outcome.Kind));
         Assert.Equal((outcomes[1].At, new Sum(3)), (outcomes[2].At, Decode(outcomes[2])));
         Assert.Equal(new Sum(3), replica.Value(new Get("a")));
@@ -38,10 +39,13 @@ public sealed class VettedTests() : MachineTest("""
         var replica = StartLedger();
         replica.Apply(Script.Command(new Add("a", 1)));
         var unknown = new Account("a", 1);
-        replica.Tell(new ApplyEntries(new[] { isInSession ? VettedInSession(1, unknown) : Vetted(unknown), Script.Command(new Add("a", 1)) }, WantReplies: true));
+        replica.Tell(
+            new ApplyEntries(
+                new[] { isInSession ? VettedInSession(1, unknown) : Vetted(unknown), Script.Command(new Add("a", 1)) }, WantReplies: true));
         var failed = replica.ExpectFailed();
         Assert.Equal(2, failed.At.Value);
-        Assert.Contains("Akka.Smr.Tests.StateMachines.Account", Assert.IsType<UnknownCommandException>(failed.Cause).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Akka.Smr.Tests.StateMachines.Account", Assert.IsType<UnknownCommandException>(failed.Cause).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -52,7 +56,8 @@ public sealed class VettedTests() : MachineTest("""
     {
         var replica = StartLedger();
         replica.Tell(new ApplyEntries(new[] { Vetted(new Poison(how)) }, WantReplies: true));
-        Assert.Contains("serializer 7777", Assert.IsType<UnknownCommandException>(replica.ExpectFailed().Cause).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "serializer 7777", Assert.IsType<UnknownCommandException>(replica.ExpectFailed().Cause).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -80,10 +85,14 @@ public sealed class VettedTests() : MachineTest("""
         var outcomes = replica.Apply(
             Script.Write(EntryKind.Command, []),
             Script.Write(EntryKind.Command, [1, 99, 99, 0, 0, 0, 0, 1]),
-            Script.Write(EntryKind.Command, Json("""{"$type":"Akka.Smr.Tests.StateMachines.Account, Akka.Smr.Tests","Key":"a","Value":1}""")),
-            Script.Write(EntryKind.SessionCommand, new SessionCommand(0, "s"u8.ToArray(), 1, 0, Json("""{"$type":"Gone.For, Good"}""")).Encode()),
+            Script.Write(
+                EntryKind.Command, Json("""{"$type":"Akka.Smr.Tests.StateMachines.Account, Akka.Smr.Tests","Key":"a","Value":1}""")),
+            Script.Write(
+                EntryKind.SessionCommand, new SessionCommand(0, "s"u8.ToArray(), 1, 0, Json("""{"$type":"Gone.For, Good"}""")).Encode()),
             Script.Write(EntryKind.Command, Json("""{"$type":"Akka.Smr.Tests.StateMachines.Silent, Akka.Smr.Tests"}""")));
-        Assert.Equal([ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Done], outcomes.Select(outcome => outcome.Kind));
+        Assert.Equal(
+            [ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Invalid, ReplyKind.Done],
+            outcomes.Select(outcome => outcome.Kind));
         Assert.StartsWith("615ef8c8ada311f58fd8aae3403e4dc232f21517e", replica.Digest().Chain, StringComparison.Ordinal);
     }
 
@@ -93,7 +102,10 @@ public sealed class VettedTests() : MachineTest("""
         var seen = new List<object>();
         var misuse = new Misuse("this");
         var replica = Start(Akka.Actor.Props.Create(() => new RecordingMachine(seen)));
-        replica.Tell(new ApplyEntries(new[] { Script.Noop(), Script.Write(EntryKind.VettedCommand, [7]) }, WantReplies: true) { DecodedCommands = new object?[] { null, misuse } });
+        replica.Tell(
+            new ApplyEntries(new[] { Script.Noop(), Script.Write(EntryKind.VettedCommand, [7]) },
+                WantReplies: true)
+            { DecodedCommands = new object?[] { null, misuse } });
         Assert.Equal(ReplyKind.Done, replica.Probe.ExpectMsg<EntriesApplied>().Outcomes.Span[1].Kind);
         Assert.Same(misuse, Assert.Single(seen));
     }

@@ -120,7 +120,8 @@ internal sealed class FaultyJournal : AsyncWriteJournal
         }
     }
 
-    protected override async Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override async Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var writes = messages.ToList();
         var faults = _faults;
@@ -155,7 +156,8 @@ internal sealed class FaultyJournal : AsyncWriteJournal
             throw new IOException("unreadable");
         List<IPersistentRepresentation> found;
         lock (_gate)
-            found = [.. _events.Where(e => e.Key.Id == persistenceId && e.Key.SequenceNr >= fromSequenceNr && e.Key.SequenceNr <= toSequenceNr).Select(e => e.Value)];
+            found = [.. _events.Where(e =>
+                e.Key.Id == persistenceId && e.Key.SequenceNr >= fromSequenceNr && e.Key.SequenceNr <= toSequenceNr).Select(e => e.Value)];
         _maxReplayed = Math.Max(_maxReplayed, found.Count);
         found.ForEach(recoveryCallback);
     }
@@ -217,6 +219,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
     private object Copy(object payload)
     {
         var serializer = _serialization.FindSerializerFor(payload);
-        return _serialization.Deserialize(serializer.ToBinary(payload), serializer.Identifier, Akka.Serialization.Serialization.ManifestFor(serializer, payload));
+        return _serialization.Deserialize(
+            serializer.ToBinary(payload), serializer.Identifier, Akka.Serialization.Serialization.ManifestFor(serializer, payload));
     }
 }

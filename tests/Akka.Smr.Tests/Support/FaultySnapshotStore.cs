@@ -65,7 +65,8 @@ internal sealed class FaultySnapshotStore : SnapshotStore
 
         _faults = faults;
         lock (_snapshots)
-            _snapshots.RemoveAll(row => faults.Wipe || (faults.LosePieces && Is<SnapshotPiece>(row.Snapshot)) || (faults.LoseManifests && Is<SnapshotManifest>(row.Snapshot)));
+            _snapshots.RemoveAll(row => faults.Wipe || (faults.LosePieces && Is<SnapshotPiece>(row.Snapshot))
+                || (faults.LoseManifests && Is<SnapshotManifest>(row.Snapshot)));
 
         if (faults is { HangSaves: false, HangManifests: false })
         {
@@ -90,7 +91,8 @@ internal sealed class FaultySnapshotStore : SnapshotStore
         }
     }
 
-    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    protected override Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         if (_faults.FailLoads)
             return Task.FromException<SelectedSnapshot?>(new IOException("unreadable"));
@@ -121,7 +123,10 @@ internal sealed class FaultySnapshotStore : SnapshotStore
     }
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
-        DeleteAsync(metadata.PersistenceId, new SnapshotSelectionCriteria(metadata.SequenceNr, DateTime.MaxValue, metadata.SequenceNr), cancellationToken);
+        DeleteAsync(
+            metadata.PersistenceId,
+            new SnapshotSelectionCriteria(metadata.SequenceNr, DateTime.MaxValue, metadata.SequenceNr),
+            cancellationToken);
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
@@ -134,5 +139,6 @@ internal sealed class FaultySnapshotStore : SnapshotStore
     }
 
     private static bool Matches(SnapshotMetadata metadata, string persistenceId, SnapshotSelectionCriteria criteria) =>
-        metadata.PersistenceId == persistenceId && metadata.SequenceNr >= criteria.MinSequenceNr && metadata.SequenceNr <= criteria.MaxSequenceNr;
+        metadata.PersistenceId == persistenceId && metadata.SequenceNr >= criteria.MinSequenceNr
+            && metadata.SequenceNr <= criteria.MaxSequenceNr;
 }

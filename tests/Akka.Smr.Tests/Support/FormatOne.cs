@@ -61,7 +61,8 @@ internal static class FormatOne
 
     /// <summary>Returns the snapshots as a store would load them.</summary>
     public static IEnumerable<SelectedSnapshot> SnapshotsIn(ActorSystem system) =>
-        Snapshots.Select(s => new SelectedSnapshot(new SnapshotMetadata(s.Id, s.SequenceNr, DateTime.UnixEpoch), Read(system, s.Bytes, s.Manifest)));
+        Snapshots.Select(
+            s => new SelectedSnapshot(new SnapshotMetadata(s.Id, s.SequenceNr, DateTime.UnixEpoch), Read(system, s.Bytes, s.Manifest)));
 
     private static object Read(ActorSystem system, string bytes, string manifest) =>
         system.Serialization.Deserialize(Convert.FromBase64String(bytes), Serializer, manifest);

@@ -24,5 +24,6 @@ public sealed class OneWaySerializer(ExtendedActorSystem system) : Serializer(sy
 
     public override byte[] ToBinary(object obj) => [((OneWay)obj).IsEmpty ? (byte)0 : (byte)1];
 
-    public override object FromBinary(byte[] bytes, Type type) => bytes is [0] ? new OneWay(true) : throw new SerializationException("there is no way back");
+    public override object FromBinary(byte[] bytes, Type type) =>
+        bytes is [0] ? new OneWay(true) : throw new SerializationException("there is no way back");
 }

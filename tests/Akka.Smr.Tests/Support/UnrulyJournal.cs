@@ -24,13 +24,15 @@ internal sealed class UnrulyJournal : MemoryJournal
     /// <summary>Writes fail if the persistence id contains this text.</summary>
     public const string Fails = "fails";
 
-    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var writes = messages.ToList();
         return writes[0].PersistenceId switch
         {
             var id when id.Contains(Hangs, StringComparison.Ordinal) => new TaskCompletionSource<IImmutableList<Exception?>?>().Task,
-            var id when id.Contains(Fails, StringComparison.Ordinal) => Task.FromException<IImmutableList<Exception?>?>(new IOException("disk on fire")),
+            var id when id.Contains(Fails, StringComparison.Ordinal) =>
+                Task.FromException<IImmutableList<Exception?>?>(new IOException("disk on fire")),
             _ => base.WriteMessagesAsync(writes, cancellationToken)!,
         };
     }

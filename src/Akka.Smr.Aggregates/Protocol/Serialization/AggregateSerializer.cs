@@ -27,7 +27,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string AdaptedImportManifest = "h2";
     private const string EndedImportQuery = "i1";
 
-    private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>("Akka.Smr.Aggregates.serialization.conf");
+    private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>(
+        "Akka.Smr.Aggregates.serialization.conf");
 
     /// <inheritdoc />
     public override int Identifier => Id;
@@ -90,13 +91,15 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or Query or Timer or Effect or EffectResultManifest => Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
+                Command or Query or Timer or Effect or EffectResultManifest =>
+                    Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
-                _ => throw new SerializationException($"Unknown aggregate message manifest '{manifest}'. A newer version or another program may have written it."),
+                _ => throw new SerializationException(
+                    $"Unknown aggregate message manifest '{manifest}'. A newer version or another program may have written it."),
             };
         }
         catch (Exception failure) when (failure is not SerializationException)
@@ -118,5 +121,6 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         return envelope with { Payload = read.Payload };
     }
 
-    private static SerializationException Unknown(object message) => new($"{message?.GetType().ToString() ?? "null"} is not a message type of the aggregate serializer.");
+    private static SerializationException Unknown(object message) =>
+        new($"{message?.GetType().ToString() ?? "null"} is not a message type of the aggregate serializer.");
 }

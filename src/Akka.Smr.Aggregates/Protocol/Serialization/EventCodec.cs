@@ -97,7 +97,8 @@ internal static class EventCodec
     public static object Upcast(object @event)
     {
         while (@event is IFormerEvent former)
-            @event = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} was upgraded to null instead of a current event.");
+            @event = former.Today()
+                ?? throw new InvalidOperationException($"{former.GetType()} was upgraded to null instead of a current event.");
         return @event;
     }
 

@@ -95,7 +95,9 @@ internal static class ImportEventsCodec
                 @event = new EventGroup(parts);
         }
 
-        return @event is not null && utcTicks <= (ulong)DateTime.MaxValue.Ticks ? new ImportedEvent(@event, (long)utcTicks) : throw ProtoReader.Malformed("an imported event is missing or invalid");
+        return @event is not null && utcTicks <= (ulong)DateTime.MaxValue.Ticks
+            ? new ImportedEvent(@event, (long)utcTicks)
+            : throw ProtoReader.Malformed("an imported event is missing or invalid");
     }
 
     private static byte[] Encode(object part, Akka.Serialization.Serialization serialization) =>

@@ -30,7 +30,10 @@ internal static class PackedPlan
             writer.Write(node.HeardAt.Ticks);
         var head = (int)packed.Length;
         using (var deflated = new DeflateStream(packed, CompressionLevel.Optimal, leaveOpen: true))
-            JsonSerializer.Serialize(deflated, plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] }, PlanSerializer.JsonOptions);
+            JsonSerializer.Serialize(
+                deflated,
+                plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] },
+                PlanSerializer.JsonOptions);
 
         // The stamp is a hash and not the version, because two replicas may deflate one plan differently and both may be queried.
         var bytes = packed.ToArray();

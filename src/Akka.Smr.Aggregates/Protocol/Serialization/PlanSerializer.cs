@@ -58,14 +58,17 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
 
-    public static JsonSerializerOptions JsonOptions { get; } = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitEmptyProperties } } };
+    public static JsonSerializerOptions JsonOptions { get; } =
+        new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitEmptyProperties } } };
 
     /// <inheritdoc />
     public override int Identifier => 4111;
 
     /// <inheritdoc />
     public override string Manifest(object o) =>
-        o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw new SerializationException($"{o?.GetType().ToString() ?? "null"} is not a region message.");
+        o is not null && Manifests.TryGetValue(o.GetType(), out var manifest)
+            ? manifest
+            : throw new SerializationException($"{o?.GetType().ToString() ?? "null"} is not a region message.");
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, Types[Manifest(obj)], JsonOptions);
@@ -74,7 +77,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!Types.TryGetValue(manifest, out var type))
-            throw new SerializationException($"Unknown region message manifest '{manifest}'. A newer version or another program may have written it.");
+            throw new SerializationException(
+                $"Unknown region message manifest '{manifest}'. A newer version or another program may have written it.");
         try
         {
             return JsonSerializer.Deserialize(bytes, type, JsonOptions) ?? throw new SerializationException("A region message is null.");
@@ -87,7 +91,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
 
     private static void OmitEmptyProperties(JsonTypeInfo type)
     {
-        foreach (var member in type.Properties.Where(static member => member.AttributeProvider?.IsDefined(typeof(OmittedWhileEmptyAttribute), inherit: false) == true))
+        foreach (var member in type.Properties.Where(
+            static member => member.AttributeProvider?.IsDefined(typeof(OmittedWhileEmptyAttribute), inherit: false) == true))
             member.ShouldSerialize = static (_, value) => value is not (null or 0 or false or ICollection { Count: 0 });
     }
 }

@@ -38,7 +38,8 @@ internal sealed class CacheManager : UntypedActor
     public static Props Props(StoreClient store, NodeTime time, CacheLimits limits, Func<SessionOptions, Task<Session>> open) =>
         Actor.Props.Create(() => new CacheManager(store, time, limits, open));
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -95,7 +96,8 @@ internal sealed class CacheManager : UntypedActor
         if (_session is { IsAlive: true } session)
         {
             range.IsAcquiring = true;
-            _store.Execute<RangeResponse>(new TakeCache { Session = session.Id, Span = span }, Self, new Acquisition(range, range.Recalls, session));
+            _store.Execute<RangeResponse>(
+                new TakeCache { Session = session.Id, Span = span }, Self, new Acquisition(range, range.Recalls, session));
         }
         else if (!_isOpening)
         {

@@ -22,7 +22,8 @@ public sealed class KeyCache
     private CachedKeys? _held;
     private long _readAt;
 
-    internal KeyCache(KeyRange keys, KeyStore store, NodeTime time, IActorRef manager) => (Keys, _store, _time, _manager) = (keys, store, time, manager);
+    internal KeyCache(KeyRange keys, KeyStore store, NodeTime time, IActorRef manager) =>
+        (Keys, _store, _time, _manager) = (keys, store, time, manager);
 
     /// <summary>The range of keys that this cache covers.</summary>
     public KeyRange Keys { get; }
@@ -47,13 +48,17 @@ public sealed class KeyCache
         ArgumentNullException.ThrowIfNull(key);
         if (Keys.IsPrefix ? !key.StartsWith(Keys.Key, StringComparison.Ordinal) : key != Keys.Key)
             throw new ArgumentException($"\"{key}\" is outside the key range of this cache.", nameof(key));
-        return Read() is { } held ? new ValueTask<KeyEntry?>(held.Find(key)) : new ValueTask<KeyEntry?>(_store.Get(key, cancellationToken: cancellationToken));
+        return Read() is { } held
+            ? new ValueTask<KeyEntry?>(held.Find(key))
+            : new ValueTask<KeyEntry?>(_store.Get(key, cancellationToken: cancellationToken));
     }
 
     /// <summary>Reads all keys at one revision. Reflects all writes that were acknowledged to any client before the call.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public ValueTask<KeyList> List(CancellationToken cancellationToken = default) =>
-        Read() is { } held ? new ValueTask<KeyList>(held.All) : new ValueTask<KeyList>(_store.List(Keys, cancellationToken: cancellationToken));
+        Read() is { } held
+            ? new ValueTask<KeyList>(held.All)
+            : new ValueTask<KeyList>(_store.List(Keys, cancellationToken: cancellationToken));
 
     /// <summary>Serves subsequent reads from memory.</summary>
     internal void Hold(CachedKeys keys) => Volatile.Write(ref _held, keys);

@@ -19,7 +19,9 @@ internal sealed class DurationWindow(TimeProvider time)
 
     public void Add(double seconds)
     {
-        var bucket = seconds <= MinSeconds ? 0 : Math.Min(Buckets - 1, (int)Math.Round(Math.Log2(seconds / MinSeconds) * BucketsPerDoubling));
+        var bucket = seconds <= MinSeconds
+            ? 0
+            : Math.Min(Buckets - 1, (int)Math.Round(Math.Log2(seconds / MinSeconds) * BucketsPerDoubling));
         lock (_lock)
             _counts[CurrentSlot(), bucket]++;
     }

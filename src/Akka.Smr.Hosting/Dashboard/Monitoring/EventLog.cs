@@ -43,14 +43,22 @@ internal sealed class EventLog(TimeProvider time)
     private static (string Weight, string Text) Describe(SmrEvent smrEvent) => smrEvent switch
     {
         SmrRoleChanged { Leader: { } leader } role => ("good", $"{leader} leads in term {role.Term}."),
-        SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role => ("plain", $"There is no leader. This node is campaigning after term {role.Term}."),
+        SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role =>
+            ("plain", $"There is no leader. This node is campaigning after term {role.Term}."),
         SmrRoleChanged role => ("plain", $"No leader is known in term {role.Term}."),
         SmrReplicaFaulted fault => ("bad", fault.Detail),
         SmrReplicaRecovered => ("good", "This node's replica has recovered."),
-        SmrSnapshotTaken taken => ("plain", string.Create(null, $"A snapshot covers the log up to {taken.Index:N0}, in {(taken.Bytes < 100_000 ? $"{taken.Bytes:N0} bytes" : $"{taken.Bytes / 1e6:N1} MB")}.")),
+        SmrSnapshotTaken taken =>
+            ("plain", string.Create(
+                null,
+                $"A snapshot covers the log up to {taken.Index:N0}, in "
+                + $"{(taken.Bytes < 100_000 ? $"{taken.Bytes:N0} bytes" : $"{taken.Bytes / 1e6:N1} MB")}.")),
         SmrSnapshotFailed failed => ("bad", $"The snapshot failed: {failed.Reason}"),
-        SmrMembershipChanged change => ("plain", $"Members: {string.Join(", ", change.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(Describe))}."),
-        SmrDiverged diverged => ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
+        SmrMembershipChanged change =>
+            ("plain",
+                $"Members: {string.Join(", ", change.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(Describe))}."),
+        SmrDiverged diverged =>
+            ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
         _ => ("plain", smrEvent.ToString()),
     };
 

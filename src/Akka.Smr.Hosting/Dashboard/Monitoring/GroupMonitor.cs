@@ -18,7 +18,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     {
         await _local.Poll().ConfigureAwait(false);
         var status = _local.IsResponding ? _local.LastStatus : null;
-        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
+        return new GroupSummary(
+            group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
     }
 
     /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
@@ -26,10 +27,13 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     {
         if (_mostCurrent is null)
             await _local.Poll().ConfigureAwait(false);
-        await Task.WhenAll((_mostCurrent ?? _local.LastStatus)?.Members.Select(member => PollerOf(member).Poll()).Append(_local.Poll()) ?? []).ConfigureAwait(false);
+        await Task.WhenAll((_mostCurrent ?? _local.LastStatus)?.Members.Select(member => PollerOf(member).Poll()).Append(_local.Poll())
+            ?? []).ConfigureAwait(false);
 
-        var reported = _members.Values.Append(_local).Select(each => (Status: each.LastStatus, each.IsResponding)).Where(each => each.Status is not null).ToArray();
-        var mostCurrent = reported.OrderByDescending(each => each.IsResponding).ThenByDescending(each => each.Status!.Term).ThenByDescending(each => each.Status!.Role == "Leader")
+        var reported = _members.Values.Append(_local).Select(each => (Status: each.LastStatus, each.IsResponding))
+            .Where(each => each.Status is not null).ToArray();
+        var mostCurrent = reported.OrderByDescending(each => each.IsResponding).ThenByDescending(each => each.Status!.Term)
+            .ThenByDescending(each => each.Status!.Role == "Leader")
             .ThenByDescending(each => each.Status!.LastLogIndex).FirstOrDefault().Status;
         _mostCurrent = mostCurrent is { Members.Count: > 0 } ? mostCurrent : _mostCurrent;
         var known = _mostCurrent ?? mostCurrent;
@@ -37,11 +41,13 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             _members.TryRemove(address, out _);
 
         var commit = reported.Select(each => each.Status!.CommitIndex).DefaultIfEmpty().Max();
-        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => Report(member, known, commit)).ToArray() ?? [];
+        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => Report(member, known, commit))
+            .ToArray() ?? [];
         return new GroupView(
             group.Name,
             group.Node,
-            reported.Where(each => each.IsResponding).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(status => status.Leader is not null)?.Leader,
+            reported.Where(each => each.IsResponding).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(
+                status => status.Leader is not null)?.Leader,
             reported.Select(each => each.Status!.Term).DefaultIfEmpty().Max(),
             commit,
             Quorum.MayFail(members),
@@ -53,13 +59,15 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     }
 
     private StatusPoller PollerOf(GroupMember member) =>
-        _members.GetOrAdd(member.Address, static (_, asked) => new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
+        _members.GetOrAdd(member.Address, static (_, asked) =>
+            new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
 
     private MemberReport Report(GroupMember member, GroupStatus known, long commit)
     {
         var asked = PollerOf(member);
         var reported = asked.LastStatus;
-        var intended = known.IntendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind ?? (known.IntendedMembers.Count > 0 ? "removed" : member.Kind);
+        var intended = known.IntendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind
+            ?? (known.IntendedMembers.Count > 0 ? "removed" : member.Kind);
         return new MemberReport(
             member.Name,
             NodeAddress.Shorten(member.Address),

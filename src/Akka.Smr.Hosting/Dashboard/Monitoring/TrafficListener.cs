@@ -27,12 +27,14 @@ internal sealed class TrafficListener : IDisposable
                 listener.EnableMeasurementEvents(instrument);
         };
         _listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) => RecordDuration(instrument.Name, seconds, tags));
-        _listener.SetMeasurementEventCallback<long>((_, index, tags, _) => Of(Tag(tags, "smr.group"), Tag(tags, "smr.node")).Committed(index));
+        _listener.SetMeasurementEventCallback<long>(
+            (_, index, tags, _) => Of(Tag(tags, "smr.group"), Tag(tags, "smr.node")).Committed(index));
         _listener.Start();
         _timer = time.CreateTimer(_ => _listener.RecordObservableInstruments(), null, Interval, Interval);
     }
 
-    public GroupStatistics Of(string group, string node) => _traffic.GetOrAdd((group, node), static (_, time) => new GroupStatistics(time), _time);
+    public GroupStatistics Of(string group, string node) =>
+        _traffic.GetOrAdd((group, node), static (_, time) => new GroupStatistics(time), _time);
 
     public void Dispose()
     {

@@ -23,7 +23,8 @@ internal static class BootstrapValidator
             $"a group can be bootstrapped with at most {Raft.Membership.Configuration.MaxVoters} members; more can be added as learners");
         var witnesses = settings.Members.Count(member => member.IsWitness);
         errors.Require(
-            settings.Bootstrap == BootstrapMode.Join || (witnesses <= settings.Raft.MaxWitnesses && (witnesses == 0 || witnesses < (settings.Members.Count / 2) + 1)),
+            settings.Bootstrap == BootstrapMode.Join
+                || (witnesses <= settings.Raft.MaxWitnesses && (witnesses == 0 || witnesses < (settings.Members.Count / 2) + 1)),
             "members", string.Join(", ", settings.Members.Where(member => member.IsWitness).Select(member => member.Name)),
             $"the number of witnesses must be at most raft.max-witnesses ({settings.Raft.MaxWitnesses}) and less than a quorum");
         if (settings.Bootstrap == BootstrapMode.New)
@@ -37,16 +38,19 @@ internal static class BootstrapValidator
     {
         errors.Require(
             settings.Members.Count > 0 || settings.BootstrapExpect > 0, "members", "[]",
-            "a group needs members: list them, as in [\"n1=akka.tcp://store@10.0.0.1:4051\"], or set bootstrap-expect, or bootstrap = join for a node that is to be added");
+            "a group needs members: list them, as in [\"n1=akka.tcp://store@10.0.0.1:4051\"], or set bootstrap-expect, or bootstrap = join "
+            + "for a node that is to be added");
         if (settings.Members.Count == 0)
             return;
 
         var listed = settings.Members.FirstOrDefault(member => member.Name == settings.NodeName);
         errors.Require(
             listed is not null, "members", string.Join(", ", settings.Members.Select(member => member.Name)),
-            $"this node, {settings.NodeName} at {own}, is not in the list: correct the list or akka.smr.node-name, or set bootstrap = join");
+            $"this node, {settings.NodeName} at {own}, is not in the list: correct the list or akka.smr.node-name, or set "
+            + $"bootstrap = join");
         errors.Require(
             listed is null || listed.Address == own, "members", listed?.Address,
-            $"this node, {settings.NodeName}, is at {own}: list exactly this address on all nodes, because Akka.Remote accepts no other address for this node");
+            $"this node, {settings.NodeName}, is at {own}: list exactly this address on all nodes, because Akka.Remote accepts no other "
+            + $"address for this node");
     }
 }

@@ -46,5 +46,6 @@ internal readonly record struct FrameBudget(long FrameBytes)
         (int)Math.Clamp(AvailableBytes - BytesPerEntry - SessionHeaderBytes - sessions.MaxNameBytes, 0, 1 << 30);
 
     /// <summary>Returns the size of a command in the log, including its session header.</summary>
-    public static int WithSession(int commandBytes, SessionOptions sessions) => (int)Math.Min(int.MaxValue, (long)commandBytes + SessionHeaderBytes + sessions.MaxNameBytes);
+    public static int WithSession(int commandBytes, SessionOptions sessions) =>
+        (int)Math.Min(int.MaxValue, (long)commandBytes + SessionHeaderBytes + sessions.MaxNameBytes);
 }

@@ -34,10 +34,12 @@ internal static class GroupSettingsValidator
     }
 
     private static bool IsName(string name) =>
-        name is { Length: > 0 and <= MaxNameLength } && char.IsAsciiLetterOrDigit(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+        name is { Length: > 0 and <= MaxNameLength } && char.IsAsciiLetterOrDigit(name[0])
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 
     public static bool IsMemberName(string name) =>
-        name.Length is > 0 and <= MaxMemberNameLength && !name.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c is '=' or '|' or '/' or '"');
+        name.Length is > 0 and <= MaxMemberNameLength
+            && !name.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c is '=' or '|' or '/' or '"');
 
     /// <summary>Throws a <see cref="ConfigurationException"/> that lists every invalid key.</summary>
     /// <param name="settings">The settings, with all node-dependent values filled in.</param>
@@ -55,7 +57,8 @@ internal static class GroupSettingsValidator
         CheckTimes(settings.Raft, errors);
         errors.Require(
             settings.Raft.MaxLogBytes >= 2 * settings.MaxCommandBytes, "raft.max-log-bytes", settings.Raft.MaxLogBytes,
-            $"it must be at least twice max-command-bytes, {settings.MaxCommandBytes}, so that a snapshot can always make room for a command");
+            $"it must be at least twice max-command-bytes, {settings.MaxCommandBytes}, so that a snapshot can always make room "
+            + $"for a command");
         if (settings.Lease is { } lease && ValidationError(lease, settings.Raft) is { } error)
             errors.Require(false, "lease.duration", lease.Duration, error);
         CheckSizes(settings.Raft, errors);
@@ -74,7 +77,9 @@ internal static class GroupSettingsValidator
         var min = lease.MaxDrift + (2 * raft.HeartbeatInterval);
         return lease.AreValid && lease.Duration >= min
             ? null
-            : $"a lease must exceed its max-drift, {ValidationErrors.Show(lease.MaxDrift)}, by at least twice raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, and be at most {ValidationErrors.Show(LeaseTerms.MaxDuration)}; the drift must not be negative";
+            : $"a lease must exceed its max-drift, {ValidationErrors.Show(lease.MaxDrift)}, by at least twice raft.heartbeat-interval, "
+                + $"{ValidationErrors.Show(raft.HeartbeatInterval)}, and be at most {ValidationErrors.Show(LeaseTerms.MaxDuration)}; the "
+                + $"drift must not be negative";
     }
 
     /// <summary>Returns the validation errors of session limits, with their keys, or null.</summary>
@@ -90,13 +95,18 @@ internal static class GroupSettingsValidator
         errors.Require(IsMemberName(settings.NodeName), "node-name", settings.NodeName, MemberNameRule);
         errors.Require(Enum.IsDefined(settings.Bootstrap), "bootstrap", settings.Bootstrap, "it must be new or join");
         errors.Require(Enum.IsDefined(settings.Read), "read", settings.Read, "it must be linearizable, lease or local");
-        errors.Require(settings.StorageName.Length == 0 || IsName(settings.StorageName), "storage-name", settings.StorageName, $"it must have {NameRule}");
+        errors.Require(
+            settings.StorageName.Length == 0 || IsName(settings.StorageName),
+            "storage-name",
+            settings.StorageName,
+            $"it must have {NameRule}");
         errors.Between("restore-at", settings.RestoreAt, 0, long.MaxValue);
         errors.Between("state-machine-version-limit", settings.StateMachineVersionLimit, 0, int.MaxValue);
         errors.Between("bootstrap-expect", settings.BootstrapExpect, 0, Raft.Membership.Configuration.MaxVoters);
         errors.Between("request-timeout", settings.RequestTimeout, Tick, TimeSpan.FromMinutes(10));
         errors.Require(
-            settings.RetryInterval >= Millisecond && settings.RetryInterval < settings.RequestTimeout, "retry-interval", settings.RetryInterval,
+            settings.RetryInterval >= Millisecond && settings.RetryInterval < settings.RequestTimeout, "retry-interval",
+            settings.RetryInterval,
             $"it must be at least 1 ms and below request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}");
         errors.Between("max-inflight-batches", settings.MaxInflightBatches, 1, 16);
         errors.Between("max-batch-requests", settings.MaxBatchRequests, 1, 65_536);
@@ -140,9 +150,11 @@ internal static class GroupSettingsValidator
         errors.Between("raft.sleep-after", raft.SleepAfter, TimeSpan.Zero, TimeSpan.FromDays(1));
         errors.Require(
             raft.ElectionTimeoutMin >= 3 * raft.HeartbeatInterval, "raft.election-timeout-min", raft.ElectionTimeoutMin,
-            $"it must be at least three times raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, so that one lost heartbeat does not cause an election");
+            $"it must be at least three times raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, so that one lost "
+            + $"heartbeat does not cause an election");
         errors.Require(
-            raft.ElectionTimeoutMax > raft.ElectionTimeoutMin && raft.ElectionTimeoutMax <= Minute, "raft.election-timeout-max", raft.ElectionTimeoutMax,
+            raft.ElectionTimeoutMax > raft.ElectionTimeoutMin && raft.ElectionTimeoutMax <= Minute, "raft.election-timeout-max",
+            raft.ElectionTimeoutMax,
             $"it must exceed raft.election-timeout-min, {ValidationErrors.Show(raft.ElectionTimeoutMin)}, and be at most 60 s");
         errors.Between("raft.priority-delay", raft.PriorityDelay, TimeSpan.Zero, Minute);
         errors.Between("raft.leadership-transfer-timeout", raft.LeadershipTransferTimeout, Tick, Minute);
@@ -189,7 +201,8 @@ internal static class GroupSettingsValidator
         errors.Between("journal-restart-interval", settings.JournalRestartInterval, Tick, TimeSpan.FromMinutes(10));
         errors.Between("fault-hint-jitter", settings.FaultHintJitter, TimeSpan.Zero, settings.Raft.ElectionTimeoutMin);
         errors.Require(
-            settings.DigestIntervalEntries is 0 or >= 100, "digest-interval-entries", settings.DigestIntervalEntries, "it must be 0 (disabled) or at least 100");
+            settings.DigestIntervalEntries is 0 or >= 100, "digest-interval-entries", settings.DigestIntervalEntries,
+            "it must be 0 (disabled) or at least 100");
         errors.Between("introduction-interval", settings.IntroductionInterval, Tick, Minute);
         errors.Between("encounter-interval", settings.EncounterInterval, Second, TimeSpan.FromHours(1));
         errors.Between("rollback-checkpoint-bytes", settings.RollbackCheckpointBytes, 0, GiB);

@@ -58,7 +58,8 @@ internal static class KnownKeys
             if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word))
                 throw new ConfigurationException($"{path} has the unit \"{word}\" in place of a key. {SettingsReader.NoBreakSpaceHint}");
             if (!keys.TryGetValue(key, out var reference))
-                throw new ConfigurationException($"{path}.{key} is not a known setting. {Suggest(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
+                throw new ConfigurationException(
+                    $"{path}.{key} is not a known setting. {Suggest(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
             if (reference.IsObject() && !OpenSections.Contains($"{path}.{key}"))
                 Check(value, reference, $"{path}.{key}");
         }

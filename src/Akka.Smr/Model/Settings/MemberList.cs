@@ -81,7 +81,9 @@ internal static partial class MemberList
             return entry with { Priority = priority };
         }
 
-        throw new ConfigurationException($"{key}: \"{word}\" is not allowed after the address of {entry.Name}. The valid options are witness and priority=0 to priority={Member.MaxPriority}.");
+        throw new ConfigurationException(
+            $"{key}: \"{word}\" is not allowed after the address of {entry.Name}. "
+            + $"The valid options are witness and priority=0 to priority={Member.MaxPriority}.");
     }
 
     /// <summary>Returns the default name of a node.</summary>

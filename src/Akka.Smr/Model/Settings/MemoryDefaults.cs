@@ -26,6 +26,9 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
         var totalBytes = settings.Raft.MaxLogBytes + settings.MaxPendingBytes + settings.Sessions.MaxReplyBytes;
         return totalBytes <= AvailableBytes / 2
             ? null
-            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = {settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) may take {totalBytes} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes available to .NET in this process. Give the process more memory, or lower these limits.";
+            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = "
+                + $"{settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) "
+                + $"may take {totalBytes} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes "
+                + $"available to .NET in this process. Give the process more memory, or lower these limits.";
     }
 }

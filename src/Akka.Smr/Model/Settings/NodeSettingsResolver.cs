@@ -15,7 +15,8 @@ internal static class NodeSettingsResolver
     public static GroupSettings Complete(ExtendedActorSystem system, GroupSettings requested, bool hostsReplica)
     {
         var own = system.Provider.DefaultAddress;
-        IReadOnlyList<MemberAddress> members = [.. requested.Members.Select(member => member with { Address = NodeAddress.Normalize(member.Address) })];
+        IReadOnlyList<MemberAddress> members =
+            [.. requested.Members.Select(member => member with { Address = NodeAddress.Normalize(member.Address) })];
         if (hostsReplica && members.Count == 0 && requested.BootstrapExpect == 0 && own.Host is null)
             members = [new MemberAddress(requested.NodeName.Length > 0 ? requested.NodeName : MemberList.NameOf(own), own.ToString())];
         if (requested.NodeName.Length > 0 && !members.Any(member => member.Name == requested.NodeName))

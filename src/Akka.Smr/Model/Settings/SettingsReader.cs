@@ -63,7 +63,8 @@ internal sealed class SettingsReader(Config section, string path)
         if (time < TimeSpan.FromMinutes(1) && RetentionKeys.Contains(key.Split('.')[^1]) && ValueText.LacksUnit(Text(key)))
         {
             throw new ConfigurationException(
-                $"{path}.{key} = {Written(key)} has no unit, so it means {ValidationErrors.Show(time)}, and data is deleted after that time. " +
+                $"{path}.{key} = {Written(key)} has no unit, so it means {ValidationErrors.Show(time)}, and data is deleted after "
+                + $"that time. " +
                 $"Without a unit this key must be at least one minute. Add a unit, as in: {Text(key)} d. {NoBreakSpaceHint}");
         }
 

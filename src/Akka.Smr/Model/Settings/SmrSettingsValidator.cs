@@ -7,13 +7,16 @@ internal static class SmrSettingsValidator
     {
         var errors = new ValidationErrors("akka.smr");
         errors.Require(
-            settings.NodeName.Length == 0 || GroupSettingsValidator.IsMemberName(settings.NodeName), "node-name", settings.NodeName, GroupSettingsValidator.MemberNameRule);
+            settings.NodeName.Length == 0 || GroupSettingsValidator.IsMemberName(settings.NodeName), "node-name", settings.NodeName,
+            GroupSettingsValidator.MemberNameRule);
         errors.Between("hand-over-timeout", settings.HandOverTimeout, TimeSpan.Zero, TimeSpan.FromSeconds(60));
         errors.Between("form-cluster-after", settings.FormClusterAfter, TimeSpan.Zero, TimeSpan.FromHours(1));
         errors.Between("pulse-interval", settings.PulseInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10));
         errors.Require(
-            settings.PulseTimeout >= 3 * settings.PulseInterval && settings.PulseTimeout <= TimeSpan.FromMinutes(1), "pulse-timeout", settings.PulseTimeout,
-            $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that one lost reply does not count as a node failure, and at most 60 s");
+            settings.PulseTimeout >= 3 * settings.PulseInterval && settings.PulseTimeout <= TimeSpan.FromMinutes(1), "pulse-timeout",
+            settings.PulseTimeout,
+            $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that one lost reply does "
+            + $"not count as a node failure, and at most 60 s");
         errors.Throw();
     }
 }

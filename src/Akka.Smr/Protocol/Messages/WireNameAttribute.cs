@@ -18,5 +18,6 @@ internal sealed class WireNameAttribute(Type type, string fullName) : Attribute
 
     /// <summary>Returns the fixed name of a type, or its own full name if it has none.</summary>
     public static string? Of(Type handled) =>
-        handled.Assembly.GetCustomAttributes<WireNameAttribute>().FirstOrDefault(name => name.Type == handled)?.FullName ?? handled.FullName;
+        handled.Assembly.GetCustomAttributes<WireNameAttribute>().FirstOrDefault(name => name.Type == handled)?.FullName
+            ?? handled.FullName;
 }

@@ -23,7 +23,9 @@ internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, I
         {
             var entry = EntryCodec.TryRead(bytes[at..end], out var consumed);
             if (entry is null || entry.Index.Value != header.Snapshot.Id.Index.Value + entries.Count + 1)
-                throw new InvalidDataException($"Cannot read entry {header.Snapshot.Id.Index.Value + entries.Count + 1} of the backup. The backup may have been written by a newer version of Akka.Smr.");
+                throw new InvalidDataException(
+                    $"Cannot read entry {header.Snapshot.Id.Index.Value + entries.Count + 1} of the backup. "
+                    + $"The backup may have been written by a newer version of Akka.Smr.");
             entries.Add(entry);
             at += consumed;
         }

@@ -57,7 +57,11 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
             throw new InvalidDataException("The backup is corrupt: its last index is lower than the index of its snapshot.");
         if (last > MaxIndex)
             throw new InvalidDataException($"The backup is corrupt: its last index is {last}, and the limit is {MaxIndex}.");
-        return new BackupHeader(snapshot, new LogIndex(last), BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
+        return new BackupHeader(
+            snapshot,
+            new LogIndex(last),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
     }
 
     /// <summary>

@@ -66,6 +66,8 @@ internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMes
         // A store without the plugin's serializer has saved only the type name.
         if (body.IsEmpty)
             throw new CorruptBytesException("The record was stored without its content.");
-        return SnapshotDigest.Of(body.Span) == checksum ? new ProtoReader(body) : throw new CorruptBytesException("The checksum does not match.");
+        return SnapshotDigest.Of(body.Span) == checksum
+            ? new ProtoReader(body)
+            : throw new CorruptBytesException("The checksum does not match.");
     }
 }

@@ -17,7 +17,8 @@ internal sealed record FeedState
     public OpenChunk Open { get; init; } = new(1, 1, 0, 0, default);
 
     /// <summary>The named subscriptions, each with the last sequence number that it has passed.</summary>
-    public ImmutableSortedDictionary<string, long> Subscriptions { get; init; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
+    public ImmutableSortedDictionary<string, long> Subscriptions { get; init; } =
+        ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
     /// <summary>The total size of the full chunks, in bytes.</summary>
     public long ClosedBytes { get; init; }
@@ -62,7 +63,12 @@ internal sealed record FeedState
     /// </summary>
     public FeedState ResetAfterRestore() => IsUntouched
         ? this
-        : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.StartIndexAfter(Last) + 1, 0, 0, default) };
+        : this with
+        {
+            Closed = [],
+            ClosedBytes = 0,
+            Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.StartIndexAfter(Last) + 1, 0, 0, default)
+        };
 
     /// <summary>Returns the full chunk that contains an event; null if there is none.</summary>
     public FeedChunk? ChunkOf(long sequence)

@@ -94,6 +94,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         }
 
         var hardState = new HardState(new Term(term), vote);
-        return new StoredRecord(group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries));
+        return new StoredRecord(
+            group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries));
     }
 }

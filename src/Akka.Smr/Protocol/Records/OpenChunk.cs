@@ -43,7 +43,8 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
     }
 
     /// <summary>Returns the full chunk, ready to be stored.</summary>
-    public FilledChunk Close() => new(new FeedChunk(Number, First, Count, EndedAtTicks, Events.Length, SnapshotDigest.Of(Events.Span)), Events);
+    public FilledChunk Close() =>
+        new(new FeedChunk(Number, First, Count, EndedAtTicks, Events.Length, SnapshotDigest.Of(Events.Span)), Events);
 
     private OpenChunk(long number, long first, int count, long endedAtTicks, ReadOnlyMemory<byte> events, byte[] buffer)
         : this(number, first, count, endedAtTicks, events) => _buffer = buffer;

@@ -41,7 +41,11 @@ internal readonly record struct RestorePart(long Offset, long At, bool IsLast, R
         if (payload.Length < HeaderBytes || payload.Span[0] > Last)
             return false;
         var bytes = payload.Span;
-        part = new RestorePart(BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[9..]), bytes[0] == Last, payload[HeaderBytes..]);
+        part = new RestorePart(
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[9..]),
+            bytes[0] == Last,
+            payload[HeaderBytes..]);
         return part.Offset >= 0 && part.At >= 0;
     }
 }

@@ -12,4 +12,5 @@ namespace Akka.Smr.Protocol.Records;
 /// The term and vote as of this record. Every record has them, because any record may become the oldest one after trimming.
 /// </param>
 /// <param name="Record">The record itself.</param>
-internal sealed record StoredRecord(GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record);
+internal sealed record StoredRecord(
+    GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record);

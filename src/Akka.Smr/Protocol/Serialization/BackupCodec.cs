@@ -6,7 +6,8 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes the messages with which a client reads a backup from a replica.</summary>
 internal static class BackupCodec
 {
-    public static byte[] Write(ReadBackup request) => new Proto.ReadBackup { Place = UnsafeByteOperations.UnsafeWrap(request.Cursor) }.ToByteArray();
+    public static byte[] Write(ReadBackup request) =>
+        new Proto.ReadBackup { Place = UnsafeByteOperations.UnsafeWrap(request.Cursor) }.ToByteArray();
 
     public static ReadBackup ReadRequest(ReadOnlyMemory<byte> bytes) => new(Proto.ReadBackup.Parser.Read(bytes).Place.Memory);
 

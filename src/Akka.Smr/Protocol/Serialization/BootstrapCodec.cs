@@ -53,11 +53,17 @@ internal static class BootstrapCodec
     public static BootstrapCompleted ReadCompleted(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.BootstrapCompleted.Parser.Read(bytes);
-        return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("the initial configuration is missing"));
+        return new BootstrapCompleted(
+            message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("the initial configuration is missing"));
     }
 
     public static byte[] Write(GroupExists notification) =>
-        new Proto.GroupExists { GroupName = notification.GroupName, Group = notification.Group.ToProto(), Without = notification.RemovedAt.Value }.ToByteArray();
+        new Proto.GroupExists
+        {
+            GroupName = notification.GroupName,
+            Group = notification.Group.ToProto(),
+            Without = notification.RemovedAt.Value
+        }.ToByteArray();
 
     public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
     {

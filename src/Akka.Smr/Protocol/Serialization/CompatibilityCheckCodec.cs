@@ -33,9 +33,11 @@ internal static class CompatibilityCheckCodec
         return new CommandSupportResponse(message.Group.ToCore(), message.From.ToCore(), message.Number, message.Objection);
     }
 
-    public static byte[] Write(GetSupportedVersion request) => new Proto.GetSupportedVersion { Group = request.Group.ToProto() }.ToByteArray();
+    public static byte[] Write(GetSupportedVersion request) =>
+        new Proto.GetSupportedVersion { Group = request.Group.ToProto() }.ToByteArray();
 
-    public static GetSupportedVersion ReadGetSupportedVersion(ReadOnlyMemory<byte> bytes) => new(Proto.GetSupportedVersion.Parser.Read(bytes).Group.ToCore());
+    public static GetSupportedVersion ReadGetSupportedVersion(ReadOnlyMemory<byte> bytes) =>
+        new(Proto.GetSupportedVersion.Parser.Read(bytes).Group.ToCore());
 
     public static byte[] Write(SupportedVersionResponse answer) => new Proto.SupportedVersionResponse
     {

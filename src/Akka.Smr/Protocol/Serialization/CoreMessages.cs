@@ -41,7 +41,9 @@ internal static class CoreMessages
 
     /// <summary>Returns null, meaning that leases are disabled, if the field is absent.</summary>
     public static LeaseTerms? ToCore(this Proto.LeaseTerms? terms) =>
-        terms is null ? null : new LeaseTerms(TimeSpan.FromTicks(Count(terms.DurationTicks)), TimeSpan.FromTicks(Count(terms.MaxDriftTicks)));
+        terms is null
+            ? null
+            : new LeaseTerms(TimeSpan.FromTicks(Count(terms.DurationTicks)), TimeSpan.FromTicks(Count(terms.MaxDriftTicks)));
 
     public static Proto.SessionLimits ToProto(this SessionOptions limits) => new()
     {

@@ -192,7 +192,9 @@ internal static class EnvelopeCodec
             BodyField.AppendEntries => new AppendEntries(first, position, Index(third), entries),
             BodyField.AppendResponse => new AppendResponse(first, second != 0, Index(third), position),
             BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth) { Sleep = fifth != 0, MayWait = sixth != 0 },
-            BodyField.HeartbeatResponse => new HeartbeatResponse(first, second, Index(third), fourth, SmallNumber(fifth)) { MaySleep = sixth != 0, MayWait = seventh != 0 },
+            BodyField.HeartbeatResponse => new HeartbeatResponse(
+                first, second, Index(third), fourth, SmallNumber(fifth))
+            { MaySleep = sixth != 0, MayWait = seventh != 0 },
             BodyField.PreVote => new PreVote(position),
             BodyField.PreVoteResponse => new PreVoteResponse(first != 0),
             BodyField.RequestVote => new RequestVote(position, second != 0),
@@ -207,7 +209,8 @@ internal static class EnvelopeCodec
 
     private static LogIndex Index(long value) => value >= 0 ? new LogIndex(value) : throw ProtoReader.Malformed("an index is negative");
 
-    private static int SmallNumber(long value) => value is >= 0 and <= int.MaxValue ? (int)value : throw ProtoReader.Malformed("a version is out of range");
+    private static int SmallNumber(long value) =>
+        value is >= 0 and <= int.MaxValue ? (int)value : throw ProtoReader.Malformed("a version is out of range");
 
     /// <summary>The field numbers of the bodies, as in <c>frequent.proto</c>.</summary>
     private static class BodyField

@@ -51,12 +51,18 @@ internal static class FeedCodec
             Closed = closed,
             ClosedBytes = closed.Sum(static chunk => (long)chunk.Length),
             Open = new OpenChunk(open.Number, open.First, open.Count, open.EndedAtTicks, events),
-            Subscriptions = FeedState.Empty.Subscriptions.AddRange(message.Subscriptions.Select(static subscription => KeyValuePair.Create(subscription.Name, subscription.Passed))),
+            Subscriptions = FeedState.Empty.Subscriptions.AddRange(
+                message.Subscriptions.Select(static subscription => KeyValuePair.Create(subscription.Name, subscription.Passed))),
         };
     }
 
     public static byte[] Write(FeedCommand command) =>
-        new Proto.FeedCommand { Action = (byte)command.Action, Subscription = command.Subscription, Sequence = command.Sequence }.ToByteArray();
+        new Proto.FeedCommand
+        {
+            Action = (byte)command.Action,
+            Subscription = command.Subscription,
+            Sequence = command.Sequence
+        }.ToByteArray();
 
     public static FeedCommand ReadCommand(ReadOnlyMemory<byte> bytes)
     {
@@ -100,7 +106,8 @@ internal static class FeedCodec
         return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory);
     }
 
-    public static byte[] Write(AwaitIndex request) => new Proto.AwaitIndex { Id = request.Id, After = request.After, WaitTicks = request.Wait.Ticks }.ToByteArray();
+    public static byte[] Write(AwaitIndex request) =>
+        new Proto.AwaitIndex { Id = request.Id, After = request.After, WaitTicks = request.Wait.Ticks }.ToByteArray();
 
     public static AwaitIndex ReadAwaitIndex(ReadOnlyMemory<byte> bytes)
     {
@@ -127,5 +134,6 @@ internal static class FeedCodec
     };
 
     private static FeedChunk ToCore(Proto.FeedChunk chunk) => new(
-        chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MaxBytes), chunk.Digest);
+        chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MaxBytes),
+        chunk.Digest);
 }

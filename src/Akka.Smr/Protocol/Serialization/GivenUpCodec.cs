@@ -5,9 +5,9 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// Encodes an <see cref="EffectGivenUp"/> without serializing its message again. The format is <see cref="FormatByte"/>, the length of the reason
-/// (uint16, little-endian), the reason (UTF-8), and the effect's original <see cref="UserPayload"/>. The log entry omits that payload,
-/// which every replica has in its scheduled work. So the entry fits in a command however large the effect is, and the message is
+/// Encodes an <see cref="EffectGivenUp"/> without serializing its message again. The format is <see cref="FormatByte"/>, the length of the
+/// reason (uint16, little-endian), the reason (UTF-8), and the effect's original <see cref="UserPayload"/>. The log entry omits that
+/// payload, which every replica has in its scheduled work. So the entry fits in a command however large the effect is, and the message is
 /// deserialized by its own serializer.
 /// </summary>
 internal static class GivenUpCodec

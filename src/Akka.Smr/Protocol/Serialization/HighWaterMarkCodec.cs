@@ -7,7 +7,10 @@ namespace Akka.Smr.Protocol.Serialization;
 internal static class HighWaterMarkCodec
 {
     public static byte[] Write(MarkList list) =>
-        new Proto.MarkList { Marks = { list.Marks.Select(static mark => new Proto.ListedMark { Id = mark.Id, Number = (ulong)mark.Number }) } }.ToByteArray();
+        new Proto.MarkList
+        {
+            Marks = { list.Marks.Select(static mark => new Proto.ListedMark { Id = mark.Id, Number = (ulong)mark.Number }) }
+        }.ToByteArray();
 
     public static MarkList Read(ReadOnlyMemory<byte> bytes) =>
         new([.. Proto.MarkList.Parser.Read(bytes).Marks.Select(static mark => new ListedMark(mark.Id, ProtoMessages.Count(mark.Number)))]);

@@ -8,7 +8,11 @@ internal static class LivenessCodec
 {
     public static byte[] Write(HeartbeatBatch beats) => new Proto.HeartbeatBatch
     {
-        All = { beats.All.Select(beat => new Proto.Beat { Group = beat.Group, Message = UnsafeByteOperations.UnsafeWrap(EnvelopeCodec.Write(beat.Message)) }) },
+        All =
+        {
+            beats.All.Select(
+                beat => new Proto.Beat { Group = beat.Group, Message = UnsafeByteOperations.UnsafeWrap(EnvelopeCodec.Write(beat.Message)) })
+        },
     }.ToByteArray();
 
     public static HeartbeatBatch ReadHeartbeats(ReadOnlyMemory<byte> bytes) =>
@@ -26,7 +30,8 @@ internal static class LivenessCodec
         return new LivenessProbe(message.List, [.. message.Groups.Select(groupTerm => new GroupTerm(groupTerm.Group, groupTerm.Term))]);
     }
 
-    public static byte[] Write(LivenessProbeResponse answer) => new Proto.LivenessProbeResponse { List = answer.ListId, Gone = { answer.Gone } }.ToByteArray();
+    public static byte[] Write(LivenessProbeResponse answer) =>
+        new Proto.LivenessProbeResponse { List = answer.ListId, Gone = { answer.Gone } }.ToByteArray();
 
     public static LivenessProbeResponse ReadProbeResponse(ReadOnlyMemory<byte> bytes)
     {

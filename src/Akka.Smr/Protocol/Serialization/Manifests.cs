@@ -3,8 +3,8 @@ using Akka.Smr.Serialization;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// The manifests of stored records, which both <see cref="StorageEnvelope"/> and <see cref="SmrSerializer"/> use. The serializer's table holds
-/// all other manifests and states the rules for new ones.
+/// The manifests of stored records, which both <see cref="StorageEnvelope"/> and <see cref="SmrSerializer"/> use. The serializer's table
+/// holds all other manifests and states the rules for new ones.
 /// </summary>
 internal static class Manifests
 {

@@ -9,7 +9,8 @@ internal static class MessageBatchCodec
     private const int OverheadBytes = 48;
 
     /// <summary>Returns an upper bound on the encoded size. Actor names and manifests are ASCII.</summary>
-    public static int MaxBytesOf(in BatchedMessage item) => OverheadBytes + item.To.Name.Length + item.From.Name.Length + item.Manifest.Length + item.Message.Length;
+    public static int MaxBytesOf(in BatchedMessage item) =>
+        OverheadBytes + item.To.Name.Length + item.From.Name.Length + item.Manifest.Length + item.Message.Length;
 
     public static byte[] Write(MessageBatch batch)
     {

@@ -140,7 +140,8 @@ internal static class RequestCodec
     // An absent field means the first format. A format from a newer version maps to the newest format that this version writes.
     public static uint NumberOf(PayloadFormatVersion format) => format == PayloadFormatVersion.First ? 0U : (byte)format;
 
-    public static PayloadFormatVersion FormatOf(int number) => number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
+    public static PayloadFormatVersion FormatOf(int number) =>
+        number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
     private static int SizeOf(IReadOnlyList<Request> requests)
     {

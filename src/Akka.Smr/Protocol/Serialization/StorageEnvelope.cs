@@ -70,19 +70,23 @@ internal static class StorageEnvelope
         byte[] bytes => Read(bytes),
         ISmrMessage formatOne => formatOne,
         Tagged tagged => Read(tagged.Payload),
-        _ => throw new SerializationException($"The store returned a {stored.GetType()} instead of the stored bytes: its serializers or event adapters have transformed them."),
+        _ => throw new SerializationException(
+            $"The store returned a {stored.GetType()} instead of the stored bytes: its serializers or event adapters have "
+            + $"transformed them."),
     };
 
     /// <summary>Returns the error message for data that another version or configuration may be able to read.</summary>
     public static string Unreadable(string what, Exception reason) =>
-        $"{what} can't be read on this node, but shows no sign of corruption: {reason.Message} Keep it, and start this node with the version, the serializers and the event adapters that wrote it.";
+        $"{what} can't be read on this node, but shows no sign of corruption: {reason.Message} Keep it, and start this node with the "
+        + $"version, the serializers and the event adapters that wrote it.";
 
     private static ISmrMessage Read(byte[] bytes)
     {
         if (bytes.Length < Magic.Length + 2 || !bytes.AsSpan().StartsWith(Magic))
             throw new CorruptBytesException("The bytes do not start with an Akka.Smr header.");
         if (bytes[Magic.Length] > Format)
-            throw new SerializationException($"The record has format {bytes[Magic.Length]}, written by a newer version. This version reads formats up to {Format}.");
+            throw new SerializationException(
+                $"The record has format {bytes[Magic.Length]}, written by a newer version. This version reads formats up to {Format}.");
 
         var nameLength = bytes[Magic.Length + 1];
         var header = HeaderBytes(nameLength);

@@ -49,23 +49,28 @@ internal static class UserPayload
     /// false for entries that are not checked: version 1.0 writes the first format at any depth, and all replicas must agree.
     /// </summary>
     public static byte[] Encode(
-        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion format, bool limitDepth = true) =>
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion format,
+        bool limitDepth = true) =>
         message is null ? NullPayload : Encode(0, serialization, message, use, format, limitDepth);
 
     /// <summary>
-    /// Serializes a client's request after <paramref name="reservedBytes"/> unused bytes. Without type names no member can read the first format, so
-    /// the second is used from the start.
+    /// Serializes a client's request after <paramref name="reservedBytes"/> unused bytes. Without type names no member can read the first
+    /// format, so the second is used from the start.
     /// </summary>
     public static byte[] EncodeAfter(
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format)
     {
-        var readable = format == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadFormatVersion.Second : format;
+        var readable = format == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames
+            ? PayloadFormatVersion.Second
+            : format;
         return Encode(reservedBytes, serialization, message, use, readable, limitDepth: true);
     }
 
     /// <summary>Returns the format of a request, which is also the format of its reply.</summary>
     public static PayloadFormatVersion FormatOf(ReadOnlyMemory<byte> payload) =>
-        payload.Span is [OfJson or OfSerializerInSecondFormat or OfFeedCommand or GivenUpCodec.FormatByte, ..] ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
+        payload.Span is [OfJson or OfSerializerInSecondFormat or OfFeedCommand or GivenUpCodec.FormatByte, ..]
+            ? PayloadFormatVersion.Second
+            : PayloadFormatVersion.First;
 
     /// <summary>
     /// Returns the header that precedes the serializer's output: format byte, serializer id and manifest. Empty for an unknown format.
@@ -89,7 +94,8 @@ internal static class UserPayload
         if (head.Length == 1)
             return "A message without a serializer of its own";
         var manifest = Encoding.UTF8.GetString(head[HeaderBytes..]);
-        return $"A message of serializer {BinaryPrimitives.ReadInt32LittleEndian(head[1..])}{(manifest.Length > 0 ? $" and manifest '{manifest}'" : "")}";
+        return $"A message of serializer "
+            + $"{BinaryPrimitives.ReadInt32LittleEndian(head[1..])}{(manifest.Length > 0 ? $" and manifest '{manifest}'" : "")}";
     }
 
     /// <summary>
@@ -124,7 +130,8 @@ internal static class UserPayload
     public static object? DecodeReply(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, Type? expected)
     {
         var reply = Decode(serialization, payload);
-        return reply is not null && expected?.IsInstanceOfType(reply) == false && payload.Span is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, .. var json]
+        return reply is not null && expected?.IsInstanceOfType(reply) == false
+            && payload.Span is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, .. var json]
             ? UserJson.ReadPlain(json, expected) ?? reply
             : reply;
     }
@@ -147,7 +154,8 @@ internal static class UserPayload
     }
 
     private static byte[] Encode(
-        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format, bool limitDepth) =>
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
+        bool limitDepth) =>
         message is FeedCommand command ? [.. new byte[reservedBytes], OfFeedCommand, .. FeedCodec.Write(command)]
 
             // Actor refs are written with this node's address, regardless of the calling thread and of whether their actors are alive.
@@ -157,7 +165,8 @@ internal static class UserPayload
                 static to => Write(to.reservedBytes, to.serialization, to.message, to.use, to.format, to.limitDepth));
 
     private static byte[] Write(
-        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format, bool limitDepth)
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
+        bool limitDepth)
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
@@ -170,7 +179,8 @@ internal static class UserPayload
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)
-            throw new ArgumentException($"The manifest of {message.GetType()} has {manifestBytes} bytes, and the limit is {ushort.MaxValue}.", nameof(message));
+            throw new ArgumentException(
+                $"The manifest of {message.GetType()} has {manifestBytes} bytes, and the limit is {ushort.MaxValue}.", nameof(message));
 
         var whole = new byte[reservedBytes + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(reservedBytes);

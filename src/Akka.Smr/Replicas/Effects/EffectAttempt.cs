@@ -51,13 +51,18 @@ internal sealed class EffectAttempt : UntypedActor
         switch (message)
         {
             case Status.Failure failure:
-                Finish(new AttemptFailed(_effectId, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
+                Finish(
+                    new AttemptFailed(_effectId, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
                 break;
             case Terminated:
                 Finish(new AttemptFailed(_effectId, _message.Attempt, _failure));
                 break;
             case ReceiveTimeout:
-                Finish(new AttemptFailed(_effectId, _message.Attempt, $"The effect's actor did not reply within {_timeout.TotalSeconds:0.#} s; see effects.attempt-timeout."));
+                Finish(
+                    new AttemptFailed(
+                        _effectId,
+                        _message.Attempt,
+                        $"The effect's actor did not reply within {_timeout.TotalSeconds:0.#} s; see effects.attempt-timeout."));
                 break;
             default:
                 Finish(new AttemptAnswered(_effectId, _message.Attempt, message));

@@ -42,7 +42,8 @@ internal sealed class EffectExecutor : UntypedActor
 
     public static Props Props(GroupSettings settings, Props worker) => Actor.Props.Create(() => new EffectExecutor(settings, worker));
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void PostStop() => _timers.CancelAll();
 
@@ -89,7 +90,9 @@ internal sealed class EffectExecutor : UntypedActor
     private void Add(IReadOnlyList<PendingEffect> effects)
     {
         foreach (var effect in effects)
-            _effects.TryAdd(effect.Id, new EffectExecution(effect, new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next)));
+            _effects.TryAdd(
+                effect.Id, new EffectExecution(
+                    effect, new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next)));
     }
 
     private void Remove(WorkId id)
@@ -141,7 +144,8 @@ internal sealed class EffectExecutor : UntypedActor
 
         _running++;
         var effectCall = new EffectCall(call.Message!, IdempotencyKeys.Of(_keyPrefix, call.Pending.Id), call.Attempts);
-        call.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(_worker, effectCall, call.Pending.Id, _settings.Effects.AttemptTimeout));
+        call.Worker = Context.ActorOnSameDispatcher(
+            EffectAttempt.Props(_worker, effectCall, call.Pending.Id, _settings.Effects.AttemptTimeout));
     }
 
     private void OnAttemptEnded(EffectExecution effect)
@@ -169,14 +173,18 @@ internal sealed class EffectExecutor : UntypedActor
         }
 
         if (command.Length > MaxResultBytes)
-            OnAttemptFailed(call, $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MaxResultBytes}; see max-command-bytes.");
+            OnAttemptFailed(
+                call,
+                $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MaxResultBytes}; see "
+                + $"max-command-bytes.");
         else
             Propose(call, command);
     }
 
     private static Type TypeOf(object answer) => ((answer as ICommandEnvelope)?.Message ?? answer).GetType();
 
-    private static byte[] Encode(object? message) => UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+    private static byte[] Encode(object? message) =>
+        UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
     private void OnAttemptFailed(EffectExecution call, string reason)
     {
@@ -228,7 +236,8 @@ internal sealed class EffectExecutor : UntypedActor
     {
         (effect.Answer, effect.Proposal) = (answer, ++_lastProposal);
         _proposed.Add(effect.Proposal, effect);
-        _replica.Tell(new CommandBatch([new Request(effect.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(effect.Pending.Id, answer))]), Self);
+        _replica.Tell(
+            new CommandBatch([new Request(effect.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(effect.Pending.Id, answer))]), Self);
     }
 
     /// <summary>
@@ -243,7 +252,8 @@ internal sealed class EffectExecutor : UntypedActor
             case ReplyKind.Done or ReplyKind.ReplyTooLarge:
                 break;
             case ReplyKind.Failed:
-                _log.Warning("Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Pending.Id, Text(reply));
+                _log.Warning(
+                    "Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Pending.Id, Text(reply));
                 break;
             case ReplyKind.Invalid when !call.IsGivenUp:
                 OnAttemptFailed(call, $"The effect's reply was rejected. {Text(reply)}");

@@ -11,7 +11,12 @@ namespace Akka.Smr.Replicas.Feeds;
 /// Fetches a missing chunk from any other replica that has it, using the ordinary read protocol. It accepts the data only if it matches the
 /// chunk's digest in the feed's state.
 /// </summary>
-internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, ActorTimers timers, Action<FilledChunk> onFetched, Action<FeedChunk> onUnavailable)
+internal sealed class ChunkFetcher(
+    GroupSettings settings,
+    IUntypedActorContext context,
+    ActorTimers timers,
+    Action<FilledChunk> onFetched,
+    Action<FeedChunk> onUnavailable)
 {
     // Other replicas may still be starting, or may be fetching the chunk themselves.
     private const int RoundsBeforeWarning = 5;
@@ -50,7 +55,8 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     {
         if (_wanted is not { } wanted || page.Id != _requestId)
             return;
-        if (page.Kind != EventsAnswer.Events || page.Events.IsEmpty || page.First != _next || _events.WrittenCount + page.Events.Length > wanted.Length)
+        if (page.Kind != EventsAnswer.Events || page.Events.IsEmpty || page.First != _next
+            || _events.WrittenCount + page.Events.Length > wanted.Length)
         {
             AskNext();
             return;

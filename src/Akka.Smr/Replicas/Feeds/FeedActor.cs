@@ -62,7 +62,8 @@ internal sealed class FeedActor : UntypedActor
 
     protected override void PostStop() => _timers.CancelAll();
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -210,7 +211,9 @@ internal sealed class FeedActor : UntypedActor
     }
 
     private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events) =>
-        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, EventsAnswer.Events, next, EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes)), _replica);
+        reader.ReplyTo.Tell(
+            new EventsPage(reader.Request.Id, EventsAnswer.Events, next,
+                EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes)), _replica);
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
         reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default), _replica);
@@ -255,7 +258,8 @@ internal sealed class FeedActor : UntypedActor
         {
             _highestWarned = chunk.Number;
             _log.Warning(
-                "Group {0}: the events from {1} to {2} are missing on this node, and no reachable member has them so far. Readers of these events have to wait.",
+                "Group {0}: the events from {1} to {2} are missing on this node, and no reachable member has them so far. "
+                + "Readers of these events have to wait.",
                 _settings.Name, chunk.First, chunk.Last);
         }
 

@@ -15,11 +15,14 @@ internal static class FeedRetention
         foreach (var chunk in state.Closed)
         {
             var isOld = options.MaxAge > TimeSpan.Zero && nowTicks - chunk.EndedAtTicks >= options.MaxAge.Ticks;
-            var isDue = isOld || (options.MaxEvents > 0 && state.Last - chunk.Last >= options.MaxEvents) || (options.TrimPassed && slowest < long.MaxValue);
+            var isDue = isOld || (options.MaxEvents > 0 && state.Last - chunk.Last >= options.MaxEvents)
+                || (options.TrimPassed && slowest < long.MaxValue);
             if (bytes <= maxBytes && !(isDue && chunk.Last <= slowest))
             {
                 // A chunk that a subscription holds back is checked again when that subscription advances.
-                return (upTo, isOld || options.MaxAge == TimeSpan.Zero ? TimeSpan.MaxValue : new TimeSpan(chunk.EndedAtTicks + options.MaxAge.Ticks - nowTicks));
+                return (upTo, isOld || options.MaxAge == TimeSpan.Zero
+                    ? TimeSpan.MaxValue
+                    : new TimeSpan(chunk.EndedAtTicks + options.MaxAge.Ticks - nowTicks));
             }
 
             upTo = chunk.Last;

@@ -39,7 +39,9 @@ internal sealed class HistoricalQueryHandler(
         if (answer.Outcome is { } outcome)
             _host.Replies.Add(_requester, outcome);
         else
-            _host.Replies.Add(_requester.Proxy, new Reply(_requester.Request, ReplyKind.PastUnreadable, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(answer.Fault)));
+            _host.Replies.Add(
+                _requester.Proxy, new Reply(
+                    _requester.Request, ReplyKind.PastUnreadable, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(answer.Fault)));
         incarnation.SendAnswers();
     }
 
@@ -73,7 +75,9 @@ internal sealed class HistoricalQueryHandler(
     private void RequestRetry(Waiter requester)
     {
         queries.Refresh();
-        _host.Replies.Add(requester.Proxy, new Reply(requester.Request, ReplyKind.TooOld, new EntryId(incarnation.Core.AppliedIndex, Term.Zero), RefusalReason.None, default));
+        _host.Replies.Add(
+            requester.Proxy, new Reply(
+                requester.Request, ReplyKind.TooOld, new EntryId(incarnation.Core.AppliedIndex, Term.Zero), RefusalReason.None, default));
     }
 
     private void Start(Waiter requester, LogIndex index, ReadOnlyMemory<byte> query)
@@ -83,13 +87,16 @@ internal sealed class HistoricalQueryHandler(
         if (kept.Before(index) is not { } snapshot)
         {
             var first = kept.First ?? LogIndex.Zero;
-            _host.Replies.Add(requester.Proxy, new Reply(requester.Request, ReplyKind.PastGone, new EntryId(first, Term.Zero), RefusalReason.None, default));
+            _host.Replies.Add(
+                requester.Proxy,
+                new Reply(requester.Request, ReplyKind.PastGone, new EntryId(first, Term.Zero), RefusalReason.None, default));
             return;
         }
 
         _requester = requester;
         var entries = incarnation.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
-        _copy = _host.Context.ActorOnSameDispatcher(HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, query));
+        _copy = _host.Context.ActorOnSameDispatcher(
+            HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, query));
 
         // Send a keep-alive, because the query may take a while.
         requester.Proxy.Tell(new ReplyBatch([], null, null, TimeSpan.Zero), _host.Me);

@@ -24,7 +24,13 @@ internal sealed class HistoricalStateMachine : UntypedActor
     private readonly IActorRef _replica = Context.Parent;
     private bool _isAnswered;
 
-    public HistoricalStateMachine(GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query)
+    public HistoricalStateMachine(
+        GroupSettings settings,
+        Props stateMachine,
+        SnapshotMeta snapshot,
+        IActorRef store,
+        ReadOnlyMemory<Entry> entries,
+        ReadOnlyMemory<byte> query)
     {
         // Digests are disabled, because the copy has no peers to compare them with.
         var machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
@@ -38,12 +44,14 @@ internal sealed class HistoricalStateMachine : UntypedActor
 
     /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
     public static Props Props(
-        GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query) =>
+        GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries,
+        ReadOnlyMemory<byte> query) =>
         Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, query));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {

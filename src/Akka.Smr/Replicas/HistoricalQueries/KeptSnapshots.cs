@@ -24,7 +24,8 @@ internal sealed class KeptSnapshots(GroupSettings settings, SnapshotMeta? newest
     /// <summary>Returns Raft options that retain enough log to rebuild every state in the configured history from a snapshot.</summary>
     public static RaftOptions OptionsFor(GroupSettings settings) => settings.PastEntries == 0 ? settings.Raft : settings.Raft with
     {
-        TrailingEntries = (int)Math.Min(int.MaxValue, Math.Max(settings.Raft.TrailingEntries, settings.PastEntries + settings.Raft.SnapshotAfterEntries)),
+        TrailingEntries = (int)Math.Min(
+            int.MaxValue, Math.Max(settings.Raft.TrailingEntries, settings.PastEntries + settings.Raft.SnapshotAfterEntries)),
         TrailingBytes = Math.Max(settings.Raft.TrailingBytes, settings.Raft.MaxLogBytes / 2),
     };
 

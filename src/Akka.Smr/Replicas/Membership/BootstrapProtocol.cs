@@ -41,7 +41,8 @@ internal sealed class BootstrapProtocol
 
     /// <summary>True if this replica may take part in a bootstrap.</summary>
     public bool MayBootstrap =>
-        _isStorageFree && _settings.Bootstrap == BootstrapMode.New && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
+        _isStorageFree && _settings.Bootstrap == BootstrapMode.New
+            && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
 
     /// <summary>The addresses to send the hello to.</summary>
     public IEnumerable<Address> Peers =>
@@ -102,9 +103,13 @@ internal sealed class BootstrapProtocol
             founding.Introduce(member.Self);
 
         if (founding.Configuration is { } configuration)
-            return _settings.RestoreFrom.Length == 0 ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration) : BootstrapFromBackup(newGuid, configuration);
+            return _settings.RestoreFrom.Length == 0
+                ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration)
+                : BootstrapFromBackup(newGuid, configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
-        BlockingReason = $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. Give all nodes the same list of members.";
+        BlockingReason =
+            $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "
+            + $"Give all nodes the same list of members.";
         return null;
     }
 
@@ -119,11 +124,18 @@ internal sealed class BootstrapProtocol
             var backup = BackupHeader.ReadFile(_settings.RestoreFrom);
             var start = new LogIndex(RestoreIndexGap.StartIndexAfter(backup.Last.Value));
             var group = new GroupId(newGuid(), backup.Snapshot.Group.Epoch + 1);
-            return SnapshotMeta.Founding(group, configuration) with { Id = new EntryId(start, Term.Zero), ConfigurationIndex = start, ClusterTimeTicks = backup.ClusterTimeTicks };
+            return SnapshotMeta.Founding(group, configuration) with
+            {
+                Id = new EntryId(start, Term.Zero),
+                ConfigurationIndex = start,
+                ClusterTimeTicks = backup.ClusterTimeTicks
+            };
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
         {
-            BlockingReason = $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message} Copy it to every member; see restore-from.";
+            BlockingReason =
+                $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message} Copy it to every member; see restore-from.";
             return null;
         }
     }

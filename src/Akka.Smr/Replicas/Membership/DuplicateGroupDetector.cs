@@ -76,7 +76,9 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
 
     /// <summary>Stops this replica. Only an operator can decide which of the two groups to keep.</summary>
     public void Stop(string? member, string? address, GroupId theirs, GroupId own) => stop(
-        $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to {own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
+        $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to "
+        + $"{own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. "
+        + $"Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
 
     private void ScheduleProbe()
     {

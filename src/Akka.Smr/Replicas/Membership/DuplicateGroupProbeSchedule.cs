@@ -19,7 +19,8 @@ internal sealed class DuplicateGroupProbeSchedule(TimeSpan initialInterval, Time
 
     /// <summary>Sets the nodes to probe. Nodes that are already known keep their schedule.</summary>
     public void SetNodes(IEnumerable<Address> addresses, TimeSpan now) =>
-        _nodes = [.. addresses.Take(MaxNodes).Select(address => Find(address) ?? new Node(address) { ProbeAt = now, Interval = initialInterval })];
+        _nodes = [.. addresses.Take(MaxNodes).Select(
+            address => Find(address) ?? new Node(address) { ProbeAt = now, Interval = initialInterval })];
 
     /// <summary>Returns the nodes that are due. Until a node replies, its interval doubles with each probe.</summary>
     public IReadOnlyList<Address> TakeDue(TimeSpan now)

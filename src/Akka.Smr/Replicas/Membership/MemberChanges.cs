@@ -78,12 +78,15 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         if (left <= TimeSpan.Zero)
         {
             _adding.Remove(name);
-            Refuse(adding.ReplyTo, $"No replica named {name} has answered at that address. Start its node and the group on it, or correct the address.");
+            Refuse(
+                adding.ReplyTo,
+                $"No replica named {name} has answered at that address. Start its node and the group on it, or correct the address.");
             return;
         }
 
         _host.Peers.RefAt(adding.Address).Tell(new GetIdentity(_host.Settings.Name), _host.Me);
-        _host.Timers.StartSingleTimer(adding, adding, left < _host.Settings.IntroductionInterval ? left : _host.Settings.IntroductionInterval);
+        _host.Timers.StartSingleTimer(
+            adding, adding, left < _host.Settings.IntroductionInterval ? left : _host.Settings.IntroductionInterval);
     }
 
     /// <summary>Handles a hello, which may come from a member that is being added.</summary>
@@ -116,13 +119,15 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     public void CorrectAddressesLater()
     {
         var correct = ReplicaSignals.CorrectAddresses.Instance;
-        if (!_host.Timers.IsTimerActive(correct) && incarnation.Core.Role == RoleKind.Leader && _host.Peers.MembersIfMoved(incarnation.Self) is not null)
+        if (!_host.Timers.IsTimerActive(correct) && incarnation.Core.Role == RoleKind.Leader
+            && _host.Peers.MembersIfMoved(incarnation.Self) is not null)
             _host.Timers.StartSingleTimer(correct, correct, 10 * _host.Settings.Raft.HeartbeatInterval);
     }
 
     public void CorrectAddresses()
     {
-        if (incarnation.Core is not { Role: RoleKind.Leader, Configuration: { } configuration } core || _host.Peers.MembersIfMoved(incarnation.Self) is not { } members)
+        if (incarnation.Core is not { Role: RoleKind.Leader, Configuration: { } configuration } core
+            || _host.Peers.MembersIfMoved(incarnation.Self) is not { } members)
             return;
 
         // A pending change has its own member entries. Correct them once it is active.
@@ -209,7 +214,8 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         {
             return hello.Self.IsWitness
                 ? $"{name} has started as a witness: add it as one, or remove \"witness\" from its entry in members."
-                : $"{name} has started as a full member: put \"witness\" after the address in its own entry in members, and start it with empty storage.";
+                : $"{name} has started as a full member: put \"witness\" after the address in its own entry in members, and start it with "
+                    + $"empty storage.";
         }
 
         if (incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion && hello.SupportedVersion < EntryCodec.CheckedVersion)
@@ -227,11 +233,13 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         if (limits.MaxNameBytes < active?.MaxNameBytes)
             return $"max-name-bytes can't fall below {active.MaxNameBytes}, because existing sessions may have names of that length.";
         return active is null && !(incarnation.Core.CommonVersion >= EntryCodec.SessionLimitsVersion)
-            ? "not all members have confirmed that they can read session limits. Upgrade members that run an earlier version, and start those that are down."
+            ? "not all members have confirmed that they can read session limits. "
+                + "Upgrade members that run an earlier version, and start those that are down."
             : null;
     }
 
     /// <summary>A node with another group's storage would ignore all messages of this group, and neither side would notice.</summary>
     private static string ForeignStorageError(string name, GroupId theirs, GroupId own) =>
-        $"The storage of {name} belongs to another group of this name, {theirs}, but this group is {own}. Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
+        $"The storage of {name} belongs to another group of this name, {theirs}, but this group is {own}. "
+        + $"Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
 }

@@ -16,10 +16,16 @@ namespace Akka.Smr.Replicas.Membership;
 /// of its removal. The remaining members therefore notify it when the removal is committed, and again whenever it requests a vote or, as a
 /// learner, sends a hello.
 /// </summary>
-internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupResult startup, DuplicateGroupDetector duplicateGroups, LeaderFailureDetector leaderFailureDetector)
+internal sealed class MembershipStatus(
+    IReplicaIncarnation incarnation,
+    StartupResult startup,
+    DuplicateGroupDetector duplicateGroups,
+    LeaderFailureDetector leaderFailureDetector)
 {
-    private const string UnknownStorageMessage = "The group exists and does not know this disk. Add the member, or add it again if its storage was lost.";
-    private const string RemovedMessage = "The group's configuration no longer includes this member: it was removed. Stop its node, or add the member again.";
+    private const string UnknownStorageMessage =
+        "The group exists and does not know this disk. Add the member, or add it again if its storage was lost.";
+    private const string RemovedMessage =
+        "The group's configuration no longer includes this member: it was removed. Stop its node, or add the member again.";
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Member> _removedMembers = [];
@@ -32,7 +38,9 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     /// <summary>The log index of the active configuration.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
-    private bool IsLearner => incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration) && configuration.Find(incarnation.Self) is { IsVoter: false };
+    private bool IsLearner =>
+        incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration)
+            && configuration.Find(incarnation.Self) is { IsVoter: false };
 
     public void OnConfigurationChanged(Raft.Membership.Configuration configuration, LogIndex since)
     {
@@ -59,7 +67,9 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
         if (incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration))
             return;
         var ownerDescription = startup.OwnerCheck.OwnerDescription;
-        Report(WasMember(startup.State) ? RemovedMessage : ownerDescription is null ? UnknownStorageMessage : $"{UnknownStorageMessage} {ownerDescription}");
+        Report(WasMember(startup.State)
+            ? RemovedMessage
+            : ownerDescription is null ? UnknownStorageMessage : $"{UnknownStorageMessage} {ownerDescription}");
     }
 
     /// <summary>
@@ -116,7 +126,9 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     }
 
     /// <summary>Creates this replica's hello.</summary>
-    public BootstrapHello CreateHello() => new(_host.Settings.Name, _host.MemberEntryOf(incarnation.Self) with { Kind = incarnation.Core.Kind }, MayBootstrap: false, incarnation.Core.Group);
+    public BootstrapHello CreateHello() =>
+        new(_host.Settings.Name, _host.MemberEntryOf(incarnation.Self) with { Kind = incarnation.Core.Kind }, MayBootstrap: false,
+            incarnation.Core.Group);
 
     /// <summary>
     /// A learner never requests votes. If it has no contact with a leader, it sends a hello instead, and members reply if it has been
@@ -124,7 +136,8 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     /// </summary>
     public void CheckLeaderContact()
     {
-        if (IsLearner && !incarnation.Core.IsAsleep && _host.Clock - leaderFailureDetector.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
+        if (IsLearner && !incarnation.Core.IsAsleep
+            && _host.Clock - leaderFailureDetector.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
         {
             foreach (var member in incarnation.Core.Configuration!.Members)
             {
@@ -149,7 +162,8 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     /// </summary>
     public void OnGroupExists(GroupExists exists)
     {
-        if (exists.RemovedAt <= ConfiguredAt || exists.Group != incarnation.Core.Group || incarnation.Core.Configuration is not { } configuration)
+        if (exists.RemovedAt <= ConfiguredAt || exists.Group != incarnation.Core.Group
+            || incarnation.Core.Configuration is not { } configuration)
             return;
         if (configuration.Find(_host.Peers.MemberAt(_host.Sender.Path.Address)) is null)
         {
@@ -170,10 +184,12 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     /// </summary>
     private bool WasMember(RecoveredState recovered) =>
         recovered.Snapshot?.Configuration.Find(incarnation.Self) is not null
-        || recovered.Entries.Any(entry => entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Find(incarnation.Self) is not null);
+        || recovered.Entries.Any(entry =>
+            entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Find(incarnation.Self) is not null);
 
     // An older configuration that is replayed on the way to the current one does not revoke a removal.
-    private bool IsMemberOf(Raft.Membership.Configuration configuration) => ConfiguredAt >= _removedAt && configuration.Find(incarnation.Self) is not null;
+    private bool IsMemberOf(Raft.Membership.Configuration configuration) =>
+        ConfiguredAt >= _removedAt && configuration.Find(incarnation.Self) is not null;
 
     /// <summary>On the leader, records the members that the next configuration removes.</summary>
     private void RecordRemovedMembers(Raft.Membership.Configuration next)
@@ -207,7 +223,8 @@ internal sealed class MembershipStatus(IReplicaIncarnation incarnation, StartupR
     /// <summary>Notifies a replica if the committed configuration excludes it, and returns true in that case.</summary>
     private bool NotifyIfRemoved(Identity member)
     {
-        if (incarnation.HasEnded || incarnation.Core.Configuration is not { } configuration || ConfiguredAt > incarnation.Core.CommitIndex || configuration.Find(member) is not null)
+        if (incarnation.HasEnded || incarnation.Core.Configuration is not { } configuration || ConfiguredAt > incarnation.Core.CommitIndex
+            || configuration.Find(member) is not null)
             return false;
         _host.Sender.Tell(new GroupExists(_host.Settings.Name, incarnation.Core.Group, ConfiguredAt), _host.Me);
         return true;

@@ -46,7 +46,12 @@ internal sealed class CommandAdmission
     /// <param name="Signature">The command's signature.</param>
     /// <param name="Objection">The reason why this replica cannot run it.</param>
     /// <param name="IsOutOfMemory">True if there was not enough memory to deserialize it.</param>
-    private readonly record struct Candidate(Proposal Proposal, object? Command = null, CommandSignature? Signature = null, string? Objection = null, bool IsOutOfMemory = false);
+    private readonly record struct Candidate(
+        Proposal Proposal,
+        object? Command = null,
+        CommandSignature? Signature = null,
+        string? Objection = null,
+        bool IsOutOfMemory = false);
 
     private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
@@ -231,7 +236,8 @@ internal sealed class CommandAdmission
         ? _supportTable.SignatureOf(envelope.Message.GetType(), envelope.Payload.Span)
         : _supportTable.SignatureOf(command.GetType(), body.Span);
 
-    private static bool IsCommand(EntryKind kind) => kind == EntryKind.Command || kind == EntryKind.SessionCommand || kind == EntryKind.EffectAnswer;
+    private static bool IsCommand(EntryKind kind) =>
+        kind == EntryKind.Command || kind == EntryKind.SessionCommand || kind == EntryKind.EffectAnswer;
 
     private static ReadOnlyMemory<byte>? BodyOf(in Proposal proposal) =>
         proposal.Kind == EntryKind.Command ? proposal.Payload

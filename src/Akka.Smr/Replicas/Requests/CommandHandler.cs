@@ -43,7 +43,11 @@ internal sealed class CommandHandler
         foreach (var request in batch.Requests)
         {
             if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
-                Admission.Add(new Proposal(_waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }), request.Kind, request.Payload));
+                Admission.Add(
+                    new Proposal(
+                        _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }),
+                        request.Kind,
+                        request.Payload));
             else
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
         }
@@ -72,7 +76,10 @@ internal sealed class CommandHandler
     public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
     {
         _replies.UpdateFormatVersion(entries.Span);
-        _machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
+        _machine.Tell(
+            new ApplyEntries(entries,
+                WantReplies: !waiters.IsEmpty)
+            { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
         Queries.OnEntriesDispatched(entries.Span[^1].Index);
     }
 
@@ -164,7 +171,9 @@ internal sealed class CommandHandler
     }
 
     private Activity? SpanOf(CommandBatch batch, long request) =>
-        batch.Spans?.GetValueOrDefault(request) is { } span ? SmrTracing.StartReplication(_host.Settings.Name, _host.Settings.NodeName, span) : null;
+        batch.Spans?.GetValueOrDefault(request) is { } span
+            ? SmrTracing.StartReplication(_host.Settings.Name, _host.Settings.NodeName, span)
+            : null;
 
     private static bool IsForUsers(EntryKind kind) =>
         kind == EntryKind.Command || kind == EntryKind.SessionCommand || kind == EntryKind.OpenSession || kind == EntryKind.CloseSession;

@@ -21,7 +21,13 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
     /// <summary>Sends all replies, in the order in which each proxy got its first one.</summary>
-    public void SendAll(IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, PayloadFormatVersion formatVersion = PayloadFormatVersion.First)
+    public void SendAll(
+        IActorRef self,
+        string? leader,
+        string? leaderName,
+        TimeSpan retryAfter,
+        string? fault,
+        PayloadFormatVersion formatVersion = PayloadFormatVersion.First)
     {
         var header = new BatchHeader(leader, leaderName, retryAfter, fault, formatVersion);
         for (var i = 0; i < _used; i++)
@@ -73,9 +79,11 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     }
 
     /// <summary>The fields that all batches of one send share.</summary>
-    private readonly record struct BatchHeader(string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion FormatVersion)
+    private readonly record struct BatchHeader(
+        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion FormatVersion)
     {
-        public ReplyBatch ToBatch(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, PayloadFormat = FormatVersion };
+        public ReplyBatch ToBatch(List<Reply> replies) =>
+            new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, PayloadFormat = FormatVersion };
     }
 
     private sealed class ProxyReplies

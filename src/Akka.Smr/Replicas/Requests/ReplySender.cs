@@ -36,7 +36,9 @@ internal sealed class ReplySender(ReplicaContext host)
         else if (payload.Length > host.Settings.MaxCommandBytes)
         {
             kind = ReplyKind.ReplyTooLarge;
-            payload = Encoding.UTF8.GetBytes($"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see max-command-bytes.");
+            payload = Encoding.UTF8.GetBytes(
+                $"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see "
+                + $"max-command-bytes.");
         }
 
         Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsUnsupportedByMember = isPremature });

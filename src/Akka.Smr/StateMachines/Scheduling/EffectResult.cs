@@ -27,7 +27,8 @@ internal readonly record struct EffectResult(WorkId EffectId, ReadOnlyMemory<byt
         if (payload.Length <= HeaderBytes)
             return false;
         var bytes = payload.Span;
-        var effectId = new WorkId(BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(long)..]));
+        var effectId = new WorkId(
+            BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(long)..]));
         result = new EffectResult(effectId, payload[HeaderBytes..]);
         return true;
     }

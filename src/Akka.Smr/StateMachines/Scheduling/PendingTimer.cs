@@ -6,7 +6,8 @@ namespace Akka.Smr.StateMachines.Scheduling;
 /// <param name="IntervalTicks">The period; zero for a timer that fires once.</param>
 /// <param name="Id">The timer's id, which orders timers that are due at the same time.</param>
 /// <param name="Command">The serialized command that it runs.</param>
-internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Id, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
+internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Id, ReadOnlyMemory<byte> Command)
+    : IComparable<PendingTimer>
 {
     public int CompareTo(PendingTimer? other) =>
         other is null ? 1 : DueTicks != other.DueTicks ? DueTicks.CompareTo(other.DueTicks) : Id.CompareTo(other.Id);

@@ -88,7 +88,8 @@ internal sealed partial class ScheduledWork
     public void SetSuspended(bool isSuspended) => (_isSuspended, _hasUpdate, _needsFullUpdate) = (isSuspended, true, true);
 
     /// <summary>Begins the first execution of a command.</summary>
-    public void Enter(Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
+    public void Enter(
+        Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
         (_phase, _formatVersion, _serialization, _checker) = (Phase.Command, formatVersion, serialization, checker);
         (_index, _nowTicks, _ordinal) = (entry.Index.Value, entry.ClusterTimeTicks, 0);
@@ -209,7 +210,9 @@ internal sealed partial class ScheduledWork
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
-            throw new InvalidOperationException($"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
+            throw new InvalidOperationException(
+                $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
+                + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!ShouldSkipChange("run as an effect"))
             AddEffect(Encode(message, "effect"));
     }
@@ -239,7 +242,14 @@ internal sealed partial class ScheduledWork
             return null;
         if (_needsFullUpdate || _isSuspended)
             return Describe();
-        var update = new ScheduledWorkChanged(_timers.FirstDue(MaxReportedDueTimes)) { Elapsed = _elapsed, Opened = [.. _opened], Closed = [.. _closed], Tells = [.. _tells] };
+        var update = new ScheduledWorkChanged(
+            _timers.FirstDue(MaxReportedDueTimes))
+        {
+            Elapsed = _elapsed,
+            Opened = [.. _opened],
+            Closed = [.. _closed],
+            Tells = [.. _tells]
+        };
         ClearUpdate();
         return update;
     }
@@ -306,7 +316,9 @@ internal sealed partial class ScheduledWork
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(message.GetType()) is not { IsQuery: false })
-            throw new InvalidOperationException($"Cannot start the timer: its message has no command handler. Declare Command<{message.GetType().Name}>(...) in the constructor.");
+            throw new InvalidOperationException(
+                $"Cannot start the timer: its message has no command handler. "
+                + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");
     }
 
     /// <summary>
@@ -316,7 +328,8 @@ internal sealed partial class ScheduledWork
     {
         Phase.Command => false,
         Phase.Replay => true,
-        Phase.Query => throw new InvalidOperationException($"Nothing can be {how} in a query, because a query is read-only and runs on only one replica. Use a command."),
+        Phase.Query => throw new InvalidOperationException(
+            $"Nothing can be {how} in a query, because a query is read-only and runs on only one replica. Use a command."),
         _ => throw OutsideOfHandlers(),
     };
 

@@ -32,7 +32,8 @@ internal static class ScheduledWorkCodec
         return FeedCodec.ReadState(ReadBytes(ref source));
     }
 
-    public static void Write(bool isSuspended, TimerQueue timers, IReadOnlyCollection<PendingEffect> effects, IBufferWriter<byte> destination)
+    public static void Write(
+        bool isSuspended, TimerQueue timers, IReadOnlyCollection<PendingEffect> effects, IBufferWriter<byte> destination)
     {
         destination.Write([Version, isSuspended ? (byte)1 : (byte)0]);
         Write(destination, timers.Count);
@@ -66,7 +67,9 @@ internal static class ScheduledWorkCodec
                 throw new InvalidDataException("The saved effects contain a duplicate id.");
         }
 
-        return rest.IsEmpty ? source.Span[1] == 1 : throw new InvalidDataException("The saved timers and effects are followed by unexpected bytes.");
+        return rest.IsEmpty
+            ? source.Span[1] == 1
+            : throw new InvalidDataException("The saved timers and effects are followed by unexpected bytes.");
     }
 
     public static void Write(IBufferWriter<byte> destination, PendingTimer timer)

@@ -12,8 +12,8 @@ internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>
     public Checkpoint MovedTo(LogIndex index) => new(index, parts);
 
     /// <summary>
-    /// Takes a checkpoint of the current state. Returns null if it exceeds <paramref name="maxBytes"/> bytes. A rollback will rely on it, so
-    /// each part is deserialized immediately; a failure throws <see cref="UnreadablePartException"/>.
+    /// Takes a checkpoint of the current state. Returns null if it exceeds <paramref name="maxBytes"/> bytes. A rollback will rely on it,
+    /// so each part is deserialized immediately; a failure throws <see cref="UnreadablePartException"/>.
     /// </summary>
     public static Checkpoint? Take(DeclaredSnapshot declared, StateCodec codec, LogIndex at, long maxBytes)
     {

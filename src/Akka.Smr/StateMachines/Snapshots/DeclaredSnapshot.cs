@@ -42,14 +42,17 @@ internal sealed class WholeSnapshot<T>(Func<T> take, Action<T> restore) : Declar
     public override void Restore(object? part)
     {
         if (++_restored > 1)
-            throw new InvalidDataException("The snapshot holds more than one object, but exactly one is expected. The state machine's Snapshot declaration may have changed.");
+            throw new InvalidDataException(
+                "The snapshot holds more than one object, but exactly one is expected. "
+                + "The state machine's Snapshot declaration may have changed.");
         restore(As<T>(part));
     }
 
     public override void EndRestore()
     {
         if (_restored == 0)
-            throw new InvalidDataException("The snapshot holds no object, but exactly one is expected. The state machine's Snapshot declaration may have changed.");
+            throw new InvalidDataException(
+                "The snapshot holds no object, but exactly one is expected. The state machine's Snapshot declaration may have changed.");
     }
 }
 

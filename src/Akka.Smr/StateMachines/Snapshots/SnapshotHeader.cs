@@ -55,10 +55,13 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>Decodes a header. Throws <see cref="InvalidDataException"/> for invalid input.</summary>
     public static SnapshotHeader Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < FixedBytes || bytes[0] is not (Version or ExtendedVersion) || (bytes[0] == ExtendedVersion && bytes.Length < FixedBytes + ExtensionBytes))
+        if (bytes.Length < FixedBytes || bytes[0] is not (Version or ExtendedVersion)
+            || (bytes[0] == ExtendedVersion && bytes.Length < FixedBytes + ExtensionBytes))
             throw new InvalidDataException("The snapshot has an unknown version.");
-        var at = new EntryId(new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes[1..])), new Term(BinaryPrimitives.ReadInt64LittleEndian(bytes[9..])));
-        var position = new Position(at, BinaryPrimitives.ReadInt64LittleEndian(bytes[17..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[25..]));
+        var at = new EntryId(
+            new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes[1..])), new Term(BinaryPrimitives.ReadInt64LittleEndian(bytes[9..])));
+        var position = new Position(
+            at, BinaryPrimitives.ReadInt64LittleEndian(bytes[17..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[25..]));
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
@@ -68,7 +71,8 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         {
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
-            IndexGap = new RestoreIndexGap(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
+            IndexGap = new RestoreIndexGap(
+                BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
         };
     }
 }

@@ -47,7 +47,8 @@ internal sealed class SnapshotRestorer(
             Apply(frame);
 
         if (read.IsLast != _frames.IsEnded)
-            throw new InvalidDataException(read.IsLast ? "The snapshot ends too early." : "The snapshot has unexpected bytes after its end marker.");
+            throw new InvalidDataException(
+                read.IsLast ? "The snapshot ends too early." : "The snapshot has unexpected bytes after its end marker.");
         if (!read.IsLast)
             return false;
         if (_frame < (Header is { HasScheduledWork: true } ? 3 : 2))
@@ -63,7 +64,8 @@ internal sealed class SnapshotRestorer(
             case 0:
                 Header = SnapshotHeader.Decode(frame.Span);
                 if (Header.Position.At != snapshot.Id)
-                    throw new InvalidDataException($"The snapshot's header is for entry {Header.Position.At}, but {snapshot.Id} was expected.");
+                    throw new InvalidDataException(
+                        $"The snapshot's header is for entry {Header.Position.At}, but {snapshot.Id} was expected.");
 
                 // A rollback base always has the active version.
                 if (!IsRollback)

@@ -30,14 +30,22 @@ internal sealed class SnapshotTaker
         _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
 
         // Capture the sessions and the user's view of the state now. Only the user's parts are serialized later.
-        var header = new SnapshotHeader(runner.Position, runner.Chain.Saved.ToArray()) { HasScheduledWork = !runner.ScheduledWork.IsEmpty, MachineVersion = versions.ActiveVersion, IndexGap = indexGap };
+        var header = new SnapshotHeader(
+            runner.Position,
+            runner.Chain.Saved.ToArray())
+        {
+            HasScheduledWork = !runner.ScheduledWork.IsEmpty,
+            MachineVersion = versions.ActiveVersion,
+            IndexGap = indexGap
+        };
         var sessions = new ArrayBufferWriter<byte>();
         runner.Sessions.Save(sessions);
         var scheduledWork = new ArrayBufferWriter<byte>();
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
         var parts = declared.Take(part => codec.Encode(part, request.FormatVersion));
-        _pieces = new FrameCutter(Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
+        _pieces = new FrameCutter(
+            Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
     }
 
     public SnapshotMeta Snapshot { get; }
@@ -87,7 +95,8 @@ internal sealed class SnapshotTaker
         }
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> Frames(SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> scheduledWork, IEnumerable<byte[]> parts)
+    private IEnumerable<ReadOnlyMemory<byte>> Frames(
+        SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> scheduledWork, IEnumerable<byte[]> parts)
     {
         yield return header.Encode();
         yield return sessions;

@@ -51,7 +51,8 @@ internal sealed class EraserActor : UntypedActor
     /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
     public static Props Props(ExtendedActorSystem system, GroupSettings requested)
     {
-        var settings = PluginInstances.DeclareAndValidate(system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
+        var settings = PluginInstances.DeclareAndValidate(
+            system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
         return Actor.Props.Create(() => new EraserActor(settings));
     }
 
@@ -63,7 +64,8 @@ internal sealed class EraserActor : UntypedActor
         _steps.Dispose();
     }
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -105,7 +107,8 @@ internal sealed class EraserActor : UntypedActor
         if (_replayed is { } name)
         {
             var note = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(note, As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(
+                note, As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage.Value);
             yield return () => _store.Call(StorageOwnerRegistry.RegistrationRequest(_settings, Context.System), OnStoreOutcome);
             yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), OnStoreOutcome);
             yield return ToJournal(new DeleteMessagesTo(identity, name.SequenceNr, Self));
@@ -121,7 +124,8 @@ internal sealed class EraserActor : UntypedActor
             foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Events(ids)))
                 yield return step;
             yield return () => _store.Delete(notes, number, OnStoreOutcome);
-            Context.GetLogger().Info("Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
+            Context.GetLogger().Info(
+                "Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
         }
     }
 
@@ -163,7 +167,8 @@ internal sealed class EraserActor : UntypedActor
             yield return highest - below;
     }
 
-    private static T As<T>(object? stored) => stored is T wanted ? wanted : throw new SerializationException($"the stored record is not a {typeof(T).Name}");
+    private static T As<T>(object? stored) =>
+        stored is T wanted ? wanted : throw new SerializationException($"the stored record is not a {typeof(T).Name}");
 
     private Action LoadHighest(string id) => () => _store.LoadHighest(id, long.MaxValue, OnStoreOutcome);
 

@@ -46,7 +46,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public static long LastNumberOf(long chunk) => (chunk << AttemptBits) | AttemptMask;
 
     /// <summary>Determines which chunks are stored. Later operations wait for this.</summary>
-    public void Open() => Enqueue(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
+    public void Open() =>
+        Enqueue(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
     {
         // Corrupt data gives no information, so all chunks count as missing and are fetched from other members.
         if ((highest.IsCorrupt ? null : highest.Failure) is { } unread)
@@ -124,7 +125,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Reads the events of a chunk. The result is empty if they are missing or corrupt.</summary>
-    public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
+    public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) =>
+        store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
     {
         var isStored = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
         if (!isStored && (outcome.Failure is null || outcome.IsCorrupt) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
@@ -152,7 +154,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     }
 
     /// <summary>Checks events against the length and digest of a chunk.</summary>
-    public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) => events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
+    public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) =>
+        events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
 
     private void WriteListLater() => Enqueue(WriteList);
 

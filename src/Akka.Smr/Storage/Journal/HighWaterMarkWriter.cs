@@ -20,7 +20,8 @@ namespace Akka.Smr.Storage.Journal;
 /// <para>Groups that share a storage meet that interval through its <see cref="SharedHighWaterMarkStore"/>, and save their own marks less
 /// often.</para>
 /// </summary>
-internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRef journal, ActorTimers timers, IActorRef store, IActorRef? sharedMarks, TimeSpan timeout)
+internal sealed class HighWaterMarkWriter(
+    string id, StorageId storage, IActorRef journal, ActorTimers timers, IActorRef store, IActorRef? sharedMarks, TimeSpan timeout)
 {
     /// <summary>The shortest time between two marks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -46,7 +47,8 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
 
     public static string NotWritten(Exception cause) => $"The high-water mark could not be written: {cause.Message}";
 
-    public static string NotAnswered(TimeSpan timeout) => $"The snapshot store, which holds the high-water mark, has not answered for {timeout}.";
+    public static string NotAnswered(TimeSpan timeout) =>
+        $"The snapshot store, which holds the high-water mark, has not answered for {timeout}.";
 
     /// <summary>Queries the shared mark store, if there is one, and then the snapshot store. Both reply to the owning actor.</summary>
     public void Load()
@@ -150,10 +152,12 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
         if (Saved > _recovered)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
         sharedMarks?.Tell(new HighWaterMarkSaved(id, Saved), journal);
-        timers.StartSingleTimer(IntervalElapsed.Instance, IntervalElapsed.Instance, sharedMarks is null ? Interval : IntervalWithSharedMarks);
+        timers.StartSingleTimer(
+            IntervalElapsed.Instance, IntervalElapsed.Instance, sharedMarks is null ? Interval : IntervalWithSharedMarks);
     }
 
-    private SaveSnapshot SaveRequest(long number) => new(new SnapshotMetadata(id, number + 1, NoTime), StorageEnvelope.Write(HighWaterMark.Of(storage, number)));
+    private SaveSnapshot SaveRequest(long number) =>
+        new(new SnapshotMetadata(id, number + 1, NoTime), StorageEnvelope.Write(HighWaterMark.Of(storage, number)));
 
     private sealed record TimedOut : ILocalMessage
     {

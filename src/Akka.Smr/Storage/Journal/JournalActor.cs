@@ -15,7 +15,8 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
 
-    protected override void PreStart() => _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
+    protected override void PreStart() =>
+        _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
 
     // A failed child must not continue with its in-memory state, because the storage may hold more or less.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);

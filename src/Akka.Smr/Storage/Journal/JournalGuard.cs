@@ -27,7 +27,8 @@ internal static class JournalGuard
         if (mode != "fail")
         {
             throw new ConfigurationException(
-                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or delivers the interleaved events of two writers, " +
+                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or delivers the interleaved events of "
+                + $"two writers, " +
                 "so a replica would continue with a corrupt journal.");
         }
     }
@@ -40,8 +41,10 @@ internal static class JournalGuard
         if (!settings.AllowVolatileJournal && IsVolatile(id, type, plugin))
         {
             throw new ConfigurationException(
-                $"The journal of group '{settings.Name}', {id}, loses all data when the process ends, including this replica's votes and acknowledged entries. " +
-                $"Set {KeyOf(settings, "journal-plugin-id")} to a journal on disk, or, for tests only, {KeyOf(settings, "allow-volatile-journal")} = on.");
+                $"The journal of group '{settings.Name}', {id}, loses all data when the process ends, including this replica's votes and "
+                + $"acknowledged entries. " +
+                $"Set {KeyOf(settings, "journal-plugin-id")} to a journal on disk, or, for tests only, "
+                + $"{KeyOf(settings, "allow-volatile-journal")} = on.");
         }
     }
 
@@ -53,15 +56,19 @@ internal static class JournalGuard
         if (!settings.AllowLocalSnapshotStore && (type == "LocalSnapshotStore" || id == "akka.persistence.snapshot-store.local"))
         {
             throw new ConfigurationException(
-                $"The snapshot store of group '{settings.Name}', {id}, is Akka's default: files in a folder under the working directory, written without a " +
-                $"flush. Set {KeyOf(settings, "snapshot-plugin-id")} to a store in a database, or {KeyOf(settings, "allow-local-snapshot-store")} = on.");
+                $"The snapshot store of group '{settings.Name}', {id}, is Akka's default: files in a folder under the working directory, "
+                + $"written without a " +
+                $"flush. Set {KeyOf(settings, "snapshot-plugin-id")} to a store in a database, or "
+                + $"{KeyOf(settings, "allow-local-snapshot-store")} = on.");
         }
 
         if (!settings.AllowVolatileJournal && IsVolatile(id, type, plugin))
         {
             throw new ConfigurationException(
-                $"The snapshot store of group '{settings.Name}', {id}, loses all data when the process ends, but the journal is trimmed up to each snapshot. " +
-                $"Set {KeyOf(settings, "snapshot-plugin-id")} to a store on disk, or, for tests only, {KeyOf(settings, "allow-volatile-journal")} = on.");
+                $"The snapshot store of group '{settings.Name}', {id}, loses all data when the process ends, but the journal is trimmed up "
+                + $"to each snapshot. " +
+                $"Set {KeyOf(settings, "snapshot-plugin-id")} to a store on disk, or, for tests only, "
+                + $"{KeyOf(settings, "allow-volatile-journal")} = on.");
         }
     }
 
@@ -71,7 +78,8 @@ internal static class JournalGuard
         if (id.Length == 0)
             throw new ConfigurationException($"Neither {KeyOf(settings, key)} nor {defaultKey} names a plugin.");
         if (!config.HasPath(id))
-            throw new ConfigurationException($"{(own.Length > 0 ? KeyOf(settings, key) : defaultKey)} names {id}, but the configuration has no such section.");
+            throw new ConfigurationException(
+                $"{(own.Length > 0 ? KeyOf(settings, key) : defaultKey)} names {id}, but the configuration has no such section.");
         return id;
     }
 
@@ -87,10 +95,12 @@ internal static class JournalGuard
 
     private static bool IsVolatile(string id, string type, Config plugin)
     {
-        if (type is "MemoryJournal" or "SharedMemoryJournal" or "MemorySnapshotStore" or "NoSnapshotStore" || id.EndsWith(".inmem", StringComparison.Ordinal))
+        if (type is "MemoryJournal" or "SharedMemoryJournal" or "MemorySnapshotStore" or "NoSnapshotStore"
+            || id.EndsWith(".inmem", StringComparison.Ordinal))
             return true;
         var connection = (plugin.GetString("connection-string", "") ?? "").Replace(" ", "", StringComparison.Ordinal);
-        return connection.Contains(":memory:", StringComparison.OrdinalIgnoreCase) || connection.Contains("mode=memory", StringComparison.OrdinalIgnoreCase);
+        return connection.Contains(":memory:", StringComparison.OrdinalIgnoreCase)
+            || connection.Contains("mode=memory", StringComparison.OrdinalIgnoreCase);
     }
 
     private static string KeyOf(GroupSettings settings, string key) => $"akka.smr.groups.{settings.Name}.{key}";

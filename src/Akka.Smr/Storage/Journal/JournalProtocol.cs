@@ -14,7 +14,8 @@ namespace Akka.Smr.Storage.Journal;
 /// <param name="Group">The group that the records belong to, if there are any.</param>
 /// <param name="Records">The number of records read, which is the cost of a restart.</param>
 /// <param name="Recorder">The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.</param>
-internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef Recorder) : ILocalMessage;
+internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef Recorder)
+    : ILocalMessage;
 
 /// <summary>
 /// Sent by the journal if the storage is corrupt or has lost acknowledged data. The replica stops and reports it (exit code 3).

@@ -69,12 +69,15 @@ internal sealed class JournalReplay(Identity self)
         if (Records == 0)
             return null;
         if (First > NeededFrom)
-            throw new CorruptJournalException(_gap ?? $"The journal begins with record {First}, but records from {NeededFrom} on were never deleted: the first ones are missing.");
+            throw new CorruptJournalException(
+                _gap ?? $"The journal begins with record {First}, but records from {NeededFrom} on were never deleted: the first ones "
+                    + $"are missing.");
         if (!IsTrimmed)
             return _whole;
 
         if (_newest is null)
-            throw new CorruptJournalException($"The journal begins with record {First} and points to no snapshot: the record with the snapshot pointer is missing.");
+            throw new CorruptJournalException(
+                $"The journal begins with record {First} and points to no snapshot: the record with the snapshot pointer is missing.");
         var state = RecoveredState.Founded(_newest);
         foreach (var record in _held)
             Replay(state, record);
@@ -104,11 +107,14 @@ internal sealed class JournalReplay(Identity self)
         if (Records > 0 && number <= Last)
             throw new CorruptJournalException($"Record {number} follows record {Last}: the journal had two writers.");
         if (stored.Self != self)
-            throw new CorruptJournalException($"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
+            throw new CorruptJournalException(
+                $"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group)
             throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Incarnation < Incarnation)
-            throw new CorruptJournalException($"Record {number} was written in incarnation {stored.Incarnation} after records of incarnation {Incarnation}: the journal had two writers.");
+            throw new CorruptJournalException(
+                $"Record {number} was written in incarnation {stored.Incarnation} after records of incarnation {Incarnation}: the journal "
+                + $"had two writers.");
     }
 
     private void Hold(StorageRecord record)

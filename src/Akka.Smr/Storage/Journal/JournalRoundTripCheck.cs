@@ -20,7 +20,9 @@ internal static class JournalRoundTripCheck
         string? error;
         try
         {
-            error = RoundTrip(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written) ? null : "the value read back differs from the value written.";
+            error = RoundTrip(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written)
+                ? null
+                : "the value read back differs from the value written.";
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
@@ -31,7 +33,8 @@ internal static class JournalRoundTripCheck
         if (error is not null)
         {
             throw new ConfigurationException(
-                $"{journal} does not store byte arrays unchanged: {error} Check its event-adapter-bindings, and akka.actor.serialization-bindings for System.Byte[].");
+                $"{journal} does not store byte arrays unchanged: {error} Check its event-adapter-bindings, and "
+                + $"akka.actor.serialization-bindings for System.Byte[].");
         }
     }
 

@@ -41,7 +41,8 @@ internal static class PluginInstances
         var name = (settings.StorageName.Length > 0 ? settings.StorageName : settings.Name).Replace('.', '~');
         var config = system.Settings.Config;
         var (journalId, journal) = InstanceOf(config, settings.JournalPluginId, Journal, $"akka.persistence.smr.{name}.journal");
-        var (snapshotsId, snapshots) = InstanceOf(config, settings.SnapshotPluginId, SnapshotStore, $"akka.persistence.smr.{name}.snapshot-store");
+        var (snapshotsId,
+            snapshots) = InstanceOf(config, settings.SnapshotPluginId, SnapshotStore, $"akka.persistence.smr.{name}.snapshot-store");
 
         // Each fallback layer makes the configuration slower to read, and a thousand groups may share one instance.
         var sections = InstanceDefaults.ReplayFilter(config, journalId);
@@ -63,7 +64,8 @@ internal static class PluginInstances
             && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
             && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") is EmbeddedExecutor or FormerEmbeddedExecutor;
         return isAsShipped
-            ? ConfigurationFactory.ParseString($"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
+            ? ConfigurationFactory.ParseString(
+                $"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
             : journal;
     }
 

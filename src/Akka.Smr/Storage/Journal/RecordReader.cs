@@ -9,7 +9,8 @@ namespace Akka.Smr.Storage.Journal;
 /// recovery the journal pushes all events as fast as it can, and any number of them may wait in memory.
 /// </summary>
 internal sealed class RecordReader(
-    string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal, Action<IPersistentRepresentation> onEvent, Action<Exception?> done)
+    string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal,
+    Action<IPersistentRepresentation> onEvent, Action<Exception?> done)
 {
     // Use the timeout that the journal's configuration sets for Akka.NET's own recovery.
     private readonly TimeSpan _timeout = context.System.Settings.Config.GetTimeSpan(

@@ -53,7 +53,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
         var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
-        _mark = new HighWaterMarkWriter(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, sharedMarks, settings.JournalWriteTimeout);
+        _mark = new HighWaterMarkWriter(
+            JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, sharedMarks, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, OnRecordRead, OnReadCompleted);
     }
 
@@ -129,10 +130,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
     }
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"Record {_writing?.Record.Number} failed to be written, although the write may still take effect: {cause.Message}"));
+        Context.Parent.Tell(
+            new JournalFailed(
+                $"Record {_writing?.Record.Number} failed to be written, although the write may still take effect: {cause.Message}"));
 
     // Akka.NET continues after a rejection, but the next record would then leave a gap.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
@@ -165,7 +169,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         try
         {
-            var record = StorageEnvelope.Read(payload) as JournalRecord ?? throw new CorruptJournalException($"The event after record {last} is not a journal record.");
+            var record = StorageEnvelope.Read(payload) as JournalRecord
+                ?? throw new CorruptJournalException($"The event after record {last} is not a journal record.");
             return record.Read();
         }
         catch (CorruptBytesException damage)
@@ -197,7 +202,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
         {
             _mark.Loaded(found);
             if (_mark.Acknowledged > _last)
-                throw new CorruptJournalException($"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last {_mark.Acknowledged - _last} or more are missing.");
+                throw new CorruptJournalException(
+                    $"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last "
+                    + $"{_mark.Acknowledged - _last} or more are missing.");
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
@@ -233,7 +240,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private void Write(WriteRecord write)
     {
         if (_replay is not null || _writing is not null || write.Record.Number != _last + 1)
-            throw new InvalidOperationException($"Cannot write record {write.Record.Number}: the last record is {_last}, with record {_writing?.Record.Number ?? 0} in flight.");
+            throw new InvalidOperationException(
+                $"Cannot write record {write.Record.Number}: the last record is {_last}, with record "
+                + $"{_writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
         _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record);
@@ -266,7 +275,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     private void Trim()
     {
-        if (_replay is not null || _writing is not null || _deleting is not null || _retained.NextStep(_declared, _settings.TrimRecords) is not { } upTo)
+        if (_replay is not null || _writing is not null || _deleting is not null
+            || _retained.NextStep(_declared, _settings.TrimRecords) is not { } upTo)
             return;
         _deleting = upTo;
         DeleteMessages(upTo);

@@ -16,7 +16,9 @@ internal static class RecoveryFailureClassifier
     {
         // Akka.NET's replay filter throws IllegalStateException when it detects two writers. A journal may also report that its own file is
         // corrupt.
-        if (Find(reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException or Pattern.IllegalStateException) is { } damage)
+        if (Find(
+            reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException
+                or Pattern.IllegalStateException) is { } damage)
             return Damaged(damage.Message, persistenceId);
         if (Find(reason, static cause => cause is SerializationException) is { } unreadable)
             return new JournalFailed(StorageEnvelope.Unreadable($"The journal {persistenceId}", unreadable));
@@ -25,7 +27,8 @@ internal static class RecoveryFailureClassifier
 
     /// <summary>Creates the report of a corrupt journal, with the remedy.</summary>
     public static JournalDamaged Damaged(string what, string persistenceId) => new(
-        $"The journal {persistenceId} is corrupt. {what} This replica has stopped, because it may have lost votes or entries that it acknowledged. Remove its member " +
+        $"The journal {persistenceId} is corrupt. {what} This replica has stopped, because it may have lost votes or entries that it "
+        + $"acknowledged. Remove its member " +
         "from the group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");
 
     /// <summary>
@@ -33,8 +36,10 @@ internal static class RecoveryFailureClassifier
     /// configured.
     /// </summary>
     public static JournalFailed MissingHighWaterMark(StorageId storage, long last) => new(
-        $"The journal of storage id {storage} has records up to {last}, but its high-water mark is missing from the snapshot store, although it was saved before the " +
-        "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. If that store is permanently lost, remove " +
+        $"The journal of storage id {storage} has records up to {last}, but its high-water mark is missing from the snapshot store, "
+        + $"although it was saved before the " +
+        "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. "
+        + "If that store is permanently lost, remove " +
         "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
 
     private static Exception? Find(Exception? reason, Predicate<Exception> matches)

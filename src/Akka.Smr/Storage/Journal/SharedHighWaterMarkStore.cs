@@ -25,13 +25,16 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     // The sequence number of the last attempted save. A failed save may still land, so no number is reused.
     private long _sequenceNr;
 
-    private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder => _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
+    private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder =>
+        _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
 
-    public static Props Props(string id, IActorRef store, TimeSpan timeout) => Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout));
+    public static Props Props(string id, IActorRef store, TimeSpan timeout) =>
+        Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout));
 
     protected override void PostStop() => _timers.CancelAll();
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -112,7 +115,8 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         try
         {
             var list = found is null ? new MarkList([]) : StorageEnvelope.Read(found.Snapshot) as MarkList;
-            foreach (var (mark, number) in list?.Marks ?? throw new CorruptJournalException("The record stored as its shared high-water marks has another type."))
+            foreach (var (mark, number) in list?.Marks
+                ?? throw new CorruptJournalException("The record stored as its shared high-water marks has another type."))
                 _marks[mark] = (number, null);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)

@@ -15,12 +15,15 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
 
     /// <summary>Returns the actor for a group's storage; null if the group does not share its storage.</summary>
     public static IActorRef? For(ActorSystem system, GroupSettings settings, IActorRef store, string dispatcher) =>
-        settings.StorageName.Length > 0 ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher) : null;
+        settings.StorageName.Length > 0
+            ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher)
+            : null;
 
     private IActorRef Find(GroupSettings settings, IActorRef store, string dispatcher) => _actors.GetOrAdd(
         JournalIds.SharedMarks(settings),
         id => new(() => system.SystemActorOf(
-            SharedHighWaterMarkStore.Props(id, store, settings.JournalWriteTimeout).OnDispatcher(HighThroughputDispatcher.On(system, dispatcher)), $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
+            SharedHighWaterMarkStore.Props(id, store, settings.JournalWriteTimeout).OnDispatcher(
+                HighThroughputDispatcher.On(system, dispatcher)), $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
 
     private sealed class Provider : ExtensionIdProvider<SharedHighWaterMarkStores>
     {

@@ -29,7 +29,8 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _member = MemberNames.IdOf(settings.NodeName);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, read => OnStoredIdentity(read.Payload), ReportResult);
+        _reader = new RecordReader(
+            PersistenceId, settings, Context, _timers, Journal, read => OnStoredIdentity(read.Payload), ReportResult);
     }
 
     public override string PersistenceId => JournalIds.Identity(_settings);
@@ -70,7 +71,8 @@ internal sealed class StorageIdActor : UntypedPersistentActor
 
     protected override void PostStop() => _timers.CancelAll();
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
         Context.Parent.Tell(new JournalFailed($"The storage id could not be written: {cause.Message}"));
@@ -81,14 +83,18 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
             ? new StorageIdentified(self)
-            : new JournalFailed($"The journal acknowledged the write of the storage id, but does not return it: {failure?.Message ?? "no record was found."}"));
+            : new JournalFailed(
+                $"The journal acknowledged the write of the storage id, but does not return it: "
+                + $"{failure?.Message ?? "no record was found."}"));
 
     private void OnStoredIdentity(object stored)
     {
-        var identity = StorageEnvelope.Read(stored) as StorageIdentity ?? throw new CorruptJournalException("The stored record is not a storage id.");
+        var identity = StorageEnvelope.Read(stored) as StorageIdentity
+            ?? throw new CorruptJournalException("The stored record is not a storage id.");
         var (group, self) = identity.Read();
         if (group != _settings.Name || self.Member != _member)
-            throw new CorruptJournalException($"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
+            throw new CorruptJournalException(
+                $"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
         if (_self is not null && _self != self)
             throw new CorruptJournalException($"The journal contains two storage identities, {_self} and {self}: it had two writers.");
         _self = self;

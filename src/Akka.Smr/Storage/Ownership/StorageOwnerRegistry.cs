@@ -34,7 +34,8 @@ internal sealed class StorageOwnerRegistry : UntypedActor
 
     /// <summary>Creates the request that adds this node's member to the registry.</summary>
     public static SaveSnapshot RegistrationRequest(GroupSettings settings, ActorSystem system) =>
-        new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime), StorageOwnerEntry.Of(settings.NodeName));
+        new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime),
+            StorageOwnerEntry.Of(settings.NodeName));
 
     protected override void OnReceive(object message)
     {
@@ -59,14 +60,18 @@ internal sealed class StorageOwnerRegistry : UntypedActor
                 Answer(new StorageOwnersUnknown($"Cannot read the list of storage owners from the snapshot store: {failed.Cause.Message}"));
                 break;
             case ReceiveTimeout:
-                Answer(new StorageOwnersUnknown($"The snapshot store has not returned the list of storage owners within {_settings.JournalWriteTimeout.TotalSeconds} s."));
+                Answer(
+                    new StorageOwnersUnknown(
+                        $"The snapshot store has not returned the list of storage owners within "
+                        + $"{_settings.JournalWriteTimeout.TotalSeconds} s."));
                 break;
             case RegisterStorageOwner:
                 _store.Tell(RegistrationRequest(_settings, Context.System), Self);
                 break;
             case SaveSnapshotFailure failed:
                 _log.Warning(
-                    "Group {0}: could not register member {1} as a storage owner in the snapshot store. This is retried at the next start: {2}",
+                    "Group {0}: could not register member {1} as a storage owner in the snapshot store. "
+                    + "This is retried at the next start: {2}",
                     _settings.Name, _settings.NodeName, failed.Cause.Message);
                 Context.Stop(Self);
                 break;

@@ -99,7 +99,8 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         });
     }
 
-    private void CompleteChange(KnownSnapshot added, KnownSnapshot? replaced, string? failure) => _changes.Dequeue().Done(added, replaced, failure);
+    private void CompleteChange(KnownSnapshot added, KnownSnapshot? replaced, string? failure) =>
+        _changes.Dequeue().Done(added, replaced, failure);
 
     private sealed record Change(KnownSnapshot Known, bool IsAddition, Action<KnownSnapshot, KnownSnapshot?, string?> Done);
 }

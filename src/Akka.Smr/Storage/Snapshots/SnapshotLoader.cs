@@ -45,7 +45,10 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
         if (reader.Pieces == 0 && read.Piece == 0)
             SendPiece(read, machine, default, isLast: true);
         else if (read.Piece < 0 || read.Piece >= reader.Pieces)
-            SendFailure(read, machine, new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {reader.Pieces}.", false));
+            SendFailure(
+                read,
+                machine,
+                new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {reader.Pieces}.", false));
         else
             reader.Read(read.Piece, (bytes, failure) =>
             {

@@ -9,7 +9,9 @@ internal sealed record SnapshotReadFailure(string Reason, bool IsCorrupt)
 {
     /// <summary>Creates the failure for a store call that has failed or has found corrupt data.</summary>
     public static SnapshotReadFailure Of(string what, in StoreOutcome outcome) =>
-        outcome.IsCorrupt ? Corrupt($"{what} is corrupt: {outcome.Failure}") : new SnapshotReadFailure($"{what} can't be read: {outcome.Failure}.", false);
+        outcome.IsCorrupt
+            ? Corrupt($"{what} is corrupt: {outcome.Failure}")
+            : new SnapshotReadFailure($"{what} can't be read: {outcome.Failure}.", false);
 
     /// <summary>Creates the failure for missing or corrupt data.</summary>
     public static SnapshotReadFailure Corrupt(string reason) => new(reason, true);

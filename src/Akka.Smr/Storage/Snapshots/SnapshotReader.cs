@@ -27,7 +27,8 @@ internal sealed class SnapshotReader
     public int Pieces => _pieces.Count;
 
     /// <summary>Reads the manifest and checks it against the requested snapshot. The callback receives a reader or the failure.</summary>
-    public static void Open(SnapshotStoreClient store, SnapshotIds ids, SnapshotMeta snapshot, Action<SnapshotReader?, SnapshotReadFailure?> done)
+    public static void Open(
+        SnapshotStoreClient store, SnapshotIds ids, SnapshotMeta snapshot, Action<SnapshotReader?, SnapshotReadFailure?> done)
     {
         // A group's initial snapshot, like any other empty state, has no stored bytes.
         if (snapshot.Length == 0)
@@ -42,19 +43,22 @@ internal sealed class SnapshotReader
             if (ValidateManifest(snapshot, outcome) is { } failure)
                 done(null, failure);
             else
-                done(new SnapshotReader(store, snapshot, id, SnapshotNumbers.AttemptOf(outcome.Number), ((SnapshotManifest)outcome.Found!).Pieces), null);
+                done(new SnapshotReader(
+                    store, snapshot, id, SnapshotNumbers.AttemptOf(outcome.Number), ((SnapshotManifest)outcome.Found!).Pieces), null);
         });
     }
 
     /// <summary>Reads one piece.</summary>
-    public void Read(int piece, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done) => _store.Load(_id, SnapshotNumbers.Piece(_attempt, piece), outcome =>
+    public void Read(int piece, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done) =>
+        _store.Load(_id, SnapshotNumbers.Piece(_attempt, piece), outcome =>
     {
         if (outcome.Failure is not null)
             done(default, SnapshotReadFailure.Of($"Piece {piece} of {Snapshot}", outcome));
         else if (outcome.Found is not SnapshotPiece found)
             done(default, SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is missing."));
         else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
-            done(default, SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
+            done(default,
+                SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
         else
             done(found.Bytes, null);
     });
@@ -78,10 +82,13 @@ internal sealed class SnapshotReader
     {
         if (outcome.Failure is not null)
             return SnapshotReadFailure.Of($"The manifest of {snapshot}", outcome);
-        if (outcome.Found is not SnapshotManifest manifest || outcome.Number != SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(outcome.Number)))
+        if (outcome.Found is not SnapshotManifest manifest
+            || outcome.Number != SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(outcome.Number)))
             return SnapshotReadFailure.Corrupt($"The manifest of {snapshot} is missing: the snapshot was never completed, or is deleted.");
         if (manifest.Snapshot.Group != snapshot.Group || manifest.Snapshot.Transfer != snapshot.Transfer)
-            return SnapshotReadFailure.Corrupt($"The manifest of {snapshot} belongs to another snapshot: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
+            return SnapshotReadFailure.Corrupt(
+                $"The manifest of {snapshot} belongs to another snapshot: {manifest.Snapshot.Transfer} of group "
+                + $"{manifest.Snapshot.Group}.");
 
         var length = 0L;
         foreach (var piece in manifest.Pieces)
@@ -93,7 +100,8 @@ internal sealed class SnapshotReader
 
         return length == snapshot.Length
             ? null
-            : SnapshotReadFailure.Corrupt($"The manifest of {snapshot} is corrupt: its pieces have {length} bytes together instead of {snapshot.Length}.");
+            : SnapshotReadFailure.Corrupt(
+                $"The manifest of {snapshot} is corrupt: its pieces have {length} bytes together instead of {snapshot.Length}.");
     }
 
     private static long[] EndsOf(IReadOnlyList<PieceSummary> pieces)

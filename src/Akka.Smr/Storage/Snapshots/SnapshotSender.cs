@@ -27,7 +27,14 @@ internal sealed class SnapshotSender
     /// <summary>
     /// Prepares a transfer. Unless it is stopped first, it calls <paramref name="ended"/> once, with the failure or null.
     /// </summary>
-    public SnapshotSender(SendSnapshotTo request, GroupSettings settings, GroupId group, Identity self, IActorRef replica, TimeSpan now, Action<SnapshotSender, SnapshotReadFailure?> ended)
+    public SnapshotSender(
+        SendSnapshotTo request,
+        GroupSettings settings,
+        GroupId group,
+        Identity self,
+        IActorRef replica,
+        TimeSpan now,
+        Action<SnapshotSender, SnapshotReadFailure?> ended)
     {
         (_request, _settings, _group, _self, _replica, _lastAckAt, _ended) = (request, settings, group, self, replica, now, ended);
         _sending = new SnapshotSending(

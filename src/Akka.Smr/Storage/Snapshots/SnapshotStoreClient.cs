@@ -35,7 +35,8 @@ internal sealed class SnapshotStoreClient
 
     /// <summary>Stores a record under a sequence number, replacing any existing one.</summary>
     public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
-        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StorageEnvelope.Write(record)), done);
+        Call(new SaveSnapshot(
+            new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StorageEnvelope.Write(record)), done);
 
     /// <summary>Loads the record with exactly this sequence number.</summary>
     public void Load(string persistenceId, long number, Action<StoreOutcome> done) => Call(

@@ -8,7 +8,8 @@ namespace Akka.Smr.Storage.Snapshots;
 /// snapshot exist. A callback receives a reason if the step failed, after which nothing more may be written. No callback runs after
 /// <see cref="Discard"/>.
 /// </summary>
-internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog catalog, SnapshotDeleter deleter, SnapshotIds ids, SnapshotName name)
+internal sealed class SnapshotWriter(
+    SnapshotStoreClient store, SnapshotCatalog catalog, SnapshotDeleter deleter, SnapshotIds ids, SnapshotName name)
 {
     private readonly string _id = ids.Of(name);
     private readonly List<PieceSummary> _pieces = [];

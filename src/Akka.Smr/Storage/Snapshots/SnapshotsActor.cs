@@ -55,7 +55,8 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         _loader = new SnapshotLoader(_store, _ids, _deleter.Sweep);
         _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
         _receiver = new SnapshotReceiver(
-            group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes, ScheduleReceiverRetry);
+            group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes,
+            ScheduleReceiverRetry);
     }
 
     /// <inheritdoc />
@@ -153,7 +154,8 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
             _damaged = sender.Snapshot.Transfer;
         if (failure is not null)
             _log.Warning("{0} was not sent to {1}: {2}", sender.Snapshot, sender.To, failure.Reason);
-        _replica.Tell(new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsCorrupt: true } });
+        _replica.Tell(
+            new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsCorrupt: true } });
         Stop(sender);
     }
 
@@ -168,7 +170,8 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private void StartTimer(SnapshotSender sender)
     {
         var delay = sender.Deadline - Now;
-        Timers.StartSingleTimer(sender.To, new SendingTick(sender.To), delay > TimeSpan.FromMilliseconds(1) ? delay : TimeSpan.FromMilliseconds(1));
+        Timers.StartSingleTimer(
+            sender.To, new SendingTick(sender.To), delay > TimeSpan.FromMilliseconds(1) ? delay : TimeSpan.FromMilliseconds(1));
     }
 
     private void Stop(SnapshotSender? sender)

@@ -18,7 +18,8 @@ internal sealed class BatchDispatcher(ExtendedActorSystem system)
         var key = (remoteBatcher.Path.Address, item.From, item.To);
         if (!_known.TryGetValue(key, out var pair))
         {
-            pair = (system.Provider.ResolveActorRef((remoteBatcher.Path.Parent / item.From.Name).WithUid(item.From.Uid)), system.SystemGuardian.GetChild([item.To.Name]));
+            pair = (system.Provider.ResolveActorRef(
+                (remoteBatcher.Path.Parent / item.From.Name).WithUid(item.From.Uid)), system.SystemGuardian.GetChild([item.To.Name]));
 
             // A missing recipient is not cached, because it may start later. An existing one lives as long as the actor system.
             if (!GroupPaths.IsPluginActor(pair.To.Path) || (item.To.Uid != 0 && item.To.Uid != pair.To.Path.Uid))

@@ -83,7 +83,11 @@ internal sealed class MessageBatchActor : UntypedActor
         BatchedMessage item;
         try
         {
-            item = new BatchedMessage(ActorEndpoint.Of(sent.To), ActorEndpoint.Of(Sender), _serializer.Manifest(sent.Message), _serializer.ToBinary(sent.Message));
+            item = new BatchedMessage(
+                ActorEndpoint.Of(sent.To),
+                ActorEndpoint.Of(Sender),
+                _serializer.Manifest(sent.Message),
+                _serializer.ToBinary(sent.Message));
         }
         catch (SerializationException failure)
         {
@@ -115,7 +119,11 @@ internal sealed class MessageBatchActor : UntypedActor
             }
             catch (SerializationException unreadable)
             {
-                Context.GetLogger().Warning("Dropped a message from {0} to {1} that cannot be deserialized: {2}", Sender.Path.Address, item.To.Name, unreadable.Message);
+                Context.GetLogger().Warning(
+                    "Dropped a message from {0} to {1} that cannot be deserialized: {2}",
+                    Sender.Path.Address,
+                    item.To.Name,
+                    unreadable.Message);
             }
         }
     }
@@ -137,7 +145,8 @@ internal sealed class MessageBatchActor : UntypedActor
 
     private void OnIdentity(ActorIdentity answer)
     {
-        if (answer.Subject?.Path.Address is not { } node || !_pendingProbes.TryGetValue(node, out var probe) || !probe.Number.Equals(answer.MessageId))
+        if (answer.Subject?.Path.Address is not { } node || !_pendingProbes.TryGetValue(node, out var probe)
+            || !probe.Number.Equals(answer.MessageId))
             return;
         _pendingProbes.Remove(node);
         _buffers[node] = new PeerBuffer(_system.Provider.ResolveActorRef(GroupPaths.BatcherAt(node)), Self, _maxBytes);

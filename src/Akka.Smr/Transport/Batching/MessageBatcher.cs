@@ -25,7 +25,8 @@ internal sealed class MessageBatcher : IExtension
     /// </summary>
     public void Tell(IActorRef to, object message, IActorRef sender)
     {
-        if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsPluginActor(to.Path) && GroupPaths.IsPluginActor(sender.Path))
+        if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsPluginActor(to.Path)
+            && GroupPaths.IsPluginActor(sender.Path))
             actor.Tell(new SendBatched(to, message), sender);
         else
             to.Tell(message, sender);

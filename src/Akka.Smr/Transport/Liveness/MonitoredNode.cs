@@ -33,7 +33,10 @@ internal sealed class MonitoredNode(IActorRef livenessActor, TimeSpan now)
     }
 
     public void Probe(IActorRef sender) =>
-        livenessActor.Tell(new LivenessProbe(ListId, _acknowledgedListId == ListId ? [] : [.. _groups.Select(group => new GroupTerm(group.Key, group.Value.Term))]), sender);
+        livenessActor.Tell(
+            new LivenessProbe(ListId, _acknowledgedListId == ListId
+                ? []
+                : [.. _groups.Select(group => new GroupTerm(group.Key, group.Value.Term))]), sender);
 
     /// <summary>Records a reply to a probe.</summary>
     public void OnResponse(LivenessProbeResponse answer, TimeSpan at)

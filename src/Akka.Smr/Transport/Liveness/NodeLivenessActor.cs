@@ -39,11 +39,13 @@ internal sealed class NodeLivenessActor : UntypedActor
 
     /// <summary>Returns the liveness actor of the given node.</summary>
     public static IActorRef At(ActorSystem system, Address node) =>
-        ((ExtendedActorSystem)system).Provider.ResolveActorRef((new RootActorPath(NodeAddress.Normalize(node)) / "system" / GroupPaths.NodeLiveness).ToSerializationFormat());
+        ((ExtendedActorSystem)system).Provider.ResolveActorRef(
+            (new RootActorPath(NodeAddress.Normalize(node)) / "system" / GroupPaths.NodeLiveness).ToSerializationFormat());
 
     protected override void PostStop() => _timers.CancelAll();
 
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -52,7 +54,8 @@ internal sealed class NodeLivenessActor : UntypedActor
             case SendHeartbeat beat:
                 _coalescer.Add(beat);
                 if (!_timers.IsTimerActive(FlushHeartbeats.Instance))
-                    _timers.StartSingleTimer(FlushHeartbeats.Instance, FlushHeartbeats.Instance, _settings.PulseInterval / FlushesPerInterval);
+                    _timers.StartSingleTimer(
+                        FlushHeartbeats.Instance, FlushHeartbeats.Instance, _settings.PulseInterval / FlushesPerInterval);
                 break;
             case HeartbeatBatch beats:
                 _coalescer.Deliver(beats, Sender.Path.Address);

@@ -32,7 +32,8 @@ internal static class NodeProgram
             }
             """);
         using var system = ActorSystem.Create(
-            SystemName, log.WithFallback(ConfigurationOf(ports[number], ports)).WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig));
+            SystemName, log.WithFallback(ConfigurationOf(ports[number], ports)).WithFallback(SmrDefaults.Config).WithFallback(
+                LogPersistence.DefaultConfig));
         var coordination = Coordination.Get(system);
         using var answers = new StreamReader(Console.OpenStandardInput());
         var storage = new ParentProcessStorage(answers);

@@ -25,10 +25,12 @@ internal sealed class ProcessGroup : IAsyncDisposable
         LockMonitor = new ProcessLockMonitor(Records);
         for (var member = 0; member < Members; member++)
             Start(member);
-        _system = ActorSystem.Create(NodeProgram.SystemName, NodeProgram.ConfigurationOf(_ports[Members], _ports.Take(Members)).WithFallback(SmrDefaults.Config));
+        _system = ActorSystem.Create(
+            NodeProgram.SystemName, NodeProgram.ConfigurationOf(_ports[Members], _ports.Take(Members)).WithFallback(SmrDefaults.Config));
         Coordination = Coordination.Get(_system);
         for (var i = 0UL; i < 4; i++)
-            _clients.Add(new CellTransactionClient(Coordination, Records.Transactions, Records.Revisions, new SeededRandom(i)).Run(() => _isOver));
+            _clients.Add(
+                new CellTransactionClient(Coordination, Records.Transactions, Records.Revisions, new SeededRandom(i)).Run(() => _isOver));
         _clients.Add(new SessionClient(Coordination, NodeProgram.ShortSession, new SeededRandom(4)).Run(() => _isOver));
         foreach (var prefix in (string[])["", Cells.Prefix])
         {
@@ -45,7 +47,8 @@ internal sealed class ProcessGroup : IAsyncDisposable
     public ProcessLockMonitor LockMonitor { get; }
 
     public void Start(int member) => _processes[member] = new NodeProcess(
-        [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, $"n{member + 1}")], (process, line) => LockMonitor.OnOutput($"n{member + 1}", process, line));
+        [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, $"n{member + 1}")], (process, line) =>
+            LockMonitor.OnOutput($"n{member + 1}", process, line));
 
     public Task Kill(int member) => _processes[member]!.Kill();
 

@@ -85,13 +85,16 @@ internal static class CollectionTypes
     }
 
     private static bool IsConstructible(Type type) =>
-        (DefinitionOf(type) is { } definition && (Factories.ContainsKey(definition) || definition.Namespace == typeof(ImmutableArray).Namespace))
+        (DefinitionOf(type) is { } definition
+            && (Factories.ContainsKey(definition) || definition.Namespace == typeof(ImmutableArray).Namespace))
         || type.GetConstructor(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, []) is not null
         || type.IsValueType
-        || (type.IsVisible && type.GetConstructors().Any(constructor => constructor.GetParameters() is [var only] && ItemsOf(only.ParameterType).Any()));
+        || (type.IsVisible
+            && type.GetConstructors().Any(constructor => constructor.GetParameters() is [var only] && ItemsOf(only.ParameterType).Any()));
 
     private static IEnumerable<Type> ItemsOf(Type type) =>
-        type.GetInterfaces().Append(type).Where(each => DefinitionOf(each) == typeof(IEnumerable<>)).Select(each => each.GetGenericArguments()[0]);
+        type.GetInterfaces().Append(type).Where(each => DefinitionOf(each) == typeof(IEnumerable<>)).Select(
+            each => each.GetGenericArguments()[0]);
 
     private static bool Implements(Type type, Type definition) => type.GetInterfaces().Any(each => DefinitionOf(each) == definition);
 
@@ -107,7 +110,8 @@ internal static class CollectionTypes
         where TKey : notnull => ((IEnumerable<KeyValuePair<TKey, TValue>>)pairs).ToFrozenDictionary();
 
     private static ReadOnlyDictionary<TKey, TValue> ReadOnlyPairs<TKey, TValue>(object pairs)
-        where TKey : notnull => new ReadOnlyDictionary<TKey, TValue>(new Dictionary<TKey, TValue>((IEnumerable<KeyValuePair<TKey, TValue>>)pairs));
+        where TKey : notnull =>
+            new ReadOnlyDictionary<TKey, TValue>(new Dictionary<TKey, TValue>((IEnumerable<KeyValuePair<TKey, TValue>>)pairs));
 
     private static FrozenSet<T> FrozenItems<T>(object items) => ((IEnumerable<T>)items).ToFrozenSet();
 

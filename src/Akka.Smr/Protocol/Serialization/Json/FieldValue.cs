@@ -8,7 +8,8 @@ internal sealed class FieldValue(FieldInfo field) : IValueProvider
 {
     /// <summary>Returns the backing field of a read-only member; null if the member is computed.</summary>
     public static FieldInfo? BackingFieldOf(MemberInfo member) =>
-        member as FieldInfo ?? member.DeclaringType?.GetField($"<{member.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic);
+        member as FieldInfo
+            ?? member.DeclaringType?.GetField($"<{member.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic);
 
     public object? GetValue(object target) => field.GetValue(target);
 

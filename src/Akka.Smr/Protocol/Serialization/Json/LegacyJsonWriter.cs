@@ -18,7 +18,11 @@ internal sealed class LegacyJsonWriter
     public LegacyJsonWriter(JsonSerializerSettings akkaDefaults)
     {
         _names = new UserTypeNames(akkaDefaults.SerializationBinder);
-        _settings = new JsonSerializerSettings(akkaDefaults) { SerializationBinder = _names, ContractResolver = new Contracts(akkaDefaults.ContractResolver!) };
+        _settings = new JsonSerializerSettings(akkaDefaults)
+        {
+            SerializationBinder = _names,
+            ContractResolver = new Contracts(akkaDefaults.ContractResolver!)
+        };
         if (!akkaDefaults.Converters.Any(converter => converter.CanConvert(typeof(DateTime))))
             _settings.Converters.Insert(0, new LocalTime.RequestDateConverter());
     }

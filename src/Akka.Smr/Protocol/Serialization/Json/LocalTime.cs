@@ -18,7 +18,8 @@ internal static class LocalTime
     /// Converts a local time for a request to an unspecified time with the same clock reading, which every member sees regardless of its
     /// time zone.
     /// </summary>
-    public static DateTime WithoutLocalZone(DateTime time) => time.Kind == DateTimeKind.Local ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified) : time;
+    public static DateTime WithoutLocalZone(DateTime time) =>
+        time.Kind == DateTimeKind.Local ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified) : time;
 
     public static string Write(DateTime time) => time.Kind switch
     {
@@ -45,7 +46,8 @@ internal static class LocalTime
 
         public override bool CanConvert(Type objectType) => objectType == typeof(DateTime) || objectType == typeof(DateTime?);
 
-        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => writer.WriteValue(WithoutLocalZone((DateTime)value!));
+        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
+            writer.WriteValue(WithoutLocalZone((DateTime)value!));
 
         public override object ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
             throw new NotSupportedException();

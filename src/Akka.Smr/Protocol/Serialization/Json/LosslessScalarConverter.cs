@@ -24,13 +24,15 @@ internal sealed class LosslessScalarConverter : JsonConverter
         [typeof(DateOnly)] = Of<DateOnly>("O"),
         [typeof(TimeOnly)] = Of<TimeOnly>("O"),
         [typeof(DateTimeOffset)] = new(
-            value => ((DateTimeOffset)value).ToString(OffsetFormat, Invariant), text => DateTimeOffset.ParseExact(text, OffsetFormat, Invariant)),
+            value => ((DateTimeOffset)value).ToString(OffsetFormat, Invariant), text =>
+                DateTimeOffset.ParseExact(text, OffsetFormat, Invariant)),
         [typeof(DateTime)] = new(value => LocalTime.Write((DateTime)value), text => LocalTime.Read(text)),
         [typeof(TimeZoneInfo)] = new(value => ((TimeZoneInfo)value).ToSerializedString(), TimeZoneInfo.FromSerializedString),
 
         // A path without an address would refer to a different actor on each node.
         [typeof(ActorPath)] = new(
-            value => ((ActorPath)value).ToSerializationFormatWithAddress(Akka.Serialization.Serialization.GetCurrentTransportInformation().Address),
+            value => ((ActorPath)value).ToSerializationFormatWithAddress(
+                Akka.Serialization.Serialization.GetCurrentTransportInformation().Address),
             ActorPath.Parse),
     };
 
@@ -60,12 +62,13 @@ internal sealed class LosslessScalarConverter : JsonConverter
         writer.WriteValue(_write(value!));
     }
 
-    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) => reader.TokenType switch
-    {
-        JsonToken.String => _read((string)reader.Value!),
-        JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
-        var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
-    };
+    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
+        reader.TokenType switch
+        {
+            JsonToken.String => _read((string)reader.Value!),
+            JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
+            var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
+        };
 
     private static LosslessScalarConverter Of<T>(string? format = null)
         where T : IFormattable, IParsable<T> =>

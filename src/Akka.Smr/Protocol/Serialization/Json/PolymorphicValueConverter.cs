@@ -14,7 +14,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : JsonConverter
 {
     // A member declared as a base type or interface of these types may hold a scalar value.
-    private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DayOfWeek)];
+    private static readonly Type[] Plain =
+        [typeof(string), typeof(int), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DayOfWeek)];
 
     /// <summary>Returns true if a member of this declared type can hold a scalar value.</summary>
     public static bool AppliesTo(Type declared) =>
@@ -24,7 +25,8 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
 
     public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => Write(writer, value, serializer);
 
-    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) => Read(reader, serializer);
+    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
+        Read(reader, serializer);
 
     public static void Write(JsonWriter writer, object? value, JsonSerializer serializer)
     {
@@ -46,7 +48,8 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
 
         var type = value.GetType();
         var contract = serializer.ContractResolver.ResolveContract(type);
-        if (contract is JsonObjectContract or JsonArrayContract or JsonDictionaryContract or JsonISerializableContract && contract.Converter is null)
+        if (contract is JsonObjectContract or JsonArrayContract or JsonDictionaryContract or JsonISerializableContract
+            && contract.Converter is null)
         {
             serializer.Serialize(writer, value, typeof(object));
             return;

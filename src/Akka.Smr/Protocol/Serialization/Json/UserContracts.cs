@@ -9,7 +9,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="system">Resolves actor refs.</param>
 /// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
-internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph) : DefaultContractResolver
+internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph)
+    : DefaultContractResolver
 {
     private readonly PolymorphicValueConverter _polymorphic = new(system);
     private readonly SurrogateConverter _surrogates = new(system);
@@ -41,7 +42,8 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
     {
         var contract = base.CreateObjectContract(objectType);
         contract.IsReference = isGraph && !objectType.IsValueType;
-        var isMadeOfParts = contract.CreatorParameters.Count > 0 && (contract.OverrideCreator is not null || contract.DefaultCreator is null);
+        var isMadeOfParts = contract.CreatorParameters.Count > 0
+            && (contract.OverrideCreator is not null || contract.DefaultCreator is null);
         foreach (var property in contract.Properties)
         {
             var isPart = isMadeOfParts && contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is not null;
@@ -90,7 +92,8 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
         if (_surrogates.CanConvert(objectType))
             return _surrogates;
         return objectType.IsGenericType && objectType.GetGenericTypeDefinition() == typeof(KeyValuePair<,>)
-            ? (JsonConverter)Activator.CreateInstance(typeof(PairConverter<,>).MakeGenericType(objectType.GetGenericArguments()), _polymorphic)!
+            ? (JsonConverter)Activator.CreateInstance(
+                typeof(PairConverter<,>).MakeGenericType(objectType.GetGenericArguments()), _polymorphic)!
             : null;
     }
 

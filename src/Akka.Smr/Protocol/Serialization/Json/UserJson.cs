@@ -33,12 +33,14 @@ internal sealed class UserJson
     private const int MaxSpareCharacters = 64 * 1024;
 
     private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, UserJson> OfSystems = [];
-    private static readonly JsonSerializerSettings AsWritten = new() { DateParseHandling = DateParseHandling.None, MaxDepth = MaxNestingDepth };
+    private static readonly JsonSerializerSettings AsWritten =
+        new() { DateParseHandling = DateParseHandling.None, MaxDepth = MaxNestingDepth };
 
     // The types that Akka.NET's JSON serializer writes as a string, and reads as a string or a date.
     private static readonly HashSet<Type> TypesAsText =
     [
-        typeof(string), typeof(char), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+        typeof(string), typeof(char), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly),
+        typeof(TimeSpan),
         typeof(Uri), typeof(Version),
     ];
 
@@ -56,7 +58,8 @@ internal sealed class UserJson
     {
         // Created in the same way as the actor system's own serializer, so that the user's settings for that one apply here.
         var akka = CreateAkkaSerializer(system);
-        var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
+        var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer))
+            .ToArray();
         _legacyWriter = new LegacyJsonWriter(akka.Settings);
         _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
@@ -75,11 +78,13 @@ internal sealed class UserJson
 
     /// <summary>Returns the instance of an actor system.</summary>
     public static UserJson Of(Akka.Serialization.Serialization serialization) =>
-        OfSystems.TryGetValue(serialization, out var known) ? known : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
+        OfSystems.TryGetValue(serialization, out var known)
+            ? known
+            : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
 
     /// <summary>
-    /// Writes an object after <paramref name="reservedBytes"/> unused bytes and the byte <paramref name="formatByte"/>. For an unsupported value, throws
-    /// an exception with its path in the object.
+    /// Writes an object after <paramref name="reservedBytes"/> unused bytes and the byte <paramref name="formatByte"/>. For an unsupported
+    /// value, throws an exception with its path in the object.
     /// </summary>
     public byte[] Write(object value, PayloadUse use, byte formatByte, int reservedBytes = 0)
     {
@@ -150,7 +155,8 @@ internal sealed class UserJson
     }
 
     // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
-    private byte[] WriteGraph(object value, PayloadUse use, byte formatByte, int reservedBytes) => Write(JsonSerializer.Create(_graphs), value, use, formatByte, reservedBytes);
+    private byte[] WriteGraph(object value, PayloadUse use, byte formatByte, int reservedBytes) =>
+        Write(JsonSerializer.Create(_graphs), value, use, formatByte, reservedBytes);
 
     private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte formatByte, int reservedBytes)
     {

@@ -71,7 +71,8 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
         return BindToType(comma < 0 ? null : name[(comma + 1)..].Trim(), comma < 0 ? name : name[..comma]);
     }
 
-    public void BindToName(Type serializedType, out string? assemblyName, out string? typeName) => (assemblyName, typeName) = (null, FullNameOf(serializedType));
+    public void BindToName(Type serializedType, out string? assemblyName, out string? typeName) =>
+        (assemblyName, typeName) = (null, FullNameOf(serializedType));
 
     public Type BindToType(string? assemblyName, string typeName)
     {
