@@ -24,20 +24,23 @@ public sealed record Note
     public void MakeUnreadable() => Broken[Key] = true;
 }
 
-/// <summary>Completes a task with the first warning that contains a text.</summary>
-public sealed class WarningListener : ReceiveActor
+/// <summary>Waits for a warning that contains a text.</summary>
+public static class WarningListener
 {
-    public WarningListener(string text, TaskCompletionSource<string> heard) =>
-        Receive<Warning>(warning =>
-        {
-            if (warning.Message.ToString() is { } message && message.Contains(text, StringComparison.Ordinal))
-                heard.TrySetResult(message);
-        });
-
     public static Task<string> Expect(ActorSystem system, string text)
     {
-        var heard = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new WarningListener(text, heard))), typeof(Warning));
-        return heard.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        var logged = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(text, logged))), typeof(Warning));
+        return logged.Task.WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
+    private sealed class Listener : ReceiveActor
+    {
+        public Listener(string text, TaskCompletionSource<string> logged) =>
+            Receive<Warning>(warning =>
+            {
+                if (warning.Message.ToString() is { } message && message.Contains(text, StringComparison.Ordinal))
+                    logged.TrySetResult(message);
+            });
     }
 }

@@ -55,7 +55,7 @@ internal sealed class RegionRoutes(JsonResponder responder, string name)
     private RequestDelegate WithBody(Func<RegionAdminRequest, CancellationToken, Task<SmrResult<RegionPlan>>> change) =>
         responder.Handle(async http =>
     {
-        var request = await Json.Read(http, RegionJson.Default.RegionOrder).ConfigureAwait(false);
+        var request = await Json.Read(http, RegionJson.Default.RegionAdminRequest).ConfigureAwait(false);
         return await Respond(change(request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
 }
