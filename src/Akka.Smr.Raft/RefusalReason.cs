@@ -38,10 +38,4 @@ public enum RefusalReason : byte
 
     /// <summary>The membership change would leave the group without a majority of live voters.</summary>
     NoLiveMajority,
-
-    /// <summary>
-    /// The membership change depends on voters that have had no time to respond, because the leader is new or the group was quiesced.
-    /// Retry: the result is known within an election timeout.
-    /// </summary>
-    MajorityUnconfirmed,
 }

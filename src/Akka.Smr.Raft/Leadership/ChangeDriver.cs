@@ -8,30 +8,56 @@ namespace Akka.Smr.Raft.Leadership;
 /// change of its predecessor. While learners are catching up, the change is not final: a new request replaces the pending one, and the
 /// earlier waiters keep waiting if the new request includes their change.
 /// </summary>
-internal sealed class ChangeDriver(RaftState state, Followers followers)
+internal sealed class ChangeDriver(RaftState state, Followers followers, HeartbeatRounds rounds)
 {
     private readonly List<long> _waiters = [];
 
-    /// <summary>Starts a change and outputs its first configuration, or returns the reason for refusing it.</summary>
-    public RefusalReason Start(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, out Configuration? next)
+    // A request that is not logged until the remaining voters have answered the round; see LiveMajorityRule.
+    private (long Waiter, MembershipIntent Intent, long Round)? _unconfirmed;
+
+    /// <summary>True while a request waits for the remaining voters to respond.</summary>
+    public bool IsConfirming => _unconfirmed is not null;
+
+    /// <summary>Handles a request. Returns its first configuration, or null if it is refused or must be confirmed first.</summary>
+    public Configuration? Request(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, bool isTransferring)
     {
-        next = null;
-        var current = state.Configurations.Latest!;
-        if (!hasCommittedInTerm)
-            return RefusalReason.TermNotCommitted;
+        var refusal = IsConfirming ? RefusalReason.ChangeInProgress : Validate(intent, hasCommittedInTerm, isTransferring);
+        if (refusal != RefusalReason.None)
+        {
+            Refuse(waiter, refusal);
+            return null;
+        }
 
-        if (state.Configurations.LatestIndex > state.Commit || current.IsJoint)
-            return RefusalReason.ChangeInProgress;
-        if (!MembershipChange.IsValid(current, intent, state.Options.MaxWitnesses) || !VersionRule.Allows(intent, state, followers))
-            return RefusalReason.Invalid;
-        if (!force && LiveMajorityRule.Check(intent, state, followers) is not RefusalReason.None and var refusal)
-            return refusal;
+        if (force)
+            return Start(waiter, intent);
+        _unconfirmed = (waiter, intent, rounds.Current + 1);
+        var first = Confirm(hasCommittedInTerm, isTransferring);
+        if (IsConfirming)
+            rounds.Send(isTick: false);
+        return first;
+    }
 
-        if (current.Intent is { } waiting && !MembershipChange.Includes(current, intent, waiting))
-            Complete(ChangeOutcome.Abandoned, RefusalReason.None);
-        _waiters.Add(waiter);
-        next = MembershipChange.FirstConfiguration(current, intent);
-        return RefusalReason.None;
+    /// <summary>
+    /// Decides the unconfirmed request if possible, and returns its first configuration if it starts. A voter that does not respond is no
+    /// longer live after an election timeout, which ends the wait.
+    /// </summary>
+    public Configuration? Confirm(bool hasCommittedInTerm, bool isTransferring)
+    {
+        if (_unconfirmed is not var (waiter, intent, round))
+            return null;
+        var refusal = Validate(intent, hasCommittedInTerm, isTransferring);
+        if (refusal == RefusalReason.None)
+        {
+            if (LiveMajorityRule.Check(intent, round, state, followers) is not { } hasMajority)
+                return null;
+            refusal = hasMajority ? RefusalReason.None : RefusalReason.NoLiveMajority;
+        }
+
+        _unconfirmed = null;
+        if (refusal == RefusalReason.None)
+            return Start(waiter, intent);
+        Refuse(waiter, refusal);
+        return null;
     }
 
     /// <summary>
@@ -72,11 +98,16 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         state.Configurations.LatestIndex <= state.Commit && state.Configurations.Latest is { IsJoint: false }
             && state.Own is not { IsVoter: true };
 
-    public void OnLeadershipLost() => Complete(ChangeOutcome.Unknown, RefusalReason.NotLeader);
-
-    public ChangeDriver Clone(RaftState into, Followers table)
+    public void OnLeadershipLost()
     {
-        var clone = new ChangeDriver(into, table);
+        Complete(ChangeOutcome.Unknown, RefusalReason.NotLeader);
+        if (_unconfirmed is { } request)
+            state.Effects.Add(Effect.ChangeDone(request.Waiter, ChangeOutcome.Refused, RefusalReason.NotLeader, state.Leader));
+    }
+
+    public ChangeDriver Clone(RaftState into, Followers table, HeartbeatRounds heartbeats)
+    {
+        var clone = new ChangeDriver(into, table, heartbeats) { _unconfirmed = _unconfirmed };
         clone._waiters.AddRange(_waiters);
         return clone;
     }
@@ -86,7 +117,37 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         writer.Write(_waiters.Count);
         foreach (var waiter in _waiters)
             writer.Write(waiter);
+        writer.Write(_unconfirmed?.Round ?? 0);
+        if (_unconfirmed is { } request)
+            writer.Write(request.Waiter);
     }
+
+    private RefusalReason Validate(MembershipIntent intent, bool hasCommittedInTerm, bool isTransferring)
+    {
+        var current = state.Configurations.Latest!;
+        if (isTransferring)
+            return RefusalReason.Transferring;
+        if (!hasCommittedInTerm)
+            return RefusalReason.TermNotCommitted;
+
+        if (state.Configurations.LatestIndex > state.Commit || current.IsJoint)
+            return RefusalReason.ChangeInProgress;
+        if (!MembershipChange.IsValid(current, intent, state.Options.MaxWitnesses) || !VersionRule.Allows(intent, state, followers))
+            return RefusalReason.Invalid;
+        return RefusalReason.None;
+    }
+
+    private Configuration Start(long waiter, MembershipIntent intent)
+    {
+        var current = state.Configurations.Latest!;
+        if (current.Intent is { } waiting && !MembershipChange.Includes(current, intent, waiting))
+            Complete(ChangeOutcome.Abandoned, RefusalReason.None);
+        _waiters.Add(waiter);
+        return MembershipChange.FirstConfiguration(current, intent);
+    }
+
+    private void Refuse(long waiter, RefusalReason reason) =>
+        state.Effects.Add(Effect.ChangeDone(waiter, ChangeOutcome.Refused, reason, state.Self));
 
     private bool HaveCaughtUp(MembershipIntent intent)
     {

@@ -10,9 +10,11 @@ internal static class LiveMajorityRule
 {
     /// <summary>
     /// Checks a change before it starts. A change that only adds voters always passes, and new voters count as live, because the change
-    /// waits until they have caught up.
+    /// waits until they have caught up. Any other voter confirms that it is live by answering a heartbeat round that was sent after the
+    /// request arrived: an earlier response does not show that it is still running.
     /// </summary>
-    public static RefusalReason Check(MembershipIntent intent, RaftState state, Followers followers)
+    /// <returns>True if the majority is confirmed, false if too few voters are live, and null while responses are outstanding.</returns>
+    public static bool? Check(MembershipIntent intent, long round, RaftState state, Followers followers)
     {
         var (keptVoters, newVoters, live, confirmed) = (0, 0, 0, 0);
         foreach (var member in intent.Members)
@@ -29,13 +31,13 @@ internal static class LiveMajorityRule
             if (!IsLive(state, voter))
                 continue;
             live++;
-            confirmed += voter.IsSelf || voter.RespondedAt + state.Options.ElectionTimeoutMin > state.Now.Monotonic ? 1 : 0;
+            confirmed += voter.IsSelf || voter.AckedRound >= round ? 1 : 0;
         }
 
         var needed = ((keptVoters + newVoters) / 2) + 1 - newVoters;
         if (confirmed >= needed || keptVoters == CountVoters(followers))
-            return RefusalReason.None;
-        return live >= needed ? RefusalReason.MajorityUnconfirmed : RefusalReason.NoLiveMajority;
+            return true;
+        return live >= needed ? null : false;
     }
 
     /// <summary>Checks again before the joint configuration is appended: members may have failed while the new voters caught up.</summary>

@@ -54,12 +54,6 @@ internal sealed class Progress
     /// <summary>The time of the last contact with the member in this term (§6.2).</summary>
     public TimeSpan ContactAt { get; set; }
 
-    /// <summary>
-    /// The time of the member's last response, or null before the first. <see cref="ContactAt"/> also advances without a response: when a
-    /// term starts, and while the group is quiesced.
-    /// </summary>
-    public TimeSpan? RespondedAt { get; set; }
-
     /// <summary>The newest entry version that the member reports it can read. Zero until it has responded in this term.</summary>
     public int SupportedVersion { get; set; }
 

@@ -61,7 +61,6 @@ internal sealed partial class Leader
         if (_followers.Find(from) is not { IsSelf: false } follower || follower.Session != session)
             return null;
         follower.ContactAt = State.Now.Monotonic;
-        follower.RespondedAt = State.Now.Monotonic;
         return follower;
     }
 }

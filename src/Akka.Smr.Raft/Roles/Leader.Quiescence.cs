@@ -35,7 +35,7 @@ internal sealed partial class Leader
     /// <summary>Quiesces instead of sending another round, if the group has been idle long enough and nothing is in progress.</summary>
     private bool TryQuiesce()
     {
-        if (!_isReady || !IsIdleLongEnough || _transfer.IsInProgress || !_reads.IsIdle
+        if (!_isReady || !IsIdleLongEnough || _transfer.IsInProgress || !_reads.IsIdle || _change.IsConfirming
             || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
             return false;
         _quiescedSince = State.Now.Monotonic;

@@ -42,7 +42,7 @@ internal sealed partial class Leader : Role
         _replication = new Replication(state, _followers);
         _reads = new ReadIndex(state, _followers, _rounds);
         _transfer = new LeadershipTransfer(state, _followers);
-        _change = new ChangeDriver(state, _followers);
+        _change = new ChangeDriver(state, _followers, _rounds);
         _noop = new EntryId(state.Log.Last.Index.Next, state.Term);
         _lastActivityAt = state.Now.Monotonic;
         _waiters = new WaiterQueue(_noop.Index);
@@ -60,7 +60,7 @@ internal sealed partial class Leader : Role
         _replication = new Replication(state, _followers);
         _reads = other._reads.Clone(state, _followers, _rounds);
         _transfer = other._transfer.Clone(state, _followers);
-        _change = other._change.Clone(state, _followers);
+        _change = other._change.Clone(state, _followers, _rounds);
         _waiters = other._waiters.Clone();
         _dequeueWaiters = _waiters.Dequeue;
         _noop = other._noop;
@@ -185,14 +185,8 @@ internal sealed partial class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnChangeRequested(waiter, intent, force);
-        Configuration? next = null;
-        var reason = _transfer.IsInProgress
-            ? RefusalReason.Transferring
-            : _change.Start(waiter, intent, force, HasCommittedInTerm, out next);
-        if (next is not null)
-            AppendConfiguration(next);
-        else
-            State.Effects.Add(Effect.ChangeDone(waiter, ChangeOutcome.Refused, reason, State.Self));
+        if (_change.Request(waiter, intent, force, HasCommittedInTerm, _transfer.IsInProgress) is { } first)
+            AppendConfiguration(first);
         return this;
     }
 
@@ -265,6 +259,8 @@ internal sealed partial class Leader : Role
             AdvanceCommit();
         }
 
+        if (_change.Confirm(HasCommittedInTerm, _transfer.IsInProgress) is { } first)
+            AppendConfiguration(first);
         if (_change.HasRemovedLeader() && HandOver() is { } follower)
             return follower;
 

@@ -76,7 +76,6 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
             ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
             {
                 IsRetryable = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted
-                    or RefusalReason.MajorityUnconfirmed
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
             ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was abandoned: {WhyAbandoned(effect)}", leader),
@@ -135,7 +134,6 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
             "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
         RefusalReason.StorageStalled => "the leader's storage is not responding; try again when another member is the leader.",
         RefusalReason.TimedOut => "it could not be confirmed in time; try again.",
-        RefusalReason.MajorityUnconfirmed => "the leader has not yet heard from a majority of the remaining voters; try again.",
         RefusalReason.NoLiveMajority =>
             $"{AdministrationDone.NoLiveMajority}, so the group would stop. Voters that do not respond: {UnresponsiveVoters()}. "
             + "Start or remove them first, or set force to make the change anyway.",

@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests.Support;
 using Xunit;
 
@@ -74,7 +75,7 @@ public sealed class LiveMajorityRules
         var group = TestGroup.WithLeader(5);
         var added = group.AddBlank(TestGroup.Named(6));
         added.Crash();
-        group.Change(group[1], Voters(4, 5, 6));
+        Request(group, Voters(4, 5, 6));
         group.Settle();
         group[4].Crash();
         group[5].Crash();
@@ -96,8 +97,6 @@ public sealed class LiveMajorityRules
         group.Isolate(group[3]);
         group.Elect(1);
 
-        Assert.Equal(RefusalReason.MajorityUnconfirmed, Refusal(group, Voters(1, 3)));
-        group.Run(group.Options.ElectionTimeoutMin);
         Assert.Equal(RefusalReason.NoLiveMajority, Refusal(group, Voters(1, 3)));
     }
 
@@ -109,11 +108,59 @@ public sealed class LiveMajorityRules
         group[3].Crash();
         group.Run(TimeSpan.FromSeconds(10));
 
-        Assert.Equal(RefusalReason.MajorityUnconfirmed, Refusal(group, Voters(1, 3)));
-        group.Settle();
-        Assert.Equal(RefusalReason.MajorityUnconfirmed, Refusal(group, Voters(1, 3)));
+        Assert.Equal(RefusalReason.NoLiveMajority, Refusal(group, Voters(1, 3)));
         AssertSucceeds(group, Voters(1, 2));
     }
+
+    [Fact]
+    public void Voter_that_stopped_just_before_the_request_does_not_count()
+    {
+        var group = TestGroup.WithLeader(3);
+        group[3].Crash();
+
+        Assert.Equal(RefusalReason.NoLiveMajority, Refusal(group, Voters(1, 3)));
+        AssertSucceeds(group, Voters(1, 2));
+    }
+
+    [Fact]
+    public void Response_to_a_round_that_was_sent_before_the_request_does_not_count()
+    {
+        var group = TestGroup.WithLeader(3);
+        group.Read(group[1]);
+        group.Deliver(envelope => envelope.Body is Heartbeat);
+        Assert.Contains(group.InFlight, envelope => envelope.From == group[3].Identity && envelope.Body is HeartbeatResponse);
+        group[3].Crash();
+
+        Assert.Equal(RefusalReason.NoLiveMajority, Refusal(group, Voters(1, 3)));
+    }
+
+    [Fact]
+    public void Removal_waits_for_one_round_trip_and_excludes_other_changes_meanwhile()
+    {
+        var group = TestGroup.WithLeader(3);
+        Request(group, Voters(1, 2));
+        Assert.False(group[1].Replica.Configuration!.IsJoint);
+        Assert.Equal(RefusalReason.ChangeInProgress, Refusal(group, Voters(1, 3)));
+
+        group.Settle();
+
+        Assert.Equal("1:voter 2:voter", group[1].Replica.Configuration!.ToString());
+    }
+
+    [Fact]
+    public void Unconfirmed_removal_is_refused_when_leadership_is_lost()
+    {
+        var group = TestGroup.WithLeader(3);
+        Request(group, Voters(1, 2));
+
+        group[1].Step(Input.StorageStalled());
+
+        var done = Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone));
+        Assert.Equal((ChangeOutcome.Refused, RefusalReason.NotLeader), (done.Outcome, done.Reason));
+    }
+
+    private static void Request(TestGroup group, Member[] members) =>
+        group[1].Step(Input.ChangeRequested(99, new MembershipIntent(members)));
 
     /// <summary>A group led by member 1, whose last members have been unreachable for longer than an election timeout.</summary>
     private static TestGroup WithMembersDown(int voters, int down)
@@ -129,7 +176,8 @@ public sealed class LiveMajorityRules
     {
         group.ClearRecorded();
         var last = group[1].Replica.LastEntry;
-        group.Change(group[1], members);
+        Request(group, members);
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any() || group[1].Replica.LastEntry != last);
         Assert.Equal(last, group[1].Replica.LastEntry);
         return Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Reason;
     }
@@ -137,7 +185,7 @@ public sealed class LiveMajorityRules
     private static void AssertSucceeds(TestGroup group, Member[] members)
     {
         group.ClearRecorded();
-        group.Change(group[1], members);
+        Request(group, members);
         group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
         Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Outcome);
     }

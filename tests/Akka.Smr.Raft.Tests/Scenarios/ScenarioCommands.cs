@@ -76,7 +76,7 @@ internal static class ScenarioCommands
         var lease = ScenarioSetup.Lease(command);
         group.Step(
             member,
-            Input.ChangeRequested(waiter, new MembershipIntent([.. voters, .. learners], lease)),
+            Input.ChangeRequested(waiter, new MembershipIntent([.. voters, .. learners], lease), force: true),
             $"{member.Name} is asked for change {waiter}");
     }
 }

@@ -214,10 +214,11 @@ public sealed class TestGroup
         return waiter;
     }
 
+    /// <summary>Requests a forced change, which starts in this step because it does not wait for a heartbeat round.</summary>
     public long Change(TestMember member, params Member[] members)
     {
         var waiter = ++_waiters;
-        member.Step(Input.ChangeRequested(waiter, new MembershipIntent(members, member.Replica.Configuration?.Lease)));
+        member.Step(Input.ChangeRequested(waiter, new MembershipIntent(members, member.Replica.Configuration?.Lease), force: true));
         return waiter;
     }
 

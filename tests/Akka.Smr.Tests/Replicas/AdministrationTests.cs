@@ -242,7 +242,7 @@ public sealed class AdministrationTests : PeeredTest
     public void Change_in_progress_when_leadership_is_lost_has_an_unknown_outcome()
     {
         var (replica, _) = StartReadyLeader();
-        var asker = Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", ""));
+        var asker = Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true });
         AwaitStatus(replica, status => status.LastLogIndex == 2);
 
         N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
@@ -279,7 +279,7 @@ public sealed class AdministrationTests : PeeredTest
     public void Change_during_another_change_is_refused()
     {
         var (replica, _) = StartReadyLeader();
-        Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", ""));
+        Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true });
         AwaitStatus(replica, status => status.LastLogIndex == 2);
 
         var second = Answer(Tell(replica, new ChangeMembership(MembershipStep.Remove, "n2", "")));

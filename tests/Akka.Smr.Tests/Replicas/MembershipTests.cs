@@ -53,7 +53,7 @@ public sealed class MembershipTests : PeeredTest
         var (replica, _) = StartReadyLeader();
         AcknowledgeNext(N3, 1);
         N3.AwaitProcessed();
-        replica.Tell(new ChangeMembership(MembershipStep.Remove, "n1", ""), CreateTestProbe().Ref);
+        replica.Tell(new ChangeMembership(MembershipStep.Remove, "n1", "") { Force = true }, CreateTestProbe().Ref);
         AcknowledgeNext(N2, 2);
         AcknowledgeNext(N3, 2);
         AwaitStatus(replica, status => status.LastLogIndex == 3);
@@ -73,7 +73,7 @@ public sealed class MembershipTests : PeeredTest
     public void Removed_member_is_notified_on_commit_and_on_each_pre_vote_or_hello()
     {
         var (replica, _) = StartReadyLeader();
-        replica.Tell(new ChangeMembership(MembershipStep.Remove, "n3", ""), CreateTestProbe().Ref);
+        replica.Tell(new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true }, CreateTestProbe().Ref);
         AcknowledgeNext(N2, 2);
         AwaitStatus(replica, status => status.LastLogIndex == 3);
         N3.Send(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
@@ -123,7 +123,9 @@ public sealed class MembershipTests : PeeredTest
                 ElectionTimeoutMax = TimeSpan.FromMilliseconds(400)
             },
         };
-        var replica = StartFollower(settings);
+
+        // With these timeouts the replica may request pre-votes at any time, so the test expects no particular message at n2.
+        var replica = StartBootstrapped(settings);
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, N2.Replica, MemberRole.Learner));
         AwaitStatus(replica, status => status.CommitIndex == 1);
 

@@ -67,7 +67,7 @@ public abstract class PeeredTest : ReplicaTest
         foreach (var peer in Peers)
             peer.Replica = hello.Self.Identity;
         N2.Tell(new BootstrapCompleted(Name, BootstrapSnapshotWith(hello.Self)));
-        AwaitStatus(replica, status => status.Role == "Follower");
+        AwaitStatus(replica, status => status.Role is "Follower" or "PreCandidate");
         foreach (var peer in Peers)
             peer.Skip<BootstrapHello>();
         return replica;
