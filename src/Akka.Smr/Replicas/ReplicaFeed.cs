@@ -33,6 +33,10 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     private LogIndex _appliedUpTo;
     private int _uncounted;
 
+    // The state machine reports the end of a restore before the restored feed, so its report takes effect with the next applied entries.
+    private bool _reportedAwaitsBackup;
+    private bool _awaitsBackup;
+
     // Reads that are answered when the state machine has applied a read index, in the order of those indexes.
     private readonly Queue<(LogIndex Index, ServeEvents Reader)> _checks = [];
 
@@ -45,10 +49,13 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 
+    /// <summary>Handles the state machine's report of whether it awaits a backup.</summary>
+    public void OnMachineStarted(MachineStarted started) => _reportedAwaitsBackup = started.AwaitsBackup;
+
     /// <summary>Handles the state machine's progress and its changes to the feed.</summary>
     public void OnUpdate(EntriesApplied applied)
     {
-        _appliedUpTo = applied.UpTo;
+        (_appliedUpTo, _awaitsBackup) = (applied.UpTo, _reportedAwaitsBackup);
         if (applied.Feed is { } update)
             OnUpdate(update);
         FinishChecks();
@@ -84,7 +91,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
 
     /// <summary>
     /// Returns the error reply for a request, or null. This replica may lag, so the error is final only after it has applied everything
-    /// that was committed before the read.
+    /// that was committed before the read, and only if the group does not await a backup, which contains the feed.
     /// </summary>
     private EventsPage? ErrorReplyFor(ReadEvents request)
     {
@@ -109,7 +116,9 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         while (_checks.TryPeek(out var check) && check.Index <= _appliedUpTo)
         {
             _checks.Dequeue();
-            if (ErrorReplyFor(check.Reader.Request) is { } errorReply)
+            if (_awaitsBackup)
+                RefuseRead(check.Reader);
+            else if (ErrorReplyFor(check.Reader.Request) is { } errorReply)
                 check.Reader.ReplyTo.Tell(errorReply, _host.Me);
             else
                 Actor.Tell(check.Reader, _host.Me);

@@ -188,6 +188,7 @@ internal sealed partial class ReplicaIncarnation
                 Requests.Queries.IndexGap = started.IndexGap;
                 if (!started.AwaitsBackup)
                     Restoring.Finish();
+                Feed.OnMachineStarted(started);
                 Versions.OnVersionReport(started);
                 Requests.Admission.SetReader(started.Reader);
                 if (hasChanged)
