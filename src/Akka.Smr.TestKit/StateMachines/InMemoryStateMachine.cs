@@ -83,7 +83,7 @@ internal sealed class InMemoryStateMachine
     {
         if (entry.Kind.Unchecked == EntryKind.TimeDue)
         {
-            body = Versions.ScheduledWork.TakeDue(entry.ClusterTimeTicks)?.Command
+            body = Versions.ScheduledWork.TakeDue(entry.ClusterTimeTicks, entry.Kind.IsChecked)?.Command
                 ?? throw new SimulationException($"a timer of {Name} fired at index {entry.Index} of the log, but none was due.");
         }
         else if (entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer))

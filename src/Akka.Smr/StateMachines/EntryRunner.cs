@@ -130,7 +130,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     /// <summary>Fires at most one timer per entry, so that each timer command has its own entry and its own random seed.</summary>
     private Outcome FireTimer(Entry entry)
     {
-        if (ScheduledWork.TakeDue(entry.ClusterTimeTicks) is not { } timer)
+        if (ScheduledWork.TakeDue(entry.ClusterTimeTicks, entry.Kind.IsChecked) is not { } timer)
             return NoOp(entry);
         try
         {

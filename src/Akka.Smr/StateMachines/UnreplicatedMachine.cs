@@ -58,7 +58,7 @@ internal sealed class UnreplicatedMachine
         Decode(Versions.Current.Commands.Query(query, new Position(at, clusterTimeTicks, utcTicks)));
 
     /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
-    public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks)!.Command;
+    public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks, isChecked: true)!.Command;
 
     /// <summary>Removes the oldest effect without a result and returns its message; null if there is none.</summary>
     public object? TakeEffect()

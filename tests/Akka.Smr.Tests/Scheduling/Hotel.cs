@@ -101,6 +101,9 @@ public sealed class Hotel : StateMachineActor
                 case "no interval":
                     Timers.StartPeriodicTimer("a", new Expire("a"), TimeSpan.Zero);
                     break;
+                case "endless interval":
+                    Timers.StartPeriodicTimer("a", new Expire("a"), TimeSpan.Zero, TimeSpan.MaxValue);
+                    break;
                 case "no key":
                     Timers.StartSingleTimer("", new Expire("a"), TimeSpan.Zero);
                     break;

@@ -57,6 +57,22 @@ public sealed class ScheduledWorkTests : MachineTest
     }
 
     [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 2)]
+    [InlineData(2, 3)]
+    public void Periodic_timer_whose_next_due_time_overflows_fires_again_only_in_entries_of_version_1_0(int oldEntries, int firings)
+    {
+        var hotel = Open();
+        ApplySteps(hotel, new Misuse("endless interval"), new Book("b", AtOnce));
+
+        for (var entry = 0; entry < oldEntries + 4; entry++)
+            hotel.Apply(Script.Write(entry < oldEntries ? EntryKind.TimeDue : EntryKind.TimeDue.Checked, []));
+
+        Assert.Equal(["b booked", .. Enumerable.Repeat("a expired at 1", firings), "b expired at 1"], DiaryOf(hotel));
+        Assert.Equal([long.MaxValue], ChangesAfter(hotel, AdvanceTime()).Due.ToArray());
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     [Hazard(55)]

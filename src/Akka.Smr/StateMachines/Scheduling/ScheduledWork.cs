@@ -148,11 +148,11 @@ internal sealed partial class ScheduledWork
     public void ClearLastCommand() => (Changes, _answers) = (default, null);
 
     /// <summary>Fires and returns the first timer that is due; null if there is none.</summary>
-    public PendingTimer? TakeDue(long nowTicks)
+    public PendingTimer? TakeDue(long nowTicks, bool isChecked)
     {
         _elapsed++;
         _hasUpdate = true;
-        return _isSuspended ? null : _timers.TakeDue(nowTicks);
+        return _isSuspended ? null : _timers.TakeDue(nowTicks, saturate: isChecked);
     }
 
     /// <summary>

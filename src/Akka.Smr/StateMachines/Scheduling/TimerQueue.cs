@@ -30,14 +30,16 @@ internal sealed class TimerQueue
         return timer;
     }
 
-    /// <summary>Removes and returns the first timer that is due, or null. A periodic timer is rescheduled.</summary>
-    public PendingTimer? TakeDue(long nowTicks)
+    /// <summary>
+    /// Removes and returns the first timer that is due, or null. A periodic timer is rescheduled by <see cref="PendingTimer.After"/>.
+    /// </summary>
+    public PendingTimer? TakeDue(long nowTicks, bool saturate)
     {
         if (_byDue.Min is not { } timer || timer.DueTicks > nowTicks)
             return null;
         Remove(timer.Key);
         if (timer.IntervalTicks > 0)
-            Put(timer.After(nowTicks));
+            Put(timer.After(nowTicks, saturate));
         return timer;
     }
 
