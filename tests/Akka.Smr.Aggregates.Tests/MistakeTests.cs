@@ -100,6 +100,29 @@ public sealed class MistakeTests(OneSystem one)
             StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Hazard(55)]
+    public void Missing_dependency_of_the_aggregate_is_a_failure_of_the_replica()
+    {
+        var shard = new InMemoryShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+
+        var thrown = Assert.ThrowsAny<Exception>(() => shard.Ask(new AggregateQuery("a", new NeedsAssembly())));
+
+        Assert.IsType<FileNotFoundException>(thrown.GetBaseException());
+    }
+
+    /// <summary>Fails to deserialize as if an assembly were missing that only the aggregate's assembly refers to.</summary>
+    internal sealed class NeedsAssembly
+    {
+        private readonly int _value = 1;
+
+        public int Value
+        {
+            get => _value;
+            set => throw new FileNotFoundException($"{this} cannot take {value}.", typeof(Assert).Assembly.FullName);
+        }
+    }
+
     internal sealed record Guests(ImmutableSortedSet<string> Names, ImmutableDictionary<string, int> Seats);
 
     internal sealed record Room(Guests Guests, int Size);

@@ -34,7 +34,7 @@ internal sealed partial class ShardActor : StateMachineBase
     {
         (_aggregate, _definition, _pending) = (aggregate, aggregate.Definition, pending);
         _api = new StateMachineApi(this);
-        _api.DeclareVersionOf(aggregate.GetType());
+        _api.DeclareHostedType(aggregate.GetType());
         aggregate.AggregateContext.Attach(_api, Apply, Effects);
         var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];

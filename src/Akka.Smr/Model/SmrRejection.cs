@@ -12,7 +12,10 @@ public enum SmrRejection : byte
     /// <summary>The serialized message exceeds <c>max-command-bytes</c>.</summary>
     TooLarge = 2,
 
-    /// <summary>The state machine declares no handler for the message's type, or the replica cannot deserialize the message.</summary>
+    /// <summary>
+    /// The state machine declares no handler for the message's type, the replica cannot deserialize the message, or the message contains a
+    /// type that <see cref="SmrSettings.AllowedPayloadTypes"/> does not allow.
+    /// </summary>
     NotHandled = 3,
 
     /// <summary>The message could not be serialized on this node.</summary>

@@ -13,25 +13,22 @@ internal sealed class CommandReader(
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
     /// <summary>
-    /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>.
-    /// Committed entries are
-    /// never restricted, because their results must not depend on a node's settings.
+    /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>. Committed entries
+    /// are never restricted, because their results must not depend on a node's settings.
     /// </summary>
-    public Handler? ReadFromClient(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
+    public Handler? ReadFromClient(
+        ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid, out bool isTypeForbidden)
     {
-        if (_allowed is null)
-            return Read(payload, isQuery, out message, out invalid);
-        using var restriction = _allowed.Enforce();
+        using var restriction = _allowed?.Enforce();
         var handler = Read(payload, isQuery, out message, out invalid);
-        if (restriction.Violation is not { } violation)
-            return handler;
-        invalid = violation;
-        return null;
+        isTypeForbidden = restriction?.Violation is not null;
+        invalid = restriction?.Violation ?? invalid;
+        return isTypeForbidden ? null : handler;
     }
 
     /// <summary>
     /// Deserializes bytes that a handler has just produced, and returns the error, or null on success. Throws if the failure may be local
-    /// to this replica.
+    /// to this replica. The bytes come from the handler and not from a client, so the handler's rule applies.
     /// </summary>
     /// <param name="payload">The bytes.</param>
     /// <param name="isCommand">Whether the result must also have a command handler.</param>
@@ -45,8 +42,7 @@ internal sealed class CommandReader(
             return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
                 ? $"it is deserialized as another type, and {invalid}" : null;
         }
-        catch (Exception thrown)
-            when (!NonDeterministicFailure.IsResourceExhaustion(thrown) && !failureClassifier.InPayload(thrown, payload.Length))
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
             return thrown.GetBaseException().Message;
         }

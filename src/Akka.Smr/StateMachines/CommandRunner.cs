@@ -96,7 +96,7 @@ internal sealed class CommandRunner(
     /// <summary>Runs a query against the current state.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
     {
-        if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid) is not { } handler)
+        if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid, out _) is not { } handler)
             return TextOutcome(ReplyKind.Invalid, position.At, invalid);
 
         context.EnterQuery(position);

@@ -74,6 +74,9 @@ internal sealed class MachineDefinition
         Upgrade = upgrade;
     }
 
+    /// <summary>The class with the user's handlers, if that is not the state machine's own class.</summary>
+    public Type? HostedType { get; set; }
+
     /// <summary>Reads the versions from the class's <see cref="StateMachineVersionAttribute"/>.</summary>
     public void ReadVersionAttribute(Type machine)
     {

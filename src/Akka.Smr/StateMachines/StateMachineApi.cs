@@ -41,8 +41,15 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
     public static bool IsNonDeterministic(Exception thrown) => NonDeterministicFailure.InHandler(thrown);
 
-    /// <summary>Takes the state machine's version from the <see cref="StateMachineVersionAttribute"/> of another class.</summary>
-    public void DeclareVersionOf(Type type) => _definition.ReadVersionAttribute(type);
+    /// <summary>
+    /// Declares the class with the user's handlers. The state machine takes its <see cref="StateMachineVersionAttribute"/>, and counts a
+    /// missing dependency of its assembly as a failure of the replica.
+    /// </summary>
+    public void DeclareHostedType(Type type)
+    {
+        _definition.ReadVersionAttribute(type);
+        _definition.HostedType = type;
+    }
 
     /// <summary>Declares the handler of a command or query.</summary>
     public void Declare(Handler handler) => _definition.Add(handler);

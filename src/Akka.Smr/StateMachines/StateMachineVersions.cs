@@ -16,7 +16,7 @@ internal sealed class StateMachineVersions
     public StateMachineVersions(StateMachineBase newest, Akka.Serialization.Serialization serialization, Func<Props, ActorBase> make)
     {
         ScheduledWork = newest.Definition.ScheduledWork;
-        var failureClassifier = new NonDeterministicFailure(newest.GetType().Assembly);
+        var failureClassifier = new NonDeterministicFailure((newest.Definition.HostedType ?? newest.GetType()).Assembly);
         for (var machine = newest; machine is not null;)
         {
             _instances.Add(new StateMachineInstance(machine, serialization, failureClassifier));

@@ -54,7 +54,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     public void Committed_commands_are_not_restricted()
     {
         var (reader, payload) = (Reader(), Encode(new Wrapper(new Unlisted()), PayloadFormatVersion.Second));
-        Assert.Null(reader.ReadFromClient(payload, isQuery: false, out _, out _));
+        Assert.Null(reader.ReadFromClient(payload, isQuery: false, out _, out _, out _));
 
         Assert.NotNull(reader.ReadVetted(payload, out _));
         Assert.NotNull(reader.Read(payload, isQuery: false, out _, out _));
@@ -85,6 +85,8 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
             {
                 Assert.Equal(isAllowed ? SmrOutcome.Done : SmrOutcome.Rejected, result.Outcome);
                 Assert.Equal(isAllowed, result.Detail?.Contains("allowed-payload-types", StringComparison.Ordinal) != true);
+                Assert.True(isAllowed || result.Rejection == SmrRejection.NotHandled, $"{result.Rejection}");
+                Assert.DoesNotContain("Send it again", result.Detail ?? "", StringComparison.Ordinal);
             });
     }
 
@@ -101,7 +103,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
         UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
 
     private string? Objection(byte[] payload) =>
-        Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;
+        Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid, out _) is null ? invalid : null;
 
     private CommandReader Reader()
     {

@@ -2,6 +2,8 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
@@ -75,9 +77,37 @@ public sealed class NonDeterministicFailureTests() : MachineTest("""
         replica.Tell(new ApplyEntries(new[] { Script.Command(new Poison("own-assembly")) }, true));
         Assert.IsType<FileNotFoundException>(replica.ExpectFailed().Cause);
     }
+
+    [Theory]
+    [Hazard(85)]
+    [InlineData("unknown-assembly")]
+    [InlineData("unknown-type")]
+    [InlineData("no-constructor")]
+    public void Local_failure_while_output_is_read_back_stops_the_replica(string how)
+    {
+        var replica = Start(Props.Create<PoisonPublisher>());
+        var command = UserPayload.Encode(Sys.Serialization, new PublishPoison(how));
+        replica.Tell(new ApplyEntries(new[] { Script.Write(EntryKind.VettedCommand.Checked, command) }, true));
+        Assert.True(NonDeterministicFailure.InHandler(replica.ExpectFailed().Cause));
+    }
+
+    private sealed class PoisonPublisher : StateMachineActor
+    {
+        public PoisonPublisher()
+        {
+            Command<PublishPoison>(command =>
+            {
+                Publish(new Poison(command.How));
+                return null;
+            });
+            Snapshot(() => 0, _ => { });
+        }
+    }
 }
 
 internal sealed record Poison(string How);
+
+internal sealed record PublishPoison(string How);
 
 /// <summary>A serializer that fails on deserialization, with the exception that the payload names.</summary>
 internal sealed class PoisonSerializer(ExtendedActorSystem system) : Serializer(system)

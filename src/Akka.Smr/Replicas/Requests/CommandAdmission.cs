@@ -46,12 +46,14 @@ internal sealed class CommandAdmission
     /// <param name="Signature">The command's signature.</param>
     /// <param name="Objection">The reason why this replica cannot run it.</param>
     /// <param name="IsOutOfMemory">True if there was not enough memory to deserialize it.</param>
+    /// <param name="IsTypeForbidden">True if the objection is a type that the settings do not allow, so an upgrade does not help.</param>
     private readonly record struct Candidate(
         Proposal Proposal,
         object? Command = null,
         CommandSignature? Signature = null,
         string? Objection = null,
-        bool IsOutOfMemory = false);
+        bool IsOutOfMemory = false,
+        bool IsTypeForbidden = false);
 
     private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
@@ -126,7 +128,7 @@ internal sealed class CommandAdmission
             return;
         try
         {
-            var objection = ObjectionTo(request.Command, reader, isFromClient: false, out _);
+            var objection = ObjectionTo(request.Command, reader, isFromClient: false, out _, out _);
             _host.Sender.Tell(new CommandSupportResponse(request.Group, _incarnation.Self, request.Number, objection ?? ""), _host.Me);
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
@@ -177,7 +179,8 @@ internal sealed class CommandAdmission
         {
             if ((candidate.Objection ?? candidate.Signature?.Objection) is { } objection)
             {
-                _requests.Decline(candidate.Proposal, $"{objection} Send it again when all members run a version that handles it.");
+                var advice = candidate.IsTypeForbidden ? "" : " Send it again when all members run a version that handles it.";
+                _requests.Decline(candidate.Proposal, objection + advice, isPremature: !candidate.IsTypeForbidden);
                 continue;
             }
 
@@ -222,8 +225,12 @@ internal sealed class CommandAdmission
             return new Candidate(proposal, Objection: $"The payload is not a valid {proposal.Kind}.");
         try
         {
-            return ObjectionTo(body, reader, isFromClient: proposal.Kind != EntryKind.EffectAnswer, out var command) is { } objection
-                ? new Candidate(proposal, Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}")
+            var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
+            return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
+                ? new Candidate(
+                    proposal,
+                    Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}",
+                    IsTypeForbidden: isTypeForbidden)
                 : new Candidate(proposal, command, SignatureOf(command, body));
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
@@ -249,12 +256,14 @@ internal sealed class CommandAdmission
     /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
     /// reason to stop. It throws only on resource exhaustion.
     /// </summary>
-    private static string? ObjectionTo(ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command)
+    private static string? ObjectionTo(
+        ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command, out bool isTypeForbidden)
     {
+        isTypeForbidden = false;
         try
         {
             var handler = isFromClient
-                ? reader.ReadFromClient(payload, isQuery: false, out command, out var invalid)
+                ? reader.ReadFromClient(payload, isQuery: false, out command, out var invalid, out isTypeForbidden)
                 : reader.Read(payload, isQuery: false, out command, out invalid);
             return handler is null ? invalid : null;
         }

@@ -140,17 +140,17 @@ internal sealed class CommandHandler
     /// could run it. Its recorded outcome is therefore looked up like a linearizable query, and it is rejected only if it certainly never
     /// ran.
     /// </summary>
-    public void Decline(in Proposal proposal, string refusal)
+    public void Decline(in Proposal proposal, string refusal, bool isPremature)
     {
         if (!_waiters.TryTake(proposal.Waiter, out var waiter))
             return;
         if (proposal.Kind == EntryKind.SessionCommand)
         {
-            Queries.LookUpOutcome(waiter, proposal.Payload, refusal);
+            Queries.LookUpOutcome(waiter, proposal.Payload, refusal, isPremature);
             return;
         }
 
-        _replies.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature: true);
+        _replies.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature);
     }
 
     /// <summary>

@@ -56,6 +56,9 @@ internal sealed class QueryHandler
         /// <summary>See <see cref="PendingQuery.Refusal"/>.</summary>
         public string? Refusal { get; init; }
 
+        /// <summary>True if the refused command may be accepted after an upgrade.</summary>
+        public bool IsPremature { get; init; }
+
         /// <summary>The minimum index, if that is the query's only requirement; zero if the leader's read index decides.</summary>
         public long MinIndex { get; init; }
     }
@@ -104,10 +107,10 @@ internal sealed class QueryHandler
     }
 
     /// <summary>Looks up the recorded outcome of a session command that cannot be run now, like a linearizable query.</summary>
-    public void LookUpOutcome(Waiter waiter, ReadOnlyMemory<byte> command, string refusal)
+    public void LookUpOutcome(Waiter waiter, ReadOnlyMemory<byte> command, string refusal, bool isPremature)
     {
         var number = _incarnation.NextNumber();
-        _queries.Add(number, new Query(waiter, command) { Refusal = refusal });
+        _queries.Add(number, new Query(waiter, command) { Refusal = refusal, IsPremature = isPremature });
         _reads.Add(number);
     }
 
@@ -206,7 +209,7 @@ internal sealed class QueryHandler
                 continue;
             }
 
-            _replies.Add(query.Waiter, outcome, isPremature: query.Refusal is not null && outcome.At == EntryId.Zero);
+            _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
         }
 
         _incarnation.SendAnswers();
