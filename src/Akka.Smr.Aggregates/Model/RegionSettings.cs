@@ -61,7 +61,7 @@ public sealed record RegionSettings
     public GrowthSettings Growth { get; init; } = new();
 
     /// <summary>The group settings of each shard. The region sets the name, members and bootstrap mode itself.</summary>
-    /// <remarks>All events are retained unless <see cref="GroupSettings.Feed"/> is set.</remarks>
+    /// <remarks>Of the limits in <see cref="GroupSettings.Feed"/>, only those that were set explicitly apply.</remarks>
     public required GroupSettings Group { get; init => field = RegionRetention.UnlessSet(value); }
 
     /// <summary>The embedded reference configuration.</summary>

@@ -44,8 +44,7 @@ internal static class RegionSettingsParser
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             Growth = Growth(reader.Section("growth")),
-            Group = RegionRetention.UnlessSet(
-                OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group)), section),
+            Group = OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"))),
         };
     }
 

@@ -6,18 +6,32 @@ namespace Akka.Smr;
 /// </summary>
 public sealed record FeedOptions
 {
-    /// <summary>The instance in <see cref="GroupSettings.Feed"/> until that property is set.</summary>
-    internal static FeedOptions Unset { get; } = new();
+    internal const long DefaultMaxBytes = 1L << 30;
+
+    internal static readonly TimeSpan DefaultMaxAge = TimeSpan.FromDays(7);
 
     /// <summary>The maximum size of the events in each member's storage, in bytes; zero for no limit.</summary>
-    public long MaxBytes { get; init; } = 1L << 30;
+    public long MaxBytes { get => ExplicitMaxBytes ?? DefaultMaxBytes; init => ExplicitMaxBytes = value; }
 
     /// <summary>The maximum number of events; zero for no limit.</summary>
     public long MaxEvents { get; init; }
 
     /// <summary>The maximum age of an event, in cluster time; zero for no limit.</summary>
-    public TimeSpan MaxAge { get; init; } = TimeSpan.FromDays(7);
+    public TimeSpan MaxAge { get => ExplicitMaxAge ?? DefaultMaxAge; init => ExplicitMaxAge = value; }
 
     /// <summary>If true, and there are named subscriptions, events are deleted as soon as all of them have passed the events.</summary>
     public bool TrimPassed { get; init; }
+
+    /// <summary><see cref="MaxBytes"/> if it was set, and null if it has its default. Regions apply only limits that were set.</summary>
+    internal long? ExplicitMaxBytes { get; init; }
+
+    /// <summary><see cref="MaxAge"/> if it was set, and null if it has its default.</summary>
+    internal TimeSpan? ExplicitMaxAge { get; init; }
+
+    /// <summary>Compares the limits, whether they were set or are defaults.</summary>
+    public bool Equals(FeedOptions? other) => other is not null
+        && (MaxBytes, MaxEvents, MaxAge, TrimPassed) == (other.MaxBytes, other.MaxEvents, other.MaxAge, other.TrimPassed);
+
+    /// <inheritdoc />
+    public override int GetHashCode() => (MaxBytes ^ MaxEvents ^ MaxAge.Ticks).GetHashCode();
 }

@@ -129,7 +129,7 @@ public sealed record GroupSettings
     public int StateMachineVersionLimit { get; init; }
 
     /// <summary>The retention of published events. The leader's settings apply.</summary>
-    public FeedOptions Feed { get; init; } = FeedOptions.Unset;
+    public FeedOptions Feed { get; init; } = new();
 
     /// <summary>
     /// While a timer is pending, the leader writes the cluster time to the log at least this often. It bounds the elapsed time that

@@ -49,11 +49,30 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public void Region_settings_made_in_code_retain_all_events_unless_the_feed_is_set()
+    public void Region_settings_made_in_code_have_only_the_retention_limits_that_are_set()
     {
-        var settings = new RegionSettings { Name = "orders", Group = new GroupSettings { Name = "orders" } };
-        Assert.Equal(new FeedOptions { MaxBytes = 0, MaxAge = TimeSpan.Zero }, settings.Group.Feed);
-        Assert.Equal(new FeedOptions(), (settings with { Group = settings.Group with { Feed = new FeedOptions() } }).Group.Feed);
+        var unlimited = new FeedOptions { MaxBytes = 0, MaxAge = TimeSpan.Zero };
+        var (group, week) = (new GroupSettings { Name = "orders" }, TimeSpan.FromDays(7));
+
+        Assert.Equal(unlimited, FeedOf(group));
+        Assert.Equal(unlimited with { MaxEvents = 5 }, FeedOf(group with { Feed = new FeedOptions { MaxEvents = 5 } }));
+        Assert.Equal(unlimited with { MaxAge = week }, FeedOf(group with { Feed = new FeedOptions { MaxAge = week } }));
+        Assert.Equal(unlimited with { MaxBytes = 1L << 30 }, FeedOf(group with { Feed = group.Feed with { MaxBytes = 1L << 30 } }));
+        Assert.Equal(new FeedOptions { MaxBytes = 1L << 30, MaxAge = week }, group.Feed);
+
+        static FeedOptions FeedOf(GroupSettings group) => new RegionSettings { Name = "orders", Group = group }.Group.Feed;
+    }
+
+    [Theory]
+    [InlineData("", 0, 0)]
+    [InlineData("akka.smr.groups.orders.feed.max-age = 7 d", 7, 0)]
+    [InlineData("akka.smr.groups.orders.feed.max-bytes = 1 GiB", 0, 1)]
+    [InlineData("akka.smr.group.feed.max-age = 3 d", 3, 0)]
+    public void Region_with_parsed_group_settings_has_only_the_retention_limits_that_are_set(string hocon, int days, long gibibytes)
+    {
+        var group = GroupSettings.Create("orders", ConfigurationFactory.ParseString(hocon).WithFallback(SmrSettings.Reference));
+        var feed = new RegionSettings { Name = "orders", Group = group }.Group.Feed;
+        Assert.Equal((TimeSpan.FromDays(days), gibibytes << 30), (feed.MaxAge, feed.MaxBytes));
     }
 
     [Fact]

@@ -18,11 +18,15 @@ internal static class GroupSettingsParser
         var defaults = whole.GetConfig("akka.smr.group");
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
         var reader = new SettingsReader(section, $"akka.smr.groups.{name}");
-        return Read(name, whole.GetString("akka.smr.node-name", ""), reader);
+        return Read(name, whole.GetString("akka.smr.node-name", ""), reader, whole.HasPath(path) ? whole.GetConfig(path) : Config.Empty);
     }
 
     /// <summary>Reads a section that has all keys of <c>akka.smr.group</c>. The reader knows the section's path.</summary>
-    public static GroupSettings Read(string name, string nodeName, SettingsReader reader) => new()
+    /// <param name="name">The group's name.</param>
+    /// <param name="nodeName">The node's name.</param>
+    /// <param name="reader">The section with its fallbacks.</param>
+    /// <param name="own">The section without the fallback to <c>akka.smr.group</c>.</param>
+    public static GroupSettings Read(string name, string nodeName, SettingsReader reader, Config own) => new()
     {
         Name = name,
         NodeName = nodeName,
@@ -52,7 +56,7 @@ internal static class GroupSettingsParser
         MaxCommandBytes = reader.Bytes("max-command-bytes"),
         Sessions = ReadSessions(reader.Section("sessions")),
         Effects = ReadEffects(reader.Section("effects")),
-        Feed = ReadFeed(reader.Section("feed")),
+        Feed = ReadFeed(reader.Section("feed"), own),
         TimerCheckpointInterval = reader.Time("timer-checkpoint-interval"),
         Raft = ReadRaft(reader.Section("raft")),
         SnapshotChunkBytes = reader.Bytes("snapshot-chunk-bytes"),
@@ -99,13 +103,18 @@ internal static class GroupSettingsParser
         MaxRetryInterval = reader.Time("max-retry-interval"),
     };
 
-    private static FeedOptions ReadFeed(SettingsReader reader) => new()
+    // In akka.smr.group, a value that equals the default cannot be distinguished from the reference configuration's.
+    private static FeedOptions ReadFeed(SettingsReader reader, Config own)
     {
-        MaxBytes = reader.LongBytes("max-bytes"),
-        MaxEvents = reader.LongCount("max-events"),
-        MaxAge = reader.Time("max-age"),
-        TrimPassed = reader.Switch("trim-passed"),
-    };
+        var (maxBytes, maxAge) = (reader.LongBytes("max-bytes"), reader.Time("max-age"));
+        return new FeedOptions
+        {
+            ExplicitMaxBytes = maxBytes != FeedOptions.DefaultMaxBytes || own.HasPath("feed.max-bytes") ? maxBytes : null,
+            MaxEvents = reader.LongCount("max-events"),
+            ExplicitMaxAge = maxAge != FeedOptions.DefaultMaxAge || own.HasPath("feed.max-age") ? maxAge : null,
+            TrimPassed = reader.Switch("trim-passed"),
+        };
+    }
 
     private static RaftOptions ReadRaft(SettingsReader reader) => new()
     {
