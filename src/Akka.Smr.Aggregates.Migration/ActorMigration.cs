@@ -121,10 +121,11 @@ public sealed class ActorMigration
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         if (_adapter.AggregateIdOf(persistenceId) is not { } id)
             return 0;
+
+        // An ended aggregate reports zero events, like a new one. The tombstone tells them apart only if it is read afterwards.
+        var lastImported = await SendImport(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
             return ended;
-        if (!_lastImported.TryGetValue(persistenceId, out var lastImported))
-            lastImported = await SendImport(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
         if (lastImported == 0)
@@ -146,9 +147,11 @@ public sealed class ActorMigration
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
             return endedMeanwhile;
-        lastImported = await SendImport(id, new ImportEvents(lastImported, []) { IsComplete = true }, cancellationToken)
+        var completed = await SendImport(id, new ImportEvents(lastImported, []) { IsComplete = true }, cancellationToken)
             .ConfigureAwait(false);
-        return _lastImported[persistenceId] = lastImported;
+
+        // The reply is zero if the aggregate has ended since the query.
+        return _lastImported[persistenceId] = Math.Max(lastImported, completed);
     }
 
     /// <summary>Returns the last imported event number if the actor was imported and its aggregate has ended since.</summary>

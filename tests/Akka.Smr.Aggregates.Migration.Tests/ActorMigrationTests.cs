@@ -24,7 +24,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     private readonly IActorRef _accounts;
     private readonly ActorMigration _migration;
 
-    protected ActorMigrationTests(string journalSettings)
+    protected ActorMigrationTests(string journalSettings, string regionNodeSettings = "")
     {
         var sqlite = ConfigurationFactory.ParseString($$"""
             akka.persistence {
@@ -40,6 +40,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
 
         var port = FreePorts.Take(1)[0];
         _new = ActorSystem.Create("new", ConfigurationFactory.ParseString($$"""
+            {{regionNodeSettings}}
             akka {
               loglevel = ERROR
               actor.provider = remote
@@ -189,6 +190,22 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         }
 
         [Fact]
+        public async Task A_repeated_migration_imports_nothing_if_the_aggregate_ends_between_its_requests()
+        {
+            foreach (var endsBefore in new[] { 1, 2, 3 })
+            {
+                var id = $"ann{endsBefore}";
+                await PutIn(Start(id), times: 2);
+                await _migration.Finish($"account-{id}");
+                var region = _new.ActorOf(Props.Create(() => new ClosingRelay(_accounts, endsBefore)));
+
+                Assert.Equal(2, await Moving.Of(_new, region).Finish($"account-{id}"));
+
+                Assert.Equal(0m, await Balance(id));
+            }
+        }
+
+        [Fact]
         public async Task What_fits_no_command_is_named()
         {
             var (ann, bob) = (Start("ann"), Start("bob"));
@@ -214,11 +231,11 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Events are replayed by the journal plugin.</summary>
+    /// <summary>Events are replayed by the journal plugin, and the region restricts payload types.</summary>
     public sealed class WithEventAdapters() : ActorMigrationTests($$"""
         event-adapters.legacy = "{{typeof(LegacyAmounts).FullName}}, {{typeof(LegacyAmounts).Assembly.GetName().Name}}"
         event-adapter-bindings { "{{typeof(WasPutIn).FullName}}, {{typeof(WasPutIn).Assembly.GetName().Name}}" = legacy }
-        """)
+        """, "akka.actor.serialization-settings.json.encode-type-names = false")
     {
         [Fact]
         public async Task Converted_split_and_dropped_events_give_the_state_that_the_actor_recovers()
@@ -226,7 +243,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             var ann = Start("ann");
             foreach (var cents in new[] { LegacyAmounts.Dropped, LegacyAmounts.Converted, LegacyAmounts.Split, LegacyAmounts.Dropped })
                 await Ask(ann, new PutIn(cents));
-            await _migration.Copy("account-ann");
+            await _migration.Copy("account-ann").WaitAsync(Patience);
             foreach (var cents in new[] { 5, LegacyAmounts.Dropped, LegacyAmounts.Split })
                 await Ask(ann, new PutIn(cents));
             await ann.GracefulStop(Patience);
@@ -254,6 +271,21 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             var named = new ActorMigration(_new, _accounts, new AccountsPast(), journal, Snapshots, "akka.persistence.journal.sql");
             await named.Finish("account-ann");
             Assert.Equal(2.30m, await Balance("ann"));
+        }
+    }
+
+    /// <summary>Forwards requests to the region, and closes the account before the request with the given number.</summary>
+    private sealed class ClosingRelay : ReceiveActor
+    {
+        public ClosingRelay(IActorRef region, int closesBefore)
+        {
+            var requests = 0;
+            ReceiveAsync<ShardingEnvelope>(async request =>
+            {
+                if (++requests == closesBefore)
+                    await region.Ask<decimal>(new ShardingEnvelope(request.EntityId, new Close()), Patience);
+                region.Forward(request);
+            });
         }
     }
 

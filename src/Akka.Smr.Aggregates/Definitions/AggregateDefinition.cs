@@ -18,6 +18,9 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>The state before the first event.</summary>
     public object? Initial => initial;
 
+    /// <summary>The declared types of the state and the events, which an import contains.</summary>
+    public IEnumerable<Type> ImportedTypes => _events.Select(static handling => handling.Type).Append(state);
+
     /// <summary>Commands and queries.</summary>
     public HandlerTable Handlers { get; } = WithImportHandlers();
 

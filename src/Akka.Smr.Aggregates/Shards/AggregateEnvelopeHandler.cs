@@ -12,7 +12,10 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
     : Handler(typeof(T), isQuery)
     where T : AggregateEnvelope
 {
-    public override IEnumerable<Type> MessageTypes => aggregateHandlers.MessageTypes;
+    /// <summary>Further types that an envelope may contain when payload types are restricted.</summary>
+    public IReadOnlyList<Type> ImportedTypes { get; init; } = [];
+
+    public override IEnumerable<Type> MessageTypes => aggregateHandlers.MessageTypes.Concat(ImportedTypes);
 
     public override object? Run(object message) => run((T)message);
 
@@ -29,5 +32,6 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
     public override IEnumerable<HandledType> Describe() =>
         typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(aggregateHandlers.Describe()) : base.Describe();
 
-    public override Handler Copy() => new AggregateEnvelopeHandler<T>(aggregateHandlers.Copy(), run, IsQuery);
+    public override Handler Copy() =>
+        new AggregateEnvelopeHandler<T>(aggregateHandlers.Copy(), run, IsQuery) { ImportedTypes = ImportedTypes };
 }

@@ -84,7 +84,10 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareHandlers()
     {
         var handlers = _definition.Handlers;
-        _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false)
+        {
+            ImportedTypes = [.. _definition.ImportedTypes],
+        });
         _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, RunQuery, isQuery: true));
         _api.Declare(new AggregateEnvelopeHandler<AggregateTimer>(handlers, OnTimer, isQuery: false));
         _api.Declare(
