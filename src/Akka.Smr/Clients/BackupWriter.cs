@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Shared;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 
@@ -11,6 +12,8 @@ internal static class BackupWriter
     // A newer snapshot may replace the one that is being read, which forces a new attempt.
     private const int Attempts = 3;
 
+    private const string WalSuffix = "-wal";
+
     /// <summary>
     /// Writes the file and returns the last index in the backup. Each part is requested by its cursor, from the node that delivered the
     /// previous part.
@@ -18,6 +21,8 @@ internal static class BackupWriter
     public static async Task<long> Write(
         string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
     {
+        file = Path.GetFullPath(ValueText.ExpandHome(file));
+        ThrowIfOtherData(file);
         var unfinished = $"{file}.part";
         ReadOnlyMemory<byte> startCursor = default;
         try
@@ -28,7 +33,7 @@ internal static class BackupWriter
                 {
                     var index = await WriteOnce(unfinished, startCursor, readPart, cancellationToken).ConfigureAwait(false);
                     DurableFiles.Replace(unfinished, file);
-                    DurableFiles.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
+                    DurableFiles.FlushFolder(Path.GetDirectoryName(file)!);
                     return index;
                 }
                 catch (SmrRejectedException rejected) when (attempt < Attempts)
@@ -44,6 +49,21 @@ internal static class BackupWriter
             File.Delete(unfinished);
         }
     }
+
+    private static void ThrowIfOtherData(string file)
+    {
+        if (File.Exists(file) && (IsOpenDatabase(file) || !BackupHeader.IsEmptyOrBackup(file)))
+        {
+            throw new IOException(
+                $"Cannot write the backup to \"{file}\": the file exists and is not a backup, so its data would be lost. "
+                + "Choose another path, or delete the file if it is no longer needed.");
+        }
+    }
+
+    // The files of an open SQLite database are recognized by their names. The write-ahead log may be empty, and closing a handle of the
+    // database would release all POSIX locks that this process holds on it.
+    private static bool IsOpenDatabase(string file) =>
+        File.Exists(file + WalSuffix) || (file.EndsWith(WalSuffix, StringComparison.Ordinal) && File.Exists(file[..^WalSuffix.Length]));
 
     private static async Task<long> WriteOnce(
         string file,

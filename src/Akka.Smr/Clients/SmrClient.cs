@@ -204,12 +204,13 @@ public sealed partial class SmrClient
     /// group from the file.
     /// </summary>
     /// <param name="file">
-    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing file is replaced.
+    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.
+    /// A leading <c>~</c> is the home directory.
     /// </param>
     /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The last index in the backup.</returns>
     /// <exception cref="SmrRejectedException">No replica could deliver the backup.</exception>
-    /// <exception cref="IOException">The file can't be written.</exception>
+    /// <exception cref="IOException">The file can't be written, or it exists and is not a backup.</exception>
     public Task<long> Backup(string file, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(file);

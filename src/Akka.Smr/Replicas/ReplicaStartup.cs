@@ -137,6 +137,7 @@ internal sealed class ReplicaStartup
 
         _host.Log.Info(
             "Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
+        WarnIfRestoreIgnored(group);
         _onStarted(new StartupResult(_self, group, state, _journal, _recorder, _ownerCheck) { IsBootstrapDurable = true });
     }
 
@@ -188,7 +189,20 @@ internal sealed class ReplicaStartup
     private void Complete(BootstrapProtocol bootstrap, GroupId group, RecoveredState state)
     {
         _host.Timers.Cancel(ReplicaSignals.ResendHello.Instance);
+        WarnIfRestoreIgnored(group);
         _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recorder, _ownerCheck));
+    }
+
+    // A restored group has an epoch above zero.
+    private void WarnIfRestoreIgnored(GroupId group)
+    {
+        if (_host.Settings.RestoreFrom.Length > 0 && group.Epoch == 0)
+        {
+            _host.Log.Warning(
+                "Group {0}: restore-from = \"{1}\" is ignored, because the group already exists as {2} and was not restored from a backup. "
+                + "To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.",
+                _host.Settings.Name, _host.Settings.RestoreFrom, group);
+        }
     }
 
     /// <summary>Reports a fault if no group was found and the storage's earlier use forbids bootstrapping one.</summary>

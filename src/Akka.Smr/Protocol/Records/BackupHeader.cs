@@ -76,6 +76,15 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         return Read(bytes, out _);
     }
 
+    /// <summary>Returns true if a file is empty or starts with the magic number of a backup, of any format version.</summary>
+    public static bool IsEmptyOrBackup(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        Span<byte> start = stackalloc byte[Magic.Length];
+        var length = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        return length == 0 || start[..length].StartsWith(Magic[..^1]);
+    }
+
     private static SnapshotMeta ReadSnapshot(ReadOnlyMemory<byte> bytes)
     {
         try
