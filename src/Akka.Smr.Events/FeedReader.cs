@@ -67,7 +67,8 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
             client.WarnIfTrimmed(first);
 
         // A commit of zero creates the subscription at zero even if the feed was trimmed since the probe, so the first read fails then.
-        var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.Subscribe(subscription)).ConfigureAwait(false);
+        var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.SubscribeWithoutProbe(subscription))
+            .ConfigureAwait(false);
         return SmrEvents.IsDone(known)
             ? new FeedPosition(known.Value)
             : throw new SmrRejectedException(SmrRejection.Unavailable, known.Detail ?? "");

@@ -62,6 +62,18 @@ public sealed class ReaderFailureTests : IAsyncLifetime
 
     [Fact]
     [Hazard(86)]
+    public async Task A_new_subscription_through_the_client_is_warned_of_a_trimmed_feed()
+    {
+        await WriteAndTrim();
+        var warning = WarningListener.Expect(_system, "the events before 4 are no longer retained");
+
+        Assert.Equal(3, (await Client.Subscribe("mailer")).Value);
+
+        await warning;
+    }
+
+    [Fact]
+    [Hazard(86)]
     public async Task A_position_beyond_the_end_fails_and_the_last_position_does_not()
     {
         await Write(Note.Small, Note.Small, Note.Small);

@@ -44,10 +44,13 @@ public sealed partial class SmrClient
     /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
     /// <returns>
     /// The subscription's position: the sequence number after which to continue reading. A new subscription starts with the oldest retained
-    /// event.
+    /// event, and a warning is logged if earlier events were trimmed.
     /// </returns>
-    public Task<SmrResult<long>> Subscribe(string subscription, CancellationToken cancellationToken = default) =>
-        ExecuteFeedCommand(FeedAction.Subscribe, subscription, 0, cancellationToken);
+    public Task<SmrResult<long>> Subscribe(string subscription, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        return SubscribeAndWarn(subscription, cancellationToken);
+    }
 
     /// <summary>
     /// Commits a subscription's position: it has processed this event and all earlier ones. The position never moves back, so the call is
@@ -82,14 +85,19 @@ public sealed partial class SmrClient
     }
 
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>
-    internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(string subscription = "")
+    internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(
+        string subscription = "", CancellationToken cancellationToken = default)
     {
         var page = await LongPoll<EventsPage>(
             caller =>
                 new EventsRequest(Protocol.Messages.ReadEvents.FromOldest, caller) { IsImmediate = true, Subscription = subscription },
-            CancellationToken.None).ConfigureAwait(false);
+            cancellationToken).ConfigureAwait(false);
         return (page.First, page.Kind == EventsAnswer.NotSubscribed);
     }
+
+    /// <summary>As <see cref="Subscribe"/>, for a caller that has probed the feed itself.</summary>
+    internal Task<SmrResult<long>> SubscribeWithoutProbe(string subscription, CancellationToken cancellationToken = default) =>
+        ExecuteFeedCommand(FeedAction.Subscribe, subscription, 0, cancellationToken);
 
     internal void WarnIfTrimmed(long first)
     {
@@ -100,6 +108,25 @@ public sealed partial class SmrClient
                 "result may be incomplete. To fail instead, read after position 0 or set EventStreamOptions.FailIfTrimmed.",
                 Group, first);
         }
+    }
+
+    private async Task<SmrResult<long>> SubscribeAndWarn(string subscription, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await ProbeFeed(subscription, cancellationToken).ConfigureAwait(false) is (var first, IsNewSubscription: true))
+                WarnIfTrimmed(first);
+        }
+        catch (SmrRejectedException rejected)
+        {
+            return new SmrResult<long> { Outcome = SmrOutcome.Rejected, Rejection = rejected.Reason, Detail = rejected.Message };
+        }
+        catch (OperationCanceledException)
+        {
+            // The command reports the cancellation as its outcome.
+        }
+
+        return await SubscribeWithoutProbe(subscription, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sends a long poll, which any replica answers as soon as it has something to report.</summary>
