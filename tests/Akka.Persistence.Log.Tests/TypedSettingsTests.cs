@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence.Log.Storage;
 using Xunit;
 
@@ -16,6 +17,29 @@ public sealed class TypedSettingsTests
 
         Assert.Equal(Path.Join(home, "data"), LogFolders.PathOf(system, Config.Empty));
     }
+
+    [Fact]
+    public async Task An_unknown_key_gets_a_warning()
+    {
+        using var system = ActorSystem.Create(
+            "typed",
+            ConfigurationFactory.ParseString("akka.persistence.log { folder = data, foldr = x }")
+                .WithFallback(LogPersistence.DefaultConfig));
+        using var inbox = Inbox.Create(system);
+        system.EventStream.Subscribe(inbox.Receiver, typeof(Warning));
+
+        LogFolders.PathOf(system, Config.Empty);
+        system.Log.Warning("end");
+
+        Assert.Contains("akka.persistence.log.foldr is not a known setting", await Next(), StringComparison.Ordinal);
+        Assert.Equal("end", await Next());
+
+        async Task<string?> Next() => ((Warning)await inbox.ReceiveAsync(TimeSpan.FromMinutes(1))).Message.ToString();
+    }
+
+    [Fact]
+    public void The_error_for_a_corrupt_journal_forbids_an_old_copy_for_a_group_member() => Assert.Contains(
+        "never start it from an old copy", Database.CorruptionError("events.db", "a page is missing").Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_switch_ignores_case_and_names_its_key_when_it_is_invalid()

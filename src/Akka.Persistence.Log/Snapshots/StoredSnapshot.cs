@@ -71,8 +71,9 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     }
 
     private static InvalidDataException CorruptionError(string path, string what) =>
-        new($"The snapshot {path} is corrupt: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the "
-            + $"events since that snapshot still exist.");
+        new($"The snapshot {path} is corrupt: {what}. If the node is a member of an Akka.Smr group, move the whole data folder away and "
+            + "add the member again. Otherwise restore a copy of the file, or delete it to fall back to an older snapshot if the "
+            + "events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
     {

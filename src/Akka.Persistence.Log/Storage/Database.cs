@@ -89,8 +89,9 @@ internal sealed class Database : IDisposable
 
     /// <summary>The error for a corrupt file.</summary>
     public static InvalidDataException CorruptionError(string file, string what) =>
-        new($"{file} is corrupt: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an "
-            + $"empty journal.");
+        new($"{file} is corrupt: {what}. Nothing in it was changed. Move the folder away to start with an empty journal. "
+            + "If the node is a member of an Akka.Smr group, then add it to the group again, and never start it from an old copy of the "
+            + "folder. Otherwise you can restore such a copy.");
 
     public void Dispose()
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Smr.Model.Settings;
 
@@ -19,6 +20,7 @@ internal sealed class LogFolders : IExtension
         var text = system.Settings.Config.GetString($"{Section}.check-at-start", "on") ?? "";
         _isChecked = ValueText.Switch(text)
             ?? throw new ConfigurationException($"{Section}.check-at-start = \"{text}\" must be on or off.");
+        WarnOfUnknownKeys(system);
     }
 
     /// <summary>Returns the folders of an actor system.</summary>
@@ -30,6 +32,8 @@ internal sealed class LogFolders : IExtension
     /// </summary>
     public static string PathOf(ActorSystem system, Config section)
     {
+        // The warning for a misspelled key must precede the error that it causes.
+        _ = Of(system);
         var own = section.GetString("folder", "");
         var path = string.IsNullOrWhiteSpace(own) ? system.Settings.Config.GetString($"{Section}.folder", "") : own;
         return string.IsNullOrWhiteSpace(path)
@@ -63,6 +67,16 @@ internal sealed class LogFolders : IExtension
             _open.Remove(_open.First(open => open.Value == folder).Key);
             folder.Dispose();
         }
+    }
+
+    // Version 1.0.0 accepted unknown keys, so they are not refused.
+    private static void WarnOfUnknownKeys(ActorSystem system)
+    {
+        var known = LogPersistence.DefaultConfig.GetValue(Section).GetObject().Items.Keys;
+        var written = system.Settings.Config.GetConfig(Section) ?? Config.Empty;
+        foreach (var key in written.IsEmpty ? [] : written.AsEnumerable().Select(static entry => entry.Key).Except(known))
+            system.Log.Warning(
+                "{0}.{1} is not a known setting and is ignored. The valid keys are: {2}.", Section, key, string.Join(", ", known));
     }
 
     /// <summary>Gives all spellings of a folder one key, so that two plugins share the folder instead of locking each other out.</summary>

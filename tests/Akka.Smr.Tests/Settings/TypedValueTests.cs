@@ -53,6 +53,13 @@ public sealed class TypedValueTests
     }
 
     [Fact]
+    public void Group_section_under_the_defaults_is_not_mistaken_for_a_unit()
+    {
+        var error = Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", "akka.smr.group.g.members = []"));
+        Assert.Equal("akka.smr.group.g is not a known setting. The section for one name is akka.smr.groups.g.", error.Message);
+    }
+
+    [Fact]
     public void SmrConfig_reads_no_break_spaces_and_a_byte_order_mark_and_keeps_quoted_text()
     {
         var config = SmrConfig.Parse(

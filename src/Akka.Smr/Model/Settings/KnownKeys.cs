@@ -55,7 +55,15 @@ internal static class KnownKeys
         {
             if (key == except || SectionsOfOtherPackages.Contains($"{path}.{key}"))
                 continue;
-            if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word))
+            var isUnknownSection = !keys.ContainsKey(key) && value.IsObject() && value.GetObject().Items.Count > 0;
+            if (isUnknownSection && (path is "akka.smr.group" or "akka.smr.region") && key.Split().Length == 1
+                && value.GetObject().Items.Keys.All(keys.ContainsKey))
+            {
+                throw new ConfigurationException($"{path}.{key} is not a known setting. The section for one name is {path}s.{key}.");
+            }
+
+            // A unit that the parser has cut off usually runs into the next key. It does not name a section by itself.
+            if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word) && !(isUnknownSection && word == key))
                 throw new ConfigurationException($"{path} has the unit \"{word}\" in place of a key. {SettingsReader.NoBreakSpaceHint}");
             if (!keys.TryGetValue(key, out var reference))
                 throw new ConfigurationException(

@@ -10,6 +10,7 @@ internal static class JournalGuard
 {
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
+    private const string CommonFolder = "akka.persistence.log.folder";
 
     /// <summary>Throws a <see cref="ConfigurationException"/> that names the key and the remedy.</summary>
     /// <param name="config">The configuration of the actor system, with the defaults of Akka.Persistence and of the plugins.</param>
@@ -30,6 +31,22 @@ internal static class JournalGuard
                 $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or delivers the interleaved events of "
                 + $"two writers, " +
                 "so a replica would continue with a corrupt journal.");
+        }
+    }
+
+    /// <summary>Throws <see cref="ConfigurationException"/> if an instance of the embedded journal or store has no folder.</summary>
+    public static void CheckFolders(Config config, GroupSettings settings)
+    {
+        foreach (var id in new[] { settings.JournalPluginId, settings.SnapshotPluginId })
+        {
+            if (config.GetString($"{id}.class", "").StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
+                && string.IsNullOrWhiteSpace(config.GetString($"{id}.folder", ""))
+                && string.IsNullOrWhiteSpace(config.GetString(CommonFolder, "")))
+            {
+                throw new ConfigurationException(
+                    $"The group '{settings.Name}' uses the embedded storage, but {CommonFolder} is empty. "
+                    + $"Set it to the folder for this node's events and snapshots, for example: {CommonFolder} = \"data\".");
+            }
         }
     }
 

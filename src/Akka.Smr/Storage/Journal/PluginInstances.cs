@@ -29,6 +29,7 @@ internal static class PluginInstances
         // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
         var own = Declare(system, settings);
         JournalGuard.Check(system.Settings.Config, own);
+        JournalGuard.CheckFolders(system.Settings.Config, own);
         JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
         JournalRoundTripCheck.Check(system, own.JournalPluginId);
         return own;
