@@ -9,6 +9,9 @@ namespace Akka.Smr.Coordination.Clients;
 /// </summary>
 internal sealed class NodeTime
 {
+    // Schedulers add a delay to their clock, which overflows near TimeSpan.MaxValue.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(36_500);
+
     private readonly IScheduler _scheduler;
     private readonly TaskCreationOptions _continuations;
 
@@ -24,12 +27,12 @@ internal sealed class NodeTime
     /// <summary>Creates a completion source. Outside simulations, its continuations do not run on the completing thread.</summary>
     public TaskCompletionSource<T> Promise<T>() => new(_continuations);
 
-    /// <summary>Returns a task that completes after a delay.</summary>
+    /// <summary>Returns a task that completes after a delay, which is limited to 100 years.</summary>
     public Task Delay(TimeSpan time, CancellationToken cancellationToken)
     {
         var waiting = Promise<bool>();
         var timer = _scheduler.Advanced.ScheduleOnceCancelable(
-            time > TimeSpan.Zero ? time : TimeSpan.Zero, () => waiting.TrySetResult(true));
+            new TimeSpan(Math.Clamp(time.Ticks, 0, MaxDelay.Ticks)), () => waiting.TrySetResult(true));
         if (!cancellationToken.CanBeCanceled)
             return waiting.Task;
         return WithCancellation();

@@ -79,6 +79,19 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
+    public void FindNext_with_the_longest_timeout_waits_for_a_change() => CoordinationWorld.Run(4, world =>
+    {
+        var services = world["n2"].Services;
+        Register(world, "n1");
+        var next = services.FindNext("shop", world.Await(services.Find("shop")).Revision, TimeSpan.MaxValue);
+        world.ExpectToWait(next);
+
+        Register(world, "n3");
+
+        Assert.Equal(2, world.Await(next).Instances.Count);
+    });
+
+    [Fact]
     public void FindNext_waits_until_the_list_changes() => CoordinationWorld.Run(4, world =>
     {
         var services = world["n2"].Services;
