@@ -58,7 +58,13 @@ public sealed class AggregateParserTests
         static (after, events, snapshot, isWhole, starts) =>
             new ImportEvents(after, events) { Snapshot = snapshot, IsComplete = isWhole, StartsScheduledWork = starts });
 
-    private static readonly Gen<object> Messages = Gen.OneOf<object>(Envelopes, Events, Imports, Parts);
+    // An event adapter may drop a stored event or split it into several.
+    private static readonly Gen<AdaptedImport> AdaptedImports = Gen.Select(
+        Imports, Bytes.Array[0, 3], Ticks,
+        static (import, parts, ticks) =>
+            new AdaptedImport(import with { Events = [new ImportedEvent(new EventGroup(parts), ticks), .. import.Events] }));
+
+    private static readonly Gen<object> Messages = Gen.OneOf<object>(Envelopes, Events, Imports, AdaptedImports, Parts);
 
     private static readonly Gen<AggregateRecord> Records = Gen.Select(
         Natural.Array[3], Gen.Int, Ids.Array[0, 2], Gen.Bool, Bytes,

@@ -1,8 +1,11 @@
 using System.Text;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Model;
+using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Services;
+using Akka.Smr.Coordination.WaitQueues;
 using CsCheck;
+using Google.Protobuf;
 using Xunit;
 using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
 
@@ -26,6 +29,35 @@ public sealed class StoreParserTests
             Tags = tags,
             Health = health,
         });
+
+    // The key of a holder or waiter ends in its session id: in decimal, in hexadecimal, or in hexadecimal with a sign.
+    private static readonly Gen<KeyValue> Participants = Gen.Select(
+        Text, Gen.OneOf("", Participant.Reader, Participant.Writer), Gen.Long.Where(static id => id != 0), Gen.Int[0, 2],
+        static (name, role, id, form) => new KeyValue
+        {
+            Key = ByteString.CopyFromUtf8(form switch
+            {
+                0 => FormattableString.Invariant($"{name}/{role}{id}"),
+                1 when id < 0 => $"{name}/{role}-{-id:x}",
+                _ => $"{name}/{role}{id:x}",
+            }),
+            Lease = id,
+            Version = 1,
+        });
+
+    [Fact]
+    public void Key_is_a_participant_only_if_it_ends_in_its_session_id() => ForAll(Participants, static entry =>
+    {
+        Assert.True(Participant.Is(entry));
+        Assert.False(Participant.Is(new KeyValue(entry) { Lease = 0 }));
+        Assert.False(Participant.Is(new KeyValue(entry) { Lease = entry.Lease ^ 1 }));
+        Assert.False(Participant.Is(new KeyValue(entry) { Key = ByteString.CopyFromUtf8($"{entry.Key.ToStringUtf8()}/note") }));
+    });
+
+    [Fact]
+    public void Parsing_a_corrupt_participant_key_never_throws() => NeverThrows(
+        Participants.Select(static entry => entry.Key.ToByteArray()),
+        static bytes => _ = Participant.Is(new KeyValue { Key = ByteString.CopyFrom(bytes), Lease = 1 }));
 
     [Fact]
     public void Store_error_round_trips() => ForAll(Errors, static error =>
