@@ -235,7 +235,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     public sealed class WithEventAdapters() : ActorMigrationTests($$"""
         event-adapters.legacy = "{{typeof(LegacyAmounts).FullName}}, {{typeof(LegacyAmounts).Assembly.GetName().Name}}"
         event-adapter-bindings { "{{typeof(WasPutIn).FullName}}, {{typeof(WasPutIn).Assembly.GetName().Name}}" = legacy }
-        """, "akka.actor.serialization-settings.json.encode-type-names = false")
+        """, "akka.smr.restrict-payload-types = on")
     {
         [Fact]
         public async Task Converted_split_and_dropped_events_give_the_state_that_the_actor_recovers()
