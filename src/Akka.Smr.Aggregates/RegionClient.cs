@@ -31,12 +31,12 @@ public sealed class RegionClient
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<RegionPlan>> PauseRebalancing(CancellationToken cancellationToken = default) =>
-        Execute(new HoldPlan(IsHeld: true), cancellationToken);
+        Execute(new PauseMoves(IsHeld: true), cancellationToken);
 
     /// <summary>Resumes automatic moves, splits, merges and node replacement.</summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<RegionPlan>> ResumeRebalancing(CancellationToken cancellationToken = default) =>
-        Execute(new HoldPlan(IsHeld: false), cancellationToken);
+        Execute(new PauseMoves(IsHeld: false), cancellationToken);
 
     /// <summary>
     /// Drains a node before it is removed permanently. The node may be stopped when no group lists it any more. It keeps its replicas if

@@ -78,7 +78,7 @@ public sealed class AggregateParserTests
     private static readonly Gen<TransferPayload> Payloads = Gen.Select(
         Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new TransferPayload(
             version, new TransferBatch(
-                new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", index, 0, sessions)], calls),
+                new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Received, [new SuspendedTimer("k", index, 0, sessions)], calls),
                 part, sessions));
 
     private static readonly Gen<RegionNode> Nodes =

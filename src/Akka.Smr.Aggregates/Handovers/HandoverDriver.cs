@@ -37,7 +37,7 @@ internal sealed class HandoverDriver : UntypedActor
 
     public HandoverDriver(RegionGroups groups, RunHandover effect, IActorRef replyTo)
     {
-        (_settings, _handover, _replyTo) = (groups.Settings, effect.What, replyTo);
+        (_settings, _handover, _replyTo) = (groups.Settings, effect.Handover, replyTo);
         (_source, _target) = (groups.Connect(_handover.From, effect.FromAt), groups.Connect(_handover.To, effect.ToAt));
         _protocol = new HandoverProtocol(
             _handover, Math.Min(MaxChunkBytes, (_settings.Group.MaxCommandBytes - ChunkOverheadBytes) / 4 * 3));
@@ -67,7 +67,7 @@ internal sealed class HandoverDriver : UntypedActor
                 _protocol.OnReply(completed.Result.Value);
                 if (_protocol.Outcome is { } outcome)
                     Report(outcome);
-                else if (_protocol is { Refusal: not null, Next.Question: AdvanceHandover { Next: 0 } })
+                else if (_protocol is { Refusal: not null, Next.Question: AdvanceHandover { MaxSlices: 0 } })
                     ScheduleRetry();
                 else
                     SendNext();
@@ -105,7 +105,7 @@ internal sealed class HandoverDriver : UntypedActor
         (shard == _handover.From ? _source : _target).Submit(message, MessageKind.None, new ActorCompletion(Self, request));
     }
 
-    private void Report(HandedOver outcome)
+    private void Report(HandoverCompleted outcome)
     {
         var log = Context.GetLogger();
         if (outcome.Slices.Count > 0)

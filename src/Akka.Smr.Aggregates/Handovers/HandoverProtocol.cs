@@ -37,14 +37,14 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     public string? Refusal { get; private set; }
 
     /// <summary>The result to report to the coordinator; null until the handover is closed.</summary>
-    public HandedOver? Outcome { get; private set; }
+    public HandoverCompleted? Outcome { get; private set; }
 
     /// <summary>Starts no further batch; an open batch is still completed. Must not be called while a request is in flight.</summary>
     public void Close()
     {
         _isClosing = true;
-        if (Next.Question is AdvanceHandover or RejectTransferBatch { Leg.Index: 0 })
-            AdvanceSource((Next.Question as AdvanceHandover)?.Heard);
+        if (Next.Question is AdvanceHandover or RejectTransferBatch { Batch.Index: 0 })
+            AdvanceSource((Next.Question as AdvanceHandover)?.LastDecision);
     }
 
     /// <summary>Handles the reply to <see cref="Next"/>.</summary>
@@ -53,7 +53,7 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
         switch (reply)
         {
             case HandoverProgress { Open: null } finished:
-                Outcome = new HandedOver(handover.Number, finished.Slices);
+                Outcome = new HandoverCompleted(handover.Number, finished.Slices);
                 break;
             case HandoverProgress open:
                 _open = open;
@@ -64,10 +64,10 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
                     (long)_open.Slices.Count * chunkBytes / chunk.Length, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
                 Next = (handover.To, chunk);
                 break;
-            case TransferAck { Verdict: null } missing:
+            case TransferAck { Decision: null } missing:
                 Read(missing.Bytes);
                 break;
-            case TransferAck { Verdict: { } decision } when decision.Leg == _open.Open:
+            case TransferAck { Decision: { } decision } when decision.Batch == _open.Open:
                 OnReply(decision);
                 break;
             default:
@@ -90,7 +90,7 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     private void OnReply(TransferDecision decision)
     {
         Refusal = decision.Refusal;
-        _sessionMark = decision.Mark == 0 ? _sessionMark : decision.Mark;
+        _sessionMark = decision.SessionMark == 0 ? _sessionMark : decision.SessionMark;
         if (Refusal is null)
             HasMoved |= _open.Slices.Count > 0;
         else if (_open.Slices.Count > 0)

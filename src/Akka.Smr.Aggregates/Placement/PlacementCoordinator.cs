@@ -26,9 +26,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(
             (state, failed) => WithoutReply(
-                failed.Message is RunHandover effect ? RetryHandover(state, effect.What.Number) : OnEffectGivenUp(state, failed.Message)));
+                failed.Message is RunHandover effect ? RetryHandover(state, effect.Handover.Number) : OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
-        Command<HoldPlan>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
+        Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<DismissNode>(Dismiss);
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
@@ -85,7 +85,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     {
         var now = Apply.ClusterTime;
         state = SplitMerge(state).RemoveUnusedShards();
-        while (state is { Terms: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
+        while (state is { Parameters: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
             && plan.Groups.Count(
                 group => group.IsMoving && (Apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
         {

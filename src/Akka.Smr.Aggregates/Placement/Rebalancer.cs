@@ -99,7 +99,7 @@ internal sealed class Rebalancer
             if (crowded is null)
                 continue;
             var target = ChooseTarget(group, without: crowded.Name);
-            if (target is not null && Zones.Crowding([.. members.Where(member => member != crowded), target]) < Zones.Crowding(members))
+            if (target is not null && Zones.CountZoneDuplicates([.. members.Where(member => member != crowded), target]) < Zones.CountZoneDuplicates(members))
                 return new Move(group.Number, target.Name, crowded.Name);
         }
 
@@ -118,7 +118,7 @@ internal sealed class Rebalancer
         where @group.Number > 0 && !@group.IsMoving && @group.Members.Contains(source.Name) && !@group.Members.Contains(target.Name)
             && AreAllAvailable(@group)
         let members = Members(@group).ToList()
-        where Zones.Crowding([.. members.Where(member => member != source), target]) <= Zones.Crowding(members)
+        where Zones.CountZoneDuplicates([.. members.Where(member => member != source), target]) <= Zones.CountZoneDuplicates(members)
         select new Move(@group.Number, target.Name, source.Name)).FirstOrDefault();
 
     /// <summary>Chooses the new member: the least loaded node, preferably in a zone that has no other member.</summary>

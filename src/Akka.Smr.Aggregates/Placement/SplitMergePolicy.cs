@@ -19,7 +19,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     /// </summary>
     public PlanState? Next()
     {
-        if (Plan.IsHeld || RegionRefusal() is not null || Plan.Handovers.Count >= state.Terms!.Moves)
+        if (Plan.IsHeld || RegionRefusal() is not null || Plan.Handovers.Count >= state.Parameters!.Moves)
             return null;
 
         var (limits, shards) = (Growth.Limits, ProjectedShardCount());
@@ -77,7 +77,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     /// <summary>
     /// Records the new owner of the slices of a closed handover. If only some have moved, starts another handover for the rest.
     /// </summary>
-    public PlanState CompleteHandover(HandedOver done)
+    public PlanState CompleteHandover(HandoverCompleted done)
     {
         if (Plan.Handovers.FirstOrDefault(handover => handover.Number == done.Number) is not { } ended)
             return state;

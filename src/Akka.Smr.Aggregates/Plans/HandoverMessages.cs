@@ -1,18 +1,19 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
 
 /// <summary>The effect that moves the slices of a handover to the target shard and closes the handover. It is idempotent.</summary>
-/// <param name="What">The handover.</param>
+/// <param name="Handover">The handover.</param>
 /// <param name="FromAt">The member addresses of the source shard.</param>
 /// <param name="ToAt">The member addresses of the target shard.</param>
-internal sealed record RunHandover(RegionHandover What, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt) : IRegionMessage;
+internal sealed record RunHandover([property: JsonPropertyName("What")] RegionHandover Handover, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt) : IRegionMessage;
 
 /// <summary>The reply to <see cref="RunHandover"/>: the handover is closed.</summary>
 /// <param name="Number">The handover's number.</param>
 /// <param name="Slices">The slices that have moved. The source shard serves all others.</param>
-internal sealed record HandedOver(long Number, IReadOnlyList<int> Slices) : IRegionMessage;
+internal sealed record HandoverCompleted(long Number, IReadOnlyList<int> Slices) : IRegionMessage;
 
 /// <summary>
 /// A node's statistics for the shards of which it is the preferred leader. It also shows that the node's version supports splits and

@@ -28,7 +28,7 @@ internal sealed record ReplicaRemoved(int Group, string Node) : IRegionMessage;
 internal sealed record ReplicaLost(int Group, string Node) : IRegionMessage;
 
 /// <summary>An operator's command to pause or resume automatic moves. The reply is the plan.</summary>
-internal sealed record HoldPlan(bool IsHeld) : IRegionMessage;
+internal sealed record PauseMoves(bool IsHeld) : IRegionMessage;
 
 /// <summary>An operator's command to drain a node, or to allow it replicas again. The reply is the plan.</summary>
 internal sealed record DismissNode(string Node, bool IsLeaving) : IRegionMessage;

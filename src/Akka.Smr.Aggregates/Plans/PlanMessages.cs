@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol.Serialization;
@@ -8,12 +9,13 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="Name">The node's member name in all groups.</param>
 /// <param name="Address">The node's address.</param>
 /// <param name="Zone">The node's failure domain.</param>
-/// <param name="Terms">The region parameters configured on the node. Unrelated to Raft terms.</param>
+/// <param name="Parameters">The region parameters configured on the node.</param>
 /// <param name="Known">The plan version that the node has. The reply is a <see cref="PlanUpdate"/>.</param>
-internal sealed record NodeHeartbeat(string Name, string Address, string Zone, RegionParameters Terms, long Known) : IRegionMessage
+internal sealed record NodeHeartbeat(string Name, string Address, string Zone, [property: JsonPropertyName("Terms")] RegionParameters Parameters, long Known) : IRegionMessage
 {
     /// <summary>True if the node is a member of the coordinator group.</summary>
-    public bool IsKeeper { get; init; }
+    [JsonPropertyName("IsKeeper")]
+    public bool IsCoordinatorMember { get; init; }
 }
 
 /// <summary>
@@ -51,8 +53,8 @@ internal sealed record ShowPlan : IRegionMessage;
 
 /// <summary>Requests a page of a plan that is too large for one reply. The reply is a <see cref="PlanPage"/>.</summary>
 /// <param name="Offset">The page's offset in the bytes of a <see cref="PackedPlan"/>.</param>
-/// <param name="MostBytes">The maximum page size.</param>
-internal sealed record ReadPlan(int Offset, int MostBytes) : IRegionMessage;
+/// <param name="MaxBytes">The maximum page size.</param>
+internal sealed record ReadPlan(int Offset, [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage;
 
 /// <summary>A page of the current plan.</summary>
 /// <param name="Stamp">Pages belong together if their stamps are equal.</param>

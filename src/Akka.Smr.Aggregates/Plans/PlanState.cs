@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 
@@ -5,8 +6,8 @@ namespace Akka.Smr.Aggregates.Plans;
 
 /// <summary>The state of the coordinator group: the plan and the region-wide parameters.</summary>
 /// <param name="Plan">The placement plan.</param>
-/// <param name="Terms">The most recently received region parameters (unrelated to Raft terms); null before the first heartbeat.</param>
-internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRegionMessage
+/// <param name="Parameters">The most recently received region parameters (unrelated to Raft terms); null before the first heartbeat.</param>
+internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("Terms")] RegionParameters? Parameters) : IRegionMessage
 {
     /// <summary>The state for splits and merges; null until a node has reported shard statistics.</summary>
     [OmittedWhileEmpty]
@@ -26,17 +27,17 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
         };
         if (!plan.IsFounded)
             plan = TryBootstrap(plan, node);
-        return this with { Plan = plan, Terms = node.Terms };
+        return this with { Plan = plan, Parameters = node.Parameters };
     }
 
     /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
     public NodeLiveness LivenessOf(RegionNode node, TimeSpan now)
     {
         var silence = now - node.HeardAt;
-        var isLive = Terms is null || silence < Terms.AwayAfter;
+        var isLive = Parameters is null || silence < Parameters.AwayAfter;
         if (node.IsLeaving)
             return isLive ? NodeLiveness.Leaving : NodeLiveness.Gone;
-        return isLive ? NodeLiveness.Available : silence < Terms!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
+        return isLive ? NodeLiveness.Available : silence < Parameters!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
     }
 
     /// <summary>Removes the nodes that are gone and have no replicas left. A node that returns registers as a new one.</summary>
@@ -51,11 +52,11 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
     private static RegionPlan TryBootstrap(RegionPlan plan, NodeHeartbeat node)
     {
         var coordinator = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);
-        if (node.IsKeeper && !coordinator.Members.Contains(node.Name))
+        if (node.IsCoordinatorMember && !coordinator.Members.Contains(node.Name))
             coordinator = coordinator with { Members = [.. coordinator.Members, node.Name] };
         plan = plan with { Groups = [coordinator] };
-        return plan.Nodes.Count >= node.Terms.Nodes && coordinator.Members.Count > 0
-            ? InitialPlacement.Of(plan with { Replicas = node.Terms.Replicas }, node.Terms.Shards)
+        return plan.Nodes.Count >= node.Parameters.Nodes && coordinator.Members.Count > 0
+            ? InitialPlacement.Of(plan with { Replicas = node.Parameters.Replicas }, node.Parameters.Shards)
             : plan;
     }
 }

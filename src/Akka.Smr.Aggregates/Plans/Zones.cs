@@ -9,7 +9,7 @@ internal static class Zones
     public static bool AreSame(RegionNode left, RegionNode right) => left.Zone.Length > 0 && left.Zone == right.Zone;
 
     /// <summary>Counts the members that are in the same zone as an earlier member.</summary>
-    public static int Crowding(IEnumerable<RegionNode> members)
+    public static int CountZoneDuplicates(IEnumerable<RegionNode> members)
     {
         var all = members.ToList();
         return all.Where((node, index) => all.Take(index).Any(before => AreSame(before, node))).Count();

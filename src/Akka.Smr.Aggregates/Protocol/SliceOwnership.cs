@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Protocol;
@@ -13,19 +14,23 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     public static SliceOwnership Untouched { get; } = new();
 
     /// <summary>The slices that were received from other shards and are served here.</summary>
-    public ImmutableSortedDictionary<int, SliceOffsets> Come { get; init; } = ImmutableSortedDictionary<int, SliceOffsets>.Empty;
+    [JsonPropertyName("Come")]
+    public ImmutableSortedDictionary<int, SliceOffsets> Received { get; init; } = ImmutableSortedDictionary<int, SliceOffsets>.Empty;
 
-    /// <summary>The slices that are no longer served here, each with its target shard; zero for those in <see cref="Leaving"/>.</summary>
-    public ImmutableSortedDictionary<int, int> Gone { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
+    /// <summary>The slices that are no longer served here, each with its target shard; zero for those in <see cref="OutgoingBatch"/>.</summary>
+    [JsonPropertyName("Gone")]
+    public ImmutableSortedDictionary<int, int> MovedOut { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
 
     /// <summary>The outgoing batch that awaits the target's decision. Its aggregates and sessions are still stored here, frozen.</summary>
-    public TransferBatch? Leaving { get; init; }
+    [JsonPropertyName("Leaving")]
+    public TransferBatch? OutgoingBatch { get; init; }
 
     /// <summary>Outgoing handovers up to this number are closed and can start no further batch.</summary>
     public long Closed { get; init; }
 
     /// <summary>The chunks received so far of an incomplete payload, in order.</summary>
-    public ImmutableList<TransferChunk> Arriving { get; init; } = [];
+    [JsonPropertyName("Arriving")]
+    public ImmutableList<TransferChunk> IncomingChunks { get; init; } = [];
 
     /// <summary>The decision on the last incoming batch. Chunks of that batch and of earlier ones are no longer accepted.</summary>
     public TransferDecision? Decided { get; init; }
@@ -36,8 +41,8 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
 /// The value that its aggregates see in <c>Apply.Index</c>, minus the index in this shard's log. In transit it is the full value.
 /// </param>
 /// <param name="Ticks">The same for <c>Apply.ClusterTime</c>.</param>
-/// <param name="Trail">The positions at which its events end in the feeds of those shards.</param>
-internal sealed record SliceOffsets(long Index, long Ticks, IReadOnlyList<ShardFeedOffset> Trail)
+/// <param name="PreviousFeedOffsets">The positions at which its events end in the feeds of those shards.</param>
+internal sealed record SliceOffsets(long Index, long Ticks, [property: JsonPropertyName("Trail")] IReadOnlyList<ShardFeedOffset> PreviousFeedOffsets)
 {
     /// <summary>The value for a slice that has never moved.</summary>
     public static SliceOffsets None { get; } = new(0, 0, []);

@@ -116,7 +116,7 @@ internal sealed class PlanWatch
             AwayAfter = _settings.AwayAfter,
             GoneAfter = _settings.ReplaceAfter,
         };
-        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version) { IsKeeper = isCoordinator },
+        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version) { IsCoordinatorMember = isCoordinator },
             MessageKind.Command);
     }
 

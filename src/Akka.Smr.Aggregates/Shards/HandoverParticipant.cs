@@ -30,66 +30,66 @@ internal sealed class HandoverParticipant(
     public bool Serves(int slice) => ShardOf(slice) == options.Number;
 
     /// <summary>Returns the shard that serves a slice, as far as is known here; zero for none.</summary>
-    public int ShardOf(int slice) => Ownership.Gone.TryGetValue(slice, out var target) ? target
-        : Slices.InitialShardOf(slice, options.InitialShards) == options.Number || Ownership.Come.ContainsKey(slice) ? options.Number
+    public int ShardOf(int slice) => Ownership.MovedOut.TryGetValue(slice, out var target) ? target
+        : Slices.InitialShardOf(slice, options.InitialShards) == options.Number || Ownership.Received.ContainsKey(slice) ? options.Number
         : 0;
 
-    public SliceOffsets OffsetsOf(int slice) => Ownership.Come.TryGetValue(slice, out var offsets) ? offsets : SliceOffsets.None;
+    public SliceOffsets OffsetsOf(int slice) => Ownership.Received.TryGetValue(slice, out var offsets) ? offsets : SliceOffsets.None;
 
     public HandoverProgress Advance(AdvanceHandover command)
     {
-        var (number, _, to, slices) = command.What;
-        if (Ownership.Leaving is { } open && open.Id == command.Heard?.Leg)
-            FinishBatch(open, isAccepted: command.Heard.Refusal is null);
+        var (number, _, to, slices) = command.Handover;
+        if (Ownership.OutgoingBatch is { } open && open.Id == command.LastDecision?.Batch)
+            FinishBatch(open, isAccepted: command.LastDecision.Refusal is null);
 
-        if (number > Ownership.Closed && Ownership.Leaving is null)
+        if (number > Ownership.Closed && Ownership.OutgoingBatch is null)
         {
-            if (command.Next is { } max && slices.Any(Serves))
+            if (command.MaxSlices is { } max && slices.Any(Serves))
                 Suspend(new TransferBatchId(number, apply.Index), to, [.. slices.Where(Serves).Take(max)]);
             else
                 Ownership = Ownership with { Closed = number };
         }
 
-        return Ownership.Leaving is { } batch && batch.Id.Handover == number
+        return Ownership.OutgoingBatch is { } batch && batch.Id.Handover == number
             ? new HandoverProgress(batch.Id, [.. batch.Slices.Keys])
             : new HandoverProgress(null, [.. slices.Where(slice => ShardOf(slice) == to)]);
     }
 
     public TransferChunk? Read(ReadTransferChunk query)
     {
-        if (Ownership.Leaving is not { } batch || batch.Id != query.Leg)
+        if (Ownership.OutgoingBatch is not { } batch || batch.Id != query.Batch)
             return null;
-        if (_packed?.Mark != query.Mark)
-            _packed = (Pack(batch, query.Mark), query.Mark);
+        if (_packed?.Mark != query.SessionMark)
+            _packed = (Pack(batch, query.SessionMark), query.SessionMark);
         var whole = _packed.Value.Whole;
         var offset = Math.Min(query.Offset, whole.Length);
-        return whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MostBytes, whole.Length - offset)) };
+        return whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
     }
 
     public TransferAck Receive(TransferChunk chunk)
     {
-        if (IsDecided(chunk.Leg))
+        if (IsDecided(chunk.Batch))
             return new TransferAck(0, Ownership.Decided);
 
         // The payload includes the batch, so a different batch has a different hash.
-        var chunks = Ownership.Arriving is [var first, ..] && first.Hash == chunk.Hash ? Ownership.Arriving : [];
+        var chunks = Ownership.IncomingChunks is [var first, ..] && first.Hash == chunk.Hash ? Ownership.IncomingChunks : [];
         var received = chunks is [.., var last] ? last.Offset + last.Bytes.Length : 0;
         if (chunk.Offset != received)
             return new TransferAck(received, null);
         if (received + chunk.Bytes.Length >= chunk.Length)
             return Decide(Unpack(chunks.Add(chunk)));
-        Ownership = Ownership with { Arriving = chunks.Add(chunk) };
+        Ownership = Ownership with { IncomingChunks = chunks.Add(chunk) };
         return new TransferAck(received + chunk.Bytes.Length, null);
     }
 
     public TransferAck Reject(RejectTransferBatch command) =>
-        IsDecided(command.Leg) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Leg, command.Why, 0));
+        IsDecided(command.Batch) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Batch, command.Reason, 0));
 
-    private bool IsDecided(TransferBatchId batch) => Ownership.Decided is { } last && !last.Leg.IsBefore(batch);
+    private bool IsDecided(TransferBatchId batch) => Ownership.Decided is { } last && !last.Batch.IsBefore(batch);
 
     private TransferAck Decide(TransferDecision decision)
     {
-        Ownership = Ownership with { Arriving = [], Decided = decision };
+        Ownership = Ownership with { IncomingChunks = [], Decided = decision };
         return new TransferAck(0, decision);
     }
 
@@ -112,12 +112,12 @@ internal sealed class HandoverParticipant(
             [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
         effects.ForEach(effect => shard.RemoveEffect(effect.Id));
-        Ownership = Ownership with { Leaving = batch, Come = Ownership.Come.RemoveRange(slices), Gone = GoneTo(0, batch) };
+        Ownership = Ownership with { OutgoingBatch = batch, Received = Ownership.Received.RemoveRange(slices), MovedOut = GoneTo(0, batch) };
 
         bool IsMoving(ReadOnlyMemory<byte> envelope) => AggregateEnvelopeCodec.SliceOf(envelope) is { } slice && slices.Contains(slice);
 
         SliceOffsets UntilNow(SliceOffsets offsets) =>
-            new(offsets.Index + apply.Index, offsets.Ticks + now, [.. offsets.Trail, new ShardFeedOffset(options.Number, shard.LastEvent)]);
+            new(offsets.Index + apply.Index, offsets.Ticks + now, [.. offsets.PreviousFeedOffsets, new ShardFeedOffset(options.Number, shard.LastEvent)]);
     }
 
     /// <summary>Starts serving slices whose aggregates and sessions are stored here.</summary>
@@ -129,25 +129,25 @@ internal sealed class HandoverParticipant(
             shard.ImportEffect(effect);
         Ownership = Ownership with
         {
-            Come = Ownership.Come.SetItems(batch.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),
-            Gone = Ownership.Gone.RemoveRange(batch.Slices.Keys),
+            Received = Ownership.Received.SetItems(batch.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),
+            MovedOut = Ownership.MovedOut.RemoveRange(batch.Slices.Keys),
         };
 
         SliceOffsets FromNow(SliceOffsets offsets) =>
             new(offsets.Index - apply.Index, offsets.Ticks - apply.ClusterTime.Ticks,
-                [.. offsets.Trail.Where(position => position.Shard != options.Number && position.Offset > 0)]);
+                [.. offsets.PreviousFeedOffsets.Where(position => position.Shard != options.Number && position.Offset > 0)]);
     }
 
     private void FinishBatch(TransferBatch batch, bool isAccepted)
     {
-        (Ownership, _packed) = (Ownership with { Leaving = null }, null);
+        (Ownership, _packed) = (Ownership with { OutgoingBatch = null }, null);
         if (!isAccepted)
         {
             Serve(batch);
             return;
         }
 
-        Ownership = Ownership with { Gone = GoneTo(batch.To, batch) };
+        Ownership = Ownership with { MovedOut = GoneTo(batch.To, batch) };
         foreach (var slice in batch.Slices.Keys)
             store.Drop(slice);
         var serves = Serves;
@@ -155,7 +155,7 @@ internal sealed class HandoverParticipant(
     }
 
     private ImmutableSortedDictionary<int, int> GoneTo(int target, TransferBatch batch) =>
-        Ownership.Gone.SetItems(batch.Slices.Keys.Select(slice => KeyValuePair.Create(slice, target)));
+        Ownership.MovedOut.SetItems(batch.Slices.Keys.Select(slice => KeyValuePair.Create(slice, target)));
 
     private TransferChunk Pack(TransferBatch batch, UInt128 mark)
     {
@@ -173,7 +173,7 @@ internal sealed class HandoverParticipant(
     /// <summary>Applies a complete payload. Any defect in it is detected before the state changes.</summary>
     private TransferDecision Unpack(ImmutableList<TransferChunk> chunks)
     {
-        var (id, bytes) = (chunks[0].Leg, new byte[chunks.Sum(static chunk => chunk.Bytes.Length)]);
+        var (id, bytes) = (chunks[0].Batch, new byte[chunks.Sum(static chunk => chunk.Bytes.Length)]);
         foreach (var chunk in chunks)
             chunk.Bytes.CopyTo(bytes.AsMemory(chunk.Offset));
         if (TransferPayload.HashOf(bytes) != chunks[0].Hash)

@@ -173,7 +173,7 @@ internal sealed partial class ShardActor : StateMachineBase
         Publish(
             new AggregateEvent(id, sequence,
                 @event)
-            { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.Trail });
+            { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.PreviousFeedOffsets });
     }
 
     private void EndAggregate(string id, long imported)

@@ -110,8 +110,8 @@ internal sealed partial class GroupProxy : UntypedActor
                 OnDescribed(description);
                 ProcessDueWork();
                 break;
-            case LeaderKnown news:
-                OnLeaderKnown(news);
+            case LeaderKnown notification:
+                OnLeaderKnown(notification);
                 ProcessDueWork();
                 break;
             case DisassociatedEvent lost:

@@ -10,7 +10,7 @@ internal static class ShutdownTasks
 {
     public static void Register(ExtendedActorSystem system, IActorRef guardian)
     {
-        AskIn(CoordinatedShutdown.PhaseBeforeClusterShutdown, "smr-hand-over", system, guardian, HandOver.Instance);
+        AskIn(CoordinatedShutdown.PhaseBeforeClusterShutdown, "smr-hand-over", system, guardian, TransferLeaderships.Instance);
         AskIn(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "smr-stop-groups", system, guardian, StopGroups.Instance);
     }
 

@@ -17,9 +17,9 @@ internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, 
 /// To the guardian: the node is leaving, so its proxies must reject new requests and its replicas must transfer leadership. The reply is
 /// <see cref="Done"/>, within the configured timeout.
 /// </summary>
-internal sealed record HandOver : ILocalMessage
+internal sealed record TransferLeaderships : ILocalMessage
 {
-    public static HandOver Instance { get; } = new();
+    public static TransferLeaderships Instance { get; } = new();
 }
 
 /// <summary>
@@ -74,7 +74,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 foreach (var section in _notStarted.Values)
                     _log.Warning("{0}", SettingsWarnings.NeverStarted(section, StartExpectedWithin));
                 break;
-            case HandOver:
+            case TransferLeaderships:
                 _waiting.Add(Sender);
                 BeginHandOver();
                 break;

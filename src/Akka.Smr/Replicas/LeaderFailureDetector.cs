@@ -16,9 +16,9 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation incarnation)
     private TimeSpan _lostAt;
 
     /// <summary>The time of the last message from the leader.</summary>
-    public TimeSpan HeardAt { get; private set; }
+    public TimeSpan LastMessageAt { get; private set; }
 
-    public void OnLeaderMessage() => HeardAt = _host.Clock;
+    public void OnLeaderMessage() => LastMessageAt = _host.Clock;
 
     public void OnConnectionLost(Address node)
     {
@@ -57,7 +57,7 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation incarnation)
         // buffered data. So check once more. A live leader sends a heartbeat before then.
         if (!hint.IsLast)
             Schedule(2 * _host.Settings.Raft.HeartbeatInterval, new ReplicaSignals.HintDue(hint.Member, _host.Clock, IsLast: true));
-        if (HeardAt <= (hint.LostAt > _lostAt ? hint.LostAt : _lostAt))
+        if (LastMessageAt <= (hint.LostAt > _lostAt ? hint.LostAt : _lostAt))
             incarnation.Step(Input.PeerHint(hint.Member, PeerHintKind.Lost));
     }
 

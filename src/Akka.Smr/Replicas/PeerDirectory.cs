@@ -104,7 +104,7 @@ internal sealed class PeerDirectory
 
         // This runs for every message, so read the clock only for members that have several addresses.
         if (peer.Alternatives.Length > 0)
-            peer.HeardAt = _system.Scheduler.MonotonicClock;
+            peer.LastMessageAt = _system.Scheduler.MonotonicClock;
         return !isKnown && peer.Configured is { } configured && !configured.Address.Equals(address);
     }
 
@@ -117,7 +117,7 @@ internal sealed class PeerDirectory
         var current = peer?.Current ?? _listed.GetValueOrDefault(member.Member);
         if (current is not null)
             Tell(current, message, sender);
-        if (peer is not { Alternatives.Length: > 0 } || _system.Scheduler.MonotonicClock - peer.HeardAt < _silenceTimeout)
+        if (peer is not { Alternatives.Length: > 0 } || _system.Scheduler.MonotonicClock - peer.LastMessageAt < _silenceTimeout)
             return;
         foreach (var endpoint in peer.Alternatives)
             Tell(endpoint, message, sender);
@@ -257,7 +257,7 @@ internal sealed class PeerDirectory
         public bool IsObservedNewer { get; set; }
 
         /// <summary>The time of its last message, tracked only while it has alternative addresses.</summary>
-        public TimeSpan? HeardAt { get; set; }
+        public TimeSpan? LastMessageAt { get; set; }
 
         /// <summary>Its alternative addresses.</summary>
         public PeerEndpoint[] Alternatives { get; set; } = [];

@@ -47,7 +47,7 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation)
         };
         if (!mayWait || !AddressCache.TryParse(_host.Peers.AddressOf(envelope.To), out var address))
             return false;
-        _livenessMonitor.Tell(new SendHeartbeat(address, new Beat(_host.Settings.Name, envelope)), _host.Me);
+        _livenessMonitor.Tell(new SendHeartbeat(address, new GroupHeartbeat(_host.Settings.Name, envelope)), _host.Me);
         return true;
     }
 

@@ -178,7 +178,7 @@ internal sealed partial class ReplicaIncarnation
             case JournalFailed failed when IsFrom(Journal):
                 Writer.OnJournalFailed(failed.Detail);
                 break;
-            case JournalDamaged damaged when IsFrom(Journal):
+            case JournalCorrupt damaged when IsFrom(Journal):
                 End(ReplicaFault.StorageDamaged, damaged.Detail);
                 break;
             case MachineStarted started when IsFrom(Machine):

@@ -26,7 +26,7 @@ internal sealed class ReplicaStartup
     private IReadOnlyList<MemberAddress>? _expected;
     private BootstrapProtocol? _bootstrap;
     private Identity _self;
-    private IActorRef _recorder = ActorRefs.Nobody;
+    private IActorRef _recordsActor = ActorRefs.Nobody;
 
     /// <param name="host">The state that outlives the incarnation.</param>
     /// <param name="number">The incarnation number.</param>
@@ -60,7 +60,7 @@ internal sealed class ReplicaStartup
     {
         switch (message)
         {
-            case JournalDamaged damaged when _host.Sender.Equals(_journal):
+            case JournalCorrupt damaged when _host.Sender.Equals(_journal):
                 _fail(ReplicaFault.StorageDamaged, damaged.Detail);
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):
@@ -128,7 +128,7 @@ internal sealed class ReplicaStartup
     private void OnRecovered(JournalRecovered found)
     {
         _self = new Identity(_host.Member, found.Storage);
-        _recorder = found.Recorder;
+        _recordsActor = found.RecordsActor;
         if (found is not { State: { } state, Group: { } group })
         {
             _ownerCheck.Find();
@@ -138,7 +138,7 @@ internal sealed class ReplicaStartup
         _host.Log.Info(
             "Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
         WarnIfRestoreIgnored(group);
-        _onStarted(new StartupResult(_self, group, state, _journal, _recorder, _ownerCheck) { IsBootstrapDurable = true });
+        _onStarted(new StartupResult(_self, group, state, _journal, _recordsActor, _ownerCheck) { IsBootstrapDurable = true });
     }
 
     private void StartBootstrap()
@@ -190,7 +190,7 @@ internal sealed class ReplicaStartup
     {
         _host.Timers.Cancel(ReplicaSignals.ResendHello.Instance);
         WarnIfRestoreIgnored(group);
-        _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recorder, _ownerCheck));
+        _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck));
     }
 
     // A restored group has an epoch above zero.

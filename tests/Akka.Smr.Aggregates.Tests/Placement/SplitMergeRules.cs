@@ -93,7 +93,7 @@ public sealed class SplitMergeRules
     public void No_split_or_merge_starts_while_a_node_may_run_a_version_without_handovers()
     {
         Report(Load(1, 2000));
-        _state = _state.WithHeartbeat(new NodeHeartbeat("old", "akka.tcp://shop@old:1", "", _state.Terms!, 0), _now);
+        _state = _state.WithHeartbeat(new NodeHeartbeat("old", "akka.tcp://shop@old:1", "", _state.Parameters!, 0), _now);
 
         Assert.Null(Rules.Next());
         Assert.StartsWith("old has not reported the load of its shards yet", Rules.MergeRefusal(1, 2), StringComparison.Ordinal);
@@ -117,11 +117,11 @@ public sealed class SplitMergeRules
     {
         Report();
         _state = Rules.Merge(1, 2);
-        _state = Rules.CompleteHandover(new HandedOver(1, [0, 1]));
+        _state = Rules.CompleteHandover(new HandoverCompleted(1, [0, 1]));
         Assert.Equal([(2L, 510)], _state.Plan.Handovers.Select(handover => (handover.Number, handover.Slices.Count)));
-        Assert.Same(_state, Rules.CompleteHandover(new HandedOver(1, [0, 1, 2])));
+        Assert.Same(_state, Rules.CompleteHandover(new HandoverCompleted(1, [0, 1, 2])));
 
-        _state = Rules.CompleteHandover(new HandedOver(2, []));
+        _state = Rules.CompleteHandover(new HandoverCompleted(2, []));
 
         Assert.Empty(_state.Plan.Handovers);
         Assert.Equal([510, 514], Sizes);
@@ -136,7 +136,7 @@ public sealed class SplitMergeRules
         _state = Rules.Split(1);
         Silence("n2", days: 4);
         Assert.Same(_state, Rules.RemoveUnusedShards());
-        _state = Rules.CompleteHandover(new HandedOver(1, hasTaken ? _state.Plan.Handovers[0].Slices : []));
+        _state = Rules.CompleteHandover(new HandoverCompleted(1, hasTaken ? _state.Plan.Handovers[0].Slices : []));
 
         _state = Rules.RemoveUnusedShards();
 
@@ -185,6 +185,6 @@ public sealed class SplitMergeRules
         while (Rules.Next() is { } next)
             _state = next;
         foreach (var handover in _state.Plan.Handovers)
-            _state = Rules.CompleteHandover(new HandedOver(handover.Number, handover.Slices));
+            _state = Rules.CompleteHandover(new HandoverCompleted(handover.Number, handover.Slices));
     }
 }

@@ -60,11 +60,11 @@ public sealed class StoredPlanRules
         ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new RemoveReplica(3, "n1", ["b"])),
         ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),
         ("disowned-1", """{"Group":3,"Node":"n1"}""", new ReplicaLost(3, "n1")),
-        ("hold-1", """{"IsHeld":true}""", new HoldPlan(IsHeld: true)),
+        ("hold-1", """{"IsHeld":true}""", new PauseMoves(IsHeld: true)),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
         ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat(
-            "n1", "a", "z", Parameters, 6) { IsKeeper = true }),
+            "n1", "a", "z", Parameters, 6) { IsCoordinatorMember = true }),
         ("get-1", """{"Known":6}""", new GetPlan(6)),
         ("show-1", "{}", new ShowPlan()),
         ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanUpdate(Plan)),
@@ -76,7 +76,7 @@ public sealed class StoredPlanRules
         ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""",
             new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new RunHandover(Handover, ["a"], ["b"])),
-        ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandedOver(9, [5])),
+        ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandoverCompleted(9, [5])),
         ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new ShardStatsReport(
             "n1", new GrowthSettings(), [Load])),
         ("show-load-1", "{}", new ShowLoad()),
@@ -98,11 +98,11 @@ public sealed class StoredPlanRules
             $$$"""{"Come":{"5":{"Index":1,"Ticks":-2,"Trail":[{"Shard":3,"Offset":4}]}},"Gone":{"5":0},"Leaving":{"Id":{{{BatchIdJson}}},"To":4,"Slices":{},"Timers":[{"Key":"k","LeftTicks":1,"IntervalTicks":2,"Command":""}],"Calls":["AQ=="]},"Closed":8,"Arriving":[{{{ChunkJson}}}],"Decided":{{{DecisionJson}}}}""",
             new SliceOwnership
             {
-                Come = Of(new SliceOffsets(1, -2, [new ShardFeedOffset(3, 4)])),
-                Gone = Of(0),
-                Leaving = new TransferBatch(BatchId, 4, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
+                Received = Of(new SliceOffsets(1, -2, [new ShardFeedOffset(3, 4)])),
+                MovedOut = Of(0),
+                OutgoingBatch = new TransferBatch(BatchId, 4, SliceOwnership.Untouched.Received, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
                 Closed = 8,
-                Arriving = [Chunk],
+                IncomingChunks = [Chunk],
                 Decided = Decision,
             }),
         (

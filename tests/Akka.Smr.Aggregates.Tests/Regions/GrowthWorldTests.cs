@@ -153,7 +153,7 @@ public sealed class GrowthWorldTests
         var handover = new RegionHandover(1, 1, 2, [0]);
         Assert.NotNull(
             world.RunUntil(
-                smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, Next: 1)), Long).Value!.Open);
+                smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, MaxSlices: 1)), Long).Value!.Open);
         var refusals = new List<SmrRejection>();
         for (var i = 0; i < 10; i++)
         {

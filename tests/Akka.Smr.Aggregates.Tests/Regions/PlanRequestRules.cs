@@ -66,7 +66,7 @@ public sealed class PlanRequestRules
     [Fact]
     public void Admin_command_applied_by_a_version_without_paging_reports_unknown_instead_of_rejected()
     {
-        var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
+        var answer = Ask(new PauseMoves(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (answer.Outcome, answer.Unknown));
         Assert.Equal(
@@ -100,7 +100,7 @@ public sealed class PlanRequestRules
     private static Func<ReadPlan, SmrResult<object?>> Pages(Func<int, RegionPlan> planAfter, int maxBytes = 100)
     {
         var pages = 0;
-        return read => read.MostBytes > maxBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
+        return read => read.MaxBytes > maxBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
     }
 
     private static SmrResult<object?> Ask(

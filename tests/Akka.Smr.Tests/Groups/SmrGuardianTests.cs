@@ -20,7 +20,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
         Start(guardian, "a", second);
         Start(guardian, "only-a-proxy", null);
 
-        guardian.Tell(HandOver.Instance);
+        guardian.Tell(TransferLeaderships.Instance);
         first.ExpectMsg<PrepareToLeave>();
         second.ExpectMsg<PrepareToLeave>();
         second.Reply(ReadyToLeave.Instance);
@@ -36,7 +36,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
         var (replica, proxy) = (CreateTestProbe(), CreateTestProbe());
         Start(guardian, "a", replica, proxy);
 
-        guardian.Tell(HandOver.Instance);
+        guardian.Tell(TransferLeaderships.Instance);
         replica.ExpectMsg<PrepareToLeave>();
         replica.Reply(ReadyToLeave.Instance);
         proxy.ExpectMsg<PrepareToLeave>();
@@ -53,7 +53,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
         Start(guardian, "a", replica);
         EventFilter.Warning(contains: "have not handed over").ExpectOne(() =>
         {
-            guardian.Tell(HandOver.Instance);
+            guardian.Tell(TransferLeaderships.Instance);
             replica.ExpectMsg<PrepareToLeave>();
             ExpectMsg<Done>();
         });
@@ -63,7 +63,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     public void Shutdown_without_replicas_completes_immediately()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
-        guardian.Tell(HandOver.Instance);
+        guardian.Tell(TransferLeaderships.Instance);
         ExpectMsg<Done>();
         guardian.Tell(StopGroups.Instance);
         ExpectMsg<Done>();
@@ -73,7 +73,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     public void Group_started_during_shutdown_is_prepared_to_leave_immediately()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
-        guardian.Tell(HandOver.Instance);
+        guardian.Tell(TransferLeaderships.Instance);
         ExpectMsg<Done>();
         var (replica, proxy) = (CreateTestProbe(), CreateTestProbe());
         Start(guardian, "late", replica, proxy);

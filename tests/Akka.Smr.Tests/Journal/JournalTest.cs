@@ -88,7 +88,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     {
         var journal = StartJournal();
         var recovered = ExpectMsg<JournalRecovered>(TimeSpan.FromSeconds(10));
-        _recorders.Add(journal, recovered.Recorder);
+        _recorders.Add(journal, recovered.RecordsActor);
         return (journal, recovered);
     }
 

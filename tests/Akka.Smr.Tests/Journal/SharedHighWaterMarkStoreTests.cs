@@ -32,7 +32,7 @@ public sealed class SharedHighWaterMarkStoreTests : JournalTest
 
         StartJournal();
 
-        Assert.Contains("record 2 had been acknowledged", ExpectMsg<JournalDamaged>().Detail, StringComparison.Ordinal);
+        Assert.Contains("record 2 had been acknowledged", ExpectMsg<JournalCorrupt>().Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class SharedHighWaterMarkStoreTests : JournalTest
         var sharedStore = StartSharedStore(TimeSpan.FromMinutes(1));
 
         Assert.IsType<JournalFailed>(Read<SharedMarkFailed>(sharedStore, new LoadSnapshotFailed(new IOException("unreadable"))).Failure);
-        Assert.IsType<JournalDamaged>(Read<SharedMarkFailed>(sharedStore, new LoadSnapshotResult(Stored([1, 2, 3]), 0)).Failure);
+        Assert.IsType<JournalCorrupt>(Read<SharedMarkFailed>(sharedStore, new LoadSnapshotResult(Stored([1, 2, 3]), 0)).Failure);
         Assert.Equal(-1, Read<SharedMarkLoaded>(sharedStore, new LoadSnapshotResult(null, 0)).Number);
     }
 

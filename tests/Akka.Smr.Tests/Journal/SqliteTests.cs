@@ -71,7 +71,7 @@ public sealed class SqliteTests : JournalTest
 
         var journal = StartJournal();
 
-        var detail = ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10)).Detail;
+        var detail = ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10)).Detail;
         Assert.Contains(expectedText, detail, StringComparison.Ordinal);
         Assert.Contains("add it again", detail, StringComparison.Ordinal);
         ExpectStopped(journal);
@@ -104,7 +104,7 @@ public sealed class SqliteTests : JournalTest
         WriteFive();
         Execute("snapshots.db", "UPDATE snapshot SET snapshot = zeroblob(30)");
         StartJournal();
-        ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10));
+        ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10));
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class SqliteTests : JournalTest
 
         StartJournal();
 
-        Assert.Contains("belongs to member", ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
+        Assert.Contains("belongs to member", ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
     }
 
     [Fact]

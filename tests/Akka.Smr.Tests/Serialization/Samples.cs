@@ -121,7 +121,7 @@ internal static class Samples
         new MessageBatch(
             [new BatchedMessage(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]),
                 new BatchedMessage(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
-        new HeartbeatBatch([new Beat("bank", SmallEnvelope)]),
+        new HeartbeatBatch([new GroupHeartbeat("bank", SmallEnvelope)]),
         new LivenessProbe(12, [new GroupTerm("bank", 7), new GroupTerm("", 0)]),
         new LivenessProbeResponse(12, ["bank", ""]),
         new ReadBackup(new byte[] { 1, 2 }),

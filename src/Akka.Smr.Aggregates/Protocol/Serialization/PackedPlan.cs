@@ -39,7 +39,7 @@ internal static class PackedPlan
         var bytes = packed.ToArray();
         var stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(bytes.AsSpan(head)));
         var from = Math.Clamp(request.Offset, 0, bytes.Length);
-        return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(request.MostBytes, 0, bytes.Length - from))]);
+        return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(request.MaxBytes, 0, bytes.Length - from))]);
     }
 
     /// <summary>Decodes a plan from all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>

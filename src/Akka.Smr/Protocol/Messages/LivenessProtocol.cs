@@ -23,13 +23,13 @@ internal sealed record QuiescedLeaderLost(long Term) : ILocalMessage;
 internal sealed record RegisterReplica(string Group) : ILocalMessage;
 
 /// <summary>Asks the node liveness actor to send a heartbeat together with those of other groups to the same node.</summary>
-internal sealed record SendHeartbeat(Address To, Beat Heartbeat) : ILocalMessage;
+internal sealed record SendHeartbeat(Address To, GroupHeartbeat Heartbeat) : ILocalMessage;
 
 /// <summary>A heartbeat or heartbeat response, with the name of its group.</summary>
-internal readonly record struct Beat(string Group, Envelope Message);
+internal readonly record struct GroupHeartbeat(string Group, Envelope Message);
 
 /// <summary>The heartbeats and heartbeat responses of many groups, from one node liveness actor to another.</summary>
-internal sealed record HeartbeatBatch(IReadOnlyList<Beat> All) : ISmrMessage;
+internal sealed record HeartbeatBatch(IReadOnlyList<GroupHeartbeat> All) : ISmrMessage;
 
 /// <summary>
 /// Sent periodically between node liveness actors, while replicas on the sender's node rely on leaders on the receiver's node.

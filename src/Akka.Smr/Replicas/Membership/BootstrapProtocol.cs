@@ -88,7 +88,7 @@ internal sealed class BootstrapProtocol
         var members = new List<BootstrapHello>();
         foreach (var expected in _expected)
         {
-            var member = _hellos.Values.FirstOrDefault(heard => Is(heard.Self, expected));
+            var member = _hellos.Values.FirstOrDefault(received => Is(received.Self, expected));
             if (member is null)
                 return null;
             members.Add(member);
@@ -141,6 +141,6 @@ internal sealed class BootstrapProtocol
     }
 
     // A list entry without a name, like a cluster node, identifies a member only by its address.
-    private static bool Is(Member heard, MemberAddress expected) =>
-        MemberList.IsNameless(expected) ? MemberNames.AddressOf(heard) == expected.Address : MemberNames.NameOf(heard) == expected.Name;
+    private static bool Is(Member received, MemberAddress expected) =>
+        MemberList.IsNameless(expected) ? MemberNames.AddressOf(received) == expected.Address : MemberNames.NameOf(received) == expected.Name;
 }

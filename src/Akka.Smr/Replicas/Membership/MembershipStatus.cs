@@ -137,7 +137,7 @@ internal sealed class MembershipStatus(
     public void CheckLeaderContact()
     {
         if (IsLearner && !incarnation.Core.IsAsleep
-            && _host.Clock - leaderFailureDetector.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
+            && _host.Clock - leaderFailureDetector.LastMessageAt >= _host.Settings.Raft.ElectionTimeoutMax)
         {
             foreach (var member in incarnation.Core.Configuration!.Members)
             {

@@ -5,7 +5,7 @@ namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
 /// One incarnation of a replica's journal. It has the storage id read or created, and then starts the actor that recovers the records. The
-/// replica sends its writes directly to that actor. This actor sends <see cref="JournalDamaged"/> or <see cref="JournalFailed"/> at most
+/// replica sends its writes directly to that actor. This actor sends <see cref="JournalCorrupt"/> or <see cref="JournalFailed"/> at most
 /// once and then stops. The replica starts the next incarnation under another actor name, so late replies to this one are dropped.
 /// </summary>
 internal sealed class JournalActor(GroupSettings settings) : UntypedActor
@@ -33,7 +33,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 Context.Stop(_identity);
                 Context.Watch(Context.ActorOnSameDispatcher(RecordsActor.Props(settings, identified.Self, Context.Parent), "records"));
                 break;
-            case JournalDamaged or JournalFailed:
+            case JournalCorrupt or JournalFailed:
                 ReportAndStop((ILocalMessage)message);
                 break;
             case Terminated:

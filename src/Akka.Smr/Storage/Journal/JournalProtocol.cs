@@ -13,14 +13,14 @@ namespace Akka.Smr.Storage.Journal;
 /// <param name="State">The state rebuilt from the records, or null.</param>
 /// <param name="Group">The group that the records belong to, if there are any.</param>
 /// <param name="Records">The number of records read, which is the cost of a restart.</param>
-/// <param name="Recorder">The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.</param>
-internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef Recorder)
+/// <param name="RecordsActor">The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.</param>
+internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef RecordsActor)
     : ILocalMessage;
 
 /// <summary>
 /// Sent by the journal if the storage is corrupt or has lost acknowledged data. The replica stops and reports it (exit code 3).
 /// </summary>
-internal sealed record JournalDamaged(string Detail) : ILocalMessage;
+internal sealed record JournalCorrupt(string Detail) : ILocalMessage;
 
 /// <summary>
 /// Sent by the journal before it stops, if recovery or a write has failed. The failure may be transient, so the replica starts a new

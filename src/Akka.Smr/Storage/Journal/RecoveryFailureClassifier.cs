@@ -26,7 +26,7 @@ internal static class RecoveryFailureClassifier
     }
 
     /// <summary>Creates the report of a corrupt journal, with the remedy.</summary>
-    public static JournalDamaged Damaged(string what, string persistenceId) => new(
+    public static JournalCorrupt Damaged(string what, string persistenceId) => new(
         $"The journal {persistenceId} is corrupt. {what} This replica has stopped, because it may have lost votes or entries that it "
         + $"acknowledged. Remove its member " +
         "from the group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");

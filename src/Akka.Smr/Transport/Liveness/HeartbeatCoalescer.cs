@@ -14,7 +14,7 @@ internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
     // This many heartbeats fit in a frame of any permitted size.
     private const int MaxHeartbeatsPerBatch = 200;
 
-    private readonly SortedDictionary<Address, List<Beat>> _waiting = new(Address.Comparer);
+    private readonly SortedDictionary<Address, List<GroupHeartbeat>> _waiting = new(Address.Comparer);
     private readonly Dictionary<string, IActorRef> _replicas = new(StringComparer.Ordinal);
     private readonly Dictionary<(Address Node, string Group), IActorRef> _senders = [];
 
