@@ -58,7 +58,7 @@ public sealed partial class RaftReplica
 
     /// <summary>
     /// On the leader: the newest entry version that all members can read, or null if a member has not reported its version in this term and
-    /// the log does not reveal it either (hazard 60). Null in other roles.
+    /// the log does not reveal it either (<c>tests/HAZARDS.md</c>, 60). Null in other roles.
     /// </summary>
     public int? CommonVersion => _role is Leader leader ? VersionRule.CommonVersion(_state, leader.Followers) : null;
 

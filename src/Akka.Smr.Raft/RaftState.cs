@@ -149,7 +149,7 @@ internal sealed partial class RaftState
 
     /// <summary>
     /// The latest replicated time that this replica knows (§6.3): that of the last log entry, or a later one reported by the last leader. A
-    /// new leader continues from this value, so that time passes for an idle group across leader changes (hazard 70).
+    /// new leader continues from this value, so that time passes for an idle group across leader changes (<c>tests/HAZARDS.md</c>, 70).
     /// </summary>
     public long ClusterTime =>
         Math.Max(

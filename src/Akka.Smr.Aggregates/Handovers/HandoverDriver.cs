@@ -67,7 +67,7 @@ internal sealed class HandoverDriver : UntypedActor
                 _protocol.OnReply(completed.Result.Value);
                 if (_protocol.Outcome is { } outcome)
                     Report(outcome);
-                else if (_protocol is { Refusal: not null, Next.Question: AdvanceHandover { MaxSlices: 0 } })
+                else if (_protocol is { Refusal: not null, Next.Request: AdvanceHandover { MaxSlices: 0 } })
                     ScheduleRetry();
                 else
                     SendNext();

@@ -27,7 +27,7 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
     /// slice is taken out of service.
     /// </summary>
-    public (int Shard, object Question) Next { get; private set; } =
+    public (int Shard, object Request) Next { get; private set; } =
         (handover.To, new RejectTransferBatch(new TransferBatchId(handover.Number, 0), ""));
 
     /// <summary>True once a slice has moved.</summary>
@@ -43,8 +43,8 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     public void Close()
     {
         _isClosing = true;
-        if (Next.Question is AdvanceHandover or RejectTransferBatch { Batch.Index: 0 })
-            AdvanceSource((Next.Question as AdvanceHandover)?.LastDecision);
+        if (Next.Request is AdvanceHandover or RejectTransferBatch { Batch.Index: 0 })
+            AdvanceSource((Next.Request as AdvanceHandover)?.LastDecision);
     }
 
     /// <summary>Handles the reply to <see cref="Next"/>.</summary>
@@ -83,7 +83,7 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// </summary>
     public void Fail(string reason)
     {
-        if (Next.Question is ReadTransferChunk or TransferChunk)
+        if (Next.Request is ReadTransferChunk or TransferChunk)
             Next = (handover.To, new RejectTransferBatch(_open.Open!.Value, reason));
     }
 

@@ -15,7 +15,8 @@ internal sealed partial class PlacementCoordinator
                     {
                         Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime)
                     })));
-        Command<HandoverCompleted>((state, done) => WithoutReply(Advance(StartNewHandovers(state, SplitMerge(state).CompleteHandover(done)))));
+        Command<HandoverCompleted>(
+            (state, done) => WithoutReply(Advance(StartNewHandovers(state, SplitMerge(state).CompleteHandover(done)))));
         Command<SplitShard>((state, command) => SplitMerge(state).SplitRefusal(command.Shard) is { } reason
             ? (state, Fail($"Shard {command.Shard} can't split: {reason}."))
             : AdvanceAndReply(StartNewHandovers(state, SplitMerge(state).Split(command.Shard))));

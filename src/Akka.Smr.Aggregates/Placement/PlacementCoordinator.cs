@@ -26,7 +26,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(
             (state, failed) => WithoutReply(
-                failed.Message is RunHandover effect ? RetryHandover(state, effect.Handover.Number) : OnEffectGivenUp(state, failed.Message)));
+                failed.Message is RunHandover effect
+                    ? RetryHandover(state, effect.Handover.Number)
+                    : OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
         Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<DismissNode>(Dismiss);

@@ -99,7 +99,8 @@ internal sealed class Rebalancer
             if (crowded is null)
                 continue;
             var target = ChooseTarget(group, without: crowded.Name);
-            if (target is not null && Zones.CountZoneDuplicates([.. members.Where(member => member != crowded), target]) < Zones.CountZoneDuplicates(members))
+            if (target is not null
+                && Zones.CountZoneDuplicates([.. members.Where(member => member != crowded), target]) < Zones.CountZoneDuplicates(members))
                 return new Move(group.Number, target.Name, crowded.Name);
         }
 

@@ -27,7 +27,8 @@ internal static class SeedNodeAffinity
 
         var members = coordinator.Members.Select(plan.Find).OfType<RegionNode>().ToList();
         var replaced = members.Find(
-            member => !listed.Contains(member.Name) && Zones.CountZoneDuplicates([.. members.Except([member]), returning]) <= Zones.CountZoneDuplicates(members));
+            member => !listed.Contains(member.Name)
+                && Zones.CountZoneDuplicates([.. members.Except([member]), returning]) <= Zones.CountZoneDuplicates(members));
         return replaced is null ? null : new MoveMember(0, replaced.Name, node);
     }
 }

@@ -8,7 +8,8 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="Handover">The handover.</param>
 /// <param name="FromAt">The member addresses of the source shard.</param>
 /// <param name="ToAt">The member addresses of the target shard.</param>
-internal sealed record RunHandover([property: JsonPropertyName("What")] RegionHandover Handover, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt) : IRegionMessage;
+internal sealed record RunHandover([property: JsonPropertyName("What")] RegionHandover Handover, IReadOnlyList<string> FromAt,
+    IReadOnlyList<string> ToAt) : IRegionMessage;
 
 /// <summary>The reply to <see cref="RunHandover"/>: the handover is closed.</summary>
 /// <param name="Number">The handover's number.</param>

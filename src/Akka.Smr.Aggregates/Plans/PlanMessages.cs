@@ -11,7 +11,8 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="Zone">The node's failure domain.</param>
 /// <param name="Parameters">The region parameters configured on the node.</param>
 /// <param name="Known">The plan version that the node has. The reply is a <see cref="PlanUpdate"/>.</param>
-internal sealed record NodeHeartbeat(string Name, string Address, string Zone, [property: JsonPropertyName("Terms")] RegionParameters Parameters, long Known) : IRegionMessage
+internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
+    [property: JsonPropertyName("Terms")] RegionParameters Parameters, long Known) : IRegionMessage
 {
     /// <summary>True if the node is a member of the coordinator group.</summary>
     [JsonPropertyName("IsKeeper")]

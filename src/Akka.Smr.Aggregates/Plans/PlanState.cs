@@ -6,7 +6,9 @@ namespace Akka.Smr.Aggregates.Plans;
 
 /// <summary>The state of the coordinator group: the plan and the region-wide parameters.</summary>
 /// <param name="Plan">The placement plan.</param>
-/// <param name="Parameters">The most recently received region parameters (unrelated to Raft terms); null before the first heartbeat.</param>
+/// <param name="Parameters">
+/// The most recently received region parameters (unrelated to Raft terms); null before the first heartbeat.
+/// </param>
 internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("Terms")] RegionParameters? Parameters) : IRegionMessage
 {
     /// <summary>The state for splits and merges; null until a node has reported shard statistics.</summary>

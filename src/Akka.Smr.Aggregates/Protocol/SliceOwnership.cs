@@ -17,7 +17,9 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     [JsonPropertyName("Come")]
     public ImmutableSortedDictionary<int, SliceOffsets> Received { get; init; } = ImmutableSortedDictionary<int, SliceOffsets>.Empty;
 
-    /// <summary>The slices that are no longer served here, each with its target shard; zero for those in <see cref="OutgoingBatch"/>.</summary>
+    /// <summary>
+    /// The slices that are no longer served here, each with its target shard; zero for those in <see cref="OutgoingBatch"/>.
+    /// </summary>
     [JsonPropertyName("Gone")]
     public ImmutableSortedDictionary<int, int> MovedOut { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
 
@@ -42,7 +44,8 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
 /// </param>
 /// <param name="Ticks">The same for <c>Apply.ClusterTime</c>.</param>
 /// <param name="PreviousFeedOffsets">The positions at which its events end in the feeds of those shards.</param>
-internal sealed record SliceOffsets(long Index, long Ticks, [property: JsonPropertyName("Trail")] IReadOnlyList<ShardFeedOffset> PreviousFeedOffsets)
+internal sealed record SliceOffsets(
+    long Index, long Ticks, [property: JsonPropertyName("Trail")] IReadOnlyList<ShardFeedOffset> PreviousFeedOffsets)
 {
     /// <summary>The value for a slice that has never moved.</summary>
     public static SliceOffsets None { get; } = new(0, 0, []);

@@ -16,7 +16,8 @@ internal readonly record struct TransferBatchId(long Handover, long Index)
 /// <param name="Batch">The batch.</param>
 /// <param name="Refusal">The reason why the slices stay with the source; null if the target has accepted them.</param>
 /// <param name="SessionMark">The position up to which the target has the names of the source's ended sessions; zero if unchanged.</param>
-internal sealed record TransferDecision([property: JsonPropertyName("Leg")] TransferBatchId Batch, string? Refusal, [property: JsonPropertyName("Mark")] UInt128 SessionMark);
+internal sealed record TransferDecision(
+    [property: JsonPropertyName("Leg")] TransferBatchId Batch, string? Refusal, [property: JsonPropertyName("Mark")] UInt128 SessionMark);
 
 /// <summary>
 /// Tells the source shard to finish the open batch according to the target's decision, and to start the next if none is open. The reply is
@@ -25,7 +26,10 @@ internal sealed record TransferDecision([property: JsonPropertyName("Leg")] Tran
 /// <param name="Handover">The handover.</param>
 /// <param name="LastDecision">The target's last decision; null for none.</param>
 /// <param name="MaxSlices">The maximum number of slices in the next batch; null to close the handover permanently.</param>
-internal sealed record AdvanceHandover([property: JsonPropertyName("What")] RegionHandover Handover, [property: JsonPropertyName("Heard")] TransferDecision? LastDecision, [property: JsonPropertyName("Next")] int? MaxSlices) : IRegionMessage;
+internal sealed record AdvanceHandover(
+    [property: JsonPropertyName("What")] RegionHandover Handover,
+    [property: JsonPropertyName("Heard")] TransferDecision? LastDecision,
+    [property: JsonPropertyName("Next")] int? MaxSlices) : IRegionMessage;
 
 /// <summary>The reply to <see cref="AdvanceHandover"/>.</summary>
 /// <param name="Open">The batch that awaits the target's decision; null if the handover is closed.</param>
@@ -39,7 +43,11 @@ internal sealed record HandoverProgress(TransferBatchId? Open, IReadOnlyList<int
 /// <param name="SessionMark">The session mark from the target's decisions so far.</param>
 /// <param name="Offset">The offset of the first byte.</param>
 /// <param name="MaxBytes">The maximum number of bytes.</param>
-internal sealed record ReadTransferChunk([property: JsonPropertyName("Leg")] TransferBatchId Batch, [property: JsonPropertyName("Mark")] UInt128 SessionMark, int Offset, [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage;
+internal sealed record ReadTransferChunk(
+    [property: JsonPropertyName("Leg")] TransferBatchId Batch,
+    [property: JsonPropertyName("Mark")] UInt128 SessionMark,
+    int Offset,
+    [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage;
 
 /// <summary>
 /// A chunk of a <see cref="TransferPayload"/>. It is sent to the target shard as a command, whose reply is a <see cref="TransferAck"/>.
@@ -52,10 +60,12 @@ internal sealed record ReadTransferChunk([property: JsonPropertyName("Leg")] Tra
 /// <param name="Length">The length of the whole payload.</param>
 /// <param name="Offset">The chunk's offset in the payload.</param>
 /// <param name="Bytes">The chunk's content.</param>
-internal sealed record TransferChunk([property: JsonPropertyName("Leg")] TransferBatchId Batch, string Hash, int Length, int Offset, ReadOnlyMemory<byte> Bytes) : IRegionMessage;
+internal sealed record TransferChunk([property: JsonPropertyName("Leg")] TransferBatchId Batch, string Hash, int Length, int Offset,
+    ReadOnlyMemory<byte> Bytes) : IRegionMessage;
 
 /// <summary>Tells the target shard to reject a batch unless it is already decided. The reply is a <see cref="TransferAck"/>.</summary>
-internal sealed record RejectTransferBatch([property: JsonPropertyName("Leg")] TransferBatchId Batch, [property: JsonPropertyName("Why")] string Reason) : IRegionMessage;
+internal sealed record RejectTransferBatch(
+    [property: JsonPropertyName("Leg")] TransferBatchId Batch, [property: JsonPropertyName("Why")] string Reason) : IRegionMessage;
 
 /// <summary>The target shard's progress on a batch.</summary>
 /// <param name="Bytes">The number of payload bytes received.</param>

@@ -116,7 +116,9 @@ internal sealed class PlanWatch
             AwayAfter = _settings.AwayAfter,
             GoneAfter = _settings.ReplaceAfter,
         };
-        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version) { IsCoordinatorMember = isCoordinator },
+        Ask(new NodeHeartbeat(
+            _settings.NodeName, _address, _settings.Zone, parameters, plan.Version)
+        { IsCoordinatorMember = isCoordinator },
             MessageKind.Command);
     }
 

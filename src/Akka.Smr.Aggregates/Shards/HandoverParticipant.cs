@@ -112,12 +112,14 @@ internal sealed class HandoverParticipant(
             [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
         effects.ForEach(effect => shard.RemoveEffect(effect.Id));
-        Ownership = Ownership with { OutgoingBatch = batch, Received = Ownership.Received.RemoveRange(slices), MovedOut = GoneTo(0, batch) };
+        Ownership =
+            Ownership with { OutgoingBatch = batch, Received = Ownership.Received.RemoveRange(slices), MovedOut = GoneTo(0, batch) };
 
         bool IsMoving(ReadOnlyMemory<byte> envelope) => AggregateEnvelopeCodec.SliceOf(envelope) is { } slice && slices.Contains(slice);
 
         SliceOffsets UntilNow(SliceOffsets offsets) =>
-            new(offsets.Index + apply.Index, offsets.Ticks + now, [.. offsets.PreviousFeedOffsets, new ShardFeedOffset(options.Number, shard.LastEvent)]);
+            new(offsets.Index + apply.Index, offsets.Ticks + now,
+                [.. offsets.PreviousFeedOffsets, new ShardFeedOffset(options.Number, shard.LastEvent)]);
     }
 
     /// <summary>Starts serving slices whose aggregates and sessions are stored here.</summary>

@@ -124,7 +124,7 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     }
 
     /// <summary>Ranks responsive members first: a member that is down may be fully caught up, but would never take over.</summary>
-    private (bool IsHeard, LogIndex Match, byte Priority) RankOf(Progress member) =>
+    private (bool IsResponsive, LogIndex Match, byte Priority) RankOf(Progress member) =>
         (IsResponsive(member), member.Match, member.Member.Priority);
 
     private bool IsResponsive(Progress member) => state.Now.Monotonic < member.ContactAt + state.Options.ElectionTimeoutMin;

@@ -40,7 +40,7 @@ internal sealed class DiskRows
         foreach (var change in changes)
         {
             if (change.Kind == RowChangeKind.Insert && Find(change.Key, change.Number) is not null)
-                throw new IOException($"{change.Key} has a row {change.Number} already");
+                throw new IOException($"Cannot insert row {change.Number} of {change.Key}: the row already exists.");
         }
 
         foreach (var change in changes)

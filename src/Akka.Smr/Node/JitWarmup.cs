@@ -38,7 +38,7 @@ internal sealed class JitWarmup
             || Interlocked.Exchange(ref _hasStarted, 1) == 1)
             return;
 #pragma warning disable RS0030 // The replicas' threads are busy with recovery, and the .NET thread pool belongs to the application.
-        new Thread(TryRun) { IsBackground = true, Name = "smr-rehearsal" }.Start();
+        new Thread(TryRun) { IsBackground = true, Name = "smr-jit-warmup" }.Start();
 #pragma warning restore RS0030
 
         void TryRun()

@@ -94,7 +94,8 @@ internal sealed class RunningGroup
             return;
         if (!Description.HasReplica)
             throw new InvalidOperationException(
-                $"The group \"{settings.Name}\" runs on this node as a proxy: start it with its state machine first, or not at all.");
+                $"The group \"{settings.Name}\" runs on this node as a proxy, and a replica cannot be added later. "
+                + $"Call Start before StartProxy.");
         if (!settings.IsSameAs(_requestedSettings))
             throw new InvalidOperationException(
                 $"The group \"{settings.Name}\" runs on this node with other settings. "

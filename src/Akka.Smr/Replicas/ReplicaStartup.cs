@@ -180,7 +180,7 @@ internal sealed class ReplicaStartup
         if (_host.Settings.Bootstrap == BootstrapMode.Join)
             _ownerCheck.AcceptOtherOwners();
         _host.Log.Warning(
-            "Group {0} exists as {1} and does not know this disk. Member {2} is inactive until it is added as a new member. "
+            "Group {0} exists as {1} and has no member with this storage id. Member {2} is inactive until it is added as a new member. "
             + "If its storage was lost, add it again under the same name. {3}",
             _host.Settings.Name, group, _host.Settings.NodeName, _ownerCheck.OwnerDescription ?? "");
         Complete(bootstrap, group, RecoveredState.Blank());

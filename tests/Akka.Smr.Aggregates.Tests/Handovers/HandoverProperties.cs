@@ -25,7 +25,7 @@ public sealed class HandoverProperties(OneSystem one)
     private readonly List<RegionEvent>[] _feeds = [[], [], []];
     private readonly Dictionary<int, int> _plan = Ids.ToDictionary(id => Slices.Of(id), _ => 1);
     private readonly Dictionary<string, int> _written = Ids.ToDictionary(id => id, _ => 0);
-    private readonly List<(int Shard, object Question)> _sent = [];
+    private readonly List<(int Shard, object Request)> _sent = [];
     private readonly List<HandoverProtocol> _protocols = [];
     private RegionHandover _handover = new(0, 1, 2, []);
     private int _moved;
@@ -113,7 +113,7 @@ public sealed class HandoverProperties(OneSystem one)
     private void DeliverNext(HandoverProtocol protocol, Random random)
     {
         _sent.Add(protocol.Next);
-        var reply = _shards[protocol.Next.Shard - 1].Tell(protocol.Next.Question);
+        var reply = _shards[protocol.Next.Shard - 1].Tell(protocol.Next.Request);
         Assert.Null(reply as Exception);
         if (random.Next(10) > 0)
             protocol.OnReply(reply);

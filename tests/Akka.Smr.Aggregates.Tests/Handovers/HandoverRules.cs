@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Tests.Handovers;
 public sealed class HandoverRules
 {
     private readonly ActorSystem _system;
-    private readonly List<(int Shard, object Question)> _sent = [];
+    private readonly List<(int Shard, object Request)> _sent = [];
     private LoggedShard _one;
     private LoggedShard _two;
     private long _handovers;
@@ -178,7 +178,7 @@ public sealed class HandoverRules
         var protocol = StartHandover("a");
         Until(protocol, _ =>
         {
-            late.ForEach(said => Shard(said.Shard).Tell(said.Question));
+            late.ForEach(said => Shard(said.Shard).Tell(said.Request));
             return false;
         });
 
@@ -192,7 +192,7 @@ public sealed class HandoverRules
         _one.Run("a", new Deposit(5));
         var protocol = RunUntilOutOfService("a");
         Until(protocol, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
-        _two.Tell(protocol.Next.Question);
+        _two.Tell(protocol.Next.Request);
 
         protocol.Fail("Its answer was lost.");
 
@@ -206,7 +206,7 @@ public sealed class HandoverRules
         _one.Run("a", new Deposit(5));
         var protocol = RunUntilOutOfService("a");
         Until(protocol, question => question is TransferChunk);
-        var piece = (TransferChunk)protocol.Next.Question;
+        var piece = (TransferChunk)protocol.Next.Request;
 
         protocol.OnReply(_two.Tell(piece with { Bytes = new byte[piece.Bytes.Length] }));
 
@@ -258,7 +258,7 @@ public sealed class HandoverRules
 
         Finish(new HandoverProtocol(new RegionHandover(1, 1, 2, [.. Enumerable.Range(0, Slices.Count)]), chunkBytes: 16_000));
 
-        var batches = _sent.Select(said => said.Question).OfType<TransferChunk>().Where(piece => piece.Offset == 0).ToList();
+        var batches = _sent.Select(said => said.Request).OfType<TransferChunk>().Where(piece => piece.Offset == 0).ToList();
         Assert.InRange(batches.Max(piece => piece.Length), 8_000, 48_000);
         Assert.InRange(before.Bytes / (double)batches.Sum(piece => piece.Length), 0.8, 2);
         Assert.Equal(new ShardStats(0, 0, 0, 3000, default), _one.Tell(new GetShardStats()));
@@ -300,11 +300,11 @@ public sealed class HandoverRules
 
     private void Until(HandoverProtocol protocol, Predicate<object> isNext)
     {
-        while (!isNext(protocol.Next.Question) && protocol.Outcome is null)
+        while (!isNext(protocol.Next.Request) && protocol.Outcome is null)
         {
             Assert.InRange(_sent.Count, 0, 2000);
             _sent.Add(protocol.Next);
-            var reply = Shard(protocol.Next.Shard).Tell(protocol.Next.Question);
+            var reply = Shard(protocol.Next.Shard).Tell(protocol.Next.Request);
             if (reply is Exception failed)
                 protocol.Fail(failed.Message);
             else

@@ -100,7 +100,8 @@ public sealed class StoredPlanRules
             {
                 Received = Of(new SliceOffsets(1, -2, [new ShardFeedOffset(3, 4)])),
                 MovedOut = Of(0),
-                OutgoingBatch = new TransferBatch(BatchId, 4, SliceOwnership.Untouched.Received, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
+                OutgoingBatch = new TransferBatch(
+                    BatchId, 4, SliceOwnership.Untouched.Received, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
                 Closed = 8,
                 IncomingChunks = [Chunk],
                 Decided = Decision,

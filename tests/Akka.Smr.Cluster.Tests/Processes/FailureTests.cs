@@ -142,7 +142,7 @@ public sealed class FailureTests
         await Polling.Until("n1 knows no leader", group["n1"].Status, status => status is { Leader: null });
         (await group["n1"].Get("/v1/kv/k")).Expect(HttpStatusCode.ServiceUnavailable);
         await Polling.Until("n3 says why it does not vote", group["n3"].Status, status =>
-            status?.Fault?.Contains("does not know this disk", StringComparison.Ordinal) == true);
+            status?.Fault?.Contains("has no member with this storage id", StringComparison.Ordinal) == true);
 
         group.StartNode(group["n2"]);
         await group.AwaitLeader([group["n1"], group["n2"]]);

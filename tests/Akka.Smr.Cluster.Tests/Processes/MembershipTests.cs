@@ -65,7 +65,8 @@ public sealed class MembershipTests
                 "n3 is not known",
                 wiped.Status,
                 status =>
-                    status is { Healthy: false, Fault: { } fault } && fault.Contains("does not know this disk", StringComparison.Ordinal));
+                    status is { Healthy: false, Fault: { } fault }
+                        && fault.Contains("has no member with this storage id", StringComparison.Ordinal));
             await wiped.Process.Kill();
         }
     }

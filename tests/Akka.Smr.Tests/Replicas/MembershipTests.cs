@@ -42,7 +42,7 @@ public sealed class MembershipTests : PeeredTest
 
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.NotAMember, fault.Kind);
-        Assert.Contains("does not know this disk", fault.Detail, StringComparison.Ordinal);
+        Assert.Contains("has no member with this storage id", fault.Detail, StringComparison.Ordinal);
         var status = AwaitStatus(replica, status => status is { Role: "Follower", Term: 3 });
         Assert.Equal((false, ReplicaFault.NotAMember, fault.Detail), (status.IsHealthy, status.FaultKind, status.Fault));
     }

@@ -64,12 +64,12 @@ function notify(text) {
   const notice = element("div", { className: "notice" }, words);
   byId("notices").append(notice);
   return {
-    end(news) {
-      setText(words, news);
+    end(message) {
+      setText(words, message);
       setTimeout(() => notice.remove(), 6000);
     },
-    fail(news, ...actions) {
-      setText(words, news);
+    fail(message, ...actions) {
+      setText(words, message);
       notice.classList.add("bad");
       notice.append(...actions, button("Dismiss", "", () => notice.remove()));
     },

@@ -2,7 +2,7 @@ namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
 /// The range of indexes that a restored group skips. Its log continues far above that of the old group, so that a session, read or offset
-/// of one group is never mistaken for the other's (hazard 72).
+/// of one group is never mistaken for the other's (<c>tests/HAZARDS.md</c>, 72).
 /// </summary>
 /// <param name="After">The last restored index; zero if the group was never restored.</param>
 /// <param name="UpTo">The index at which the new log begins.</param>

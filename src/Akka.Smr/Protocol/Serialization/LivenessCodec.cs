@@ -11,12 +11,18 @@ internal static class LivenessCodec
         All =
         {
             beats.All.Select(
-                beat => new Proto.GroupHeartbeat { Group = beat.Group, Message = UnsafeByteOperations.UnsafeWrap(EnvelopeCodec.Write(beat.Message)) })
+                beat =>
+                    new Proto.GroupHeartbeat
+                    {
+                        Group = beat.Group,
+                        Message = UnsafeByteOperations.UnsafeWrap(EnvelopeCodec.Write(beat.Message))
+                    })
         },
     }.ToByteArray();
 
     public static HeartbeatBatch ReadHeartbeats(ReadOnlyMemory<byte> bytes) =>
-        new([.. Proto.HeartbeatBatch.Parser.Read(bytes).All.Select(beat => new GroupHeartbeat(beat.Group, EnvelopeCodec.Read(beat.Message.Memory)))]);
+        new([.. Proto.HeartbeatBatch.Parser.Read(bytes).All.Select(
+            beat => new GroupHeartbeat(beat.Group, EnvelopeCodec.Read(beat.Message.Memory)))]);
 
     public static byte[] Write(LivenessProbe probe) => new Proto.LivenessProbe
     {

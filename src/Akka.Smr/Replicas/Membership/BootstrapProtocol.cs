@@ -142,5 +142,7 @@ internal sealed class BootstrapProtocol
 
     // A list entry without a name, like a cluster node, identifies a member only by its address.
     private static bool Is(Member received, MemberAddress expected) =>
-        MemberList.IsNameless(expected) ? MemberNames.AddressOf(received) == expected.Address : MemberNames.NameOf(received) == expected.Name;
+        MemberList.IsNameless(expected)
+            ? MemberNames.AddressOf(received) == expected.Address
+            : MemberNames.NameOf(received) == expected.Name;
 }

@@ -7,8 +7,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// Detects two groups with the same name. If cluster membership determines who bootstraps a group, two partitions can each create one. Both
-/// may have acknowledged commands, and only an operator can choose between them, so both stop when they meet.
+/// Detects two groups with the same name. If cluster membership determines which nodes bootstrap a group, two partitions can each create
+/// one. Both may have acknowledged commands, and only an operator can choose between them, so both stop when they meet.
 /// </summary>
 internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string> stop)
 {

@@ -23,7 +23,7 @@ internal sealed class MembershipStatus(
     LeaderFailureDetector leaderFailureDetector)
 {
     private const string UnknownStorageMessage =
-        "The group exists and does not know this disk. Add the member, or add it again if its storage was lost.";
+        "The group exists and has no member with this storage id. Add the member, or add it again if its storage was lost.";
     private const string RemovedMessage =
         "The group's configuration no longer includes this member: it was removed. Stop its node, or add the member again.";
 

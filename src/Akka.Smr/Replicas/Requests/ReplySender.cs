@@ -102,7 +102,9 @@ internal sealed class ReplySender(ReplicaContext host)
     /// <summary>Sends the state machine's new handled types to this node's proxy immediately.</summary>
     public void NotifyLocalProxy(GroupDescription description) => _proxies.LocalProxy?.Tell(description, host.Me);
 
-    /// <summary>Announces a leader to this node's proxy and to the proxies that were refused for lack of one.</summary>
+    /// <summary>
+    /// Announces a leader to this node's proxy and to the proxies whose requests were refused because no leader was known.
+    /// </summary>
     public void AnnounceLeader(LeaderKnown? known)
     {
         if (known is not null)

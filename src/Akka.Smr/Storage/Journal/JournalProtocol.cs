@@ -13,7 +13,9 @@ namespace Akka.Smr.Storage.Journal;
 /// <param name="State">The state rebuilt from the records, or null.</param>
 /// <param name="Group">The group that the records belong to, if there are any.</param>
 /// <param name="Records">The number of records read, which is the cost of a restart.</param>
-/// <param name="RecordsActor">The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.</param>
+/// <param name="RecordsActor">
+/// The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.
+/// </param>
 internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef RecordsActor)
     : ILocalMessage;
 

@@ -7,8 +7,8 @@ namespace Akka.Smr.Transport.Liveness;
 /// <summary>
 /// Handles the node-to-node traffic that all groups share: coalesced heartbeats (see <see cref="HeartbeatCoalescer"/>) and failure
 /// detection for quiesced groups, whose leaders send no heartbeats. A pair of nodes exchanges a single liveness probe for all groups. A
-/// live node may no longer be the leader (hazard 74), so the probed node is told which leaderships the sender relies on, and its reply
-/// lists those that it has lost.
+/// live node may no longer be the leader (<c>tests/HAZARDS.md</c>, 74), so the probed node is told which leaderships the sender relies on,
+/// and its reply lists those that it has lost.
 /// </summary>
 internal sealed class NodeLivenessActor : UntypedActor
 {

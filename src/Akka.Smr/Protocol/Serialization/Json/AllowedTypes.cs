@@ -57,7 +57,7 @@ internal sealed class AllowedTypes
     /// <summary>Throws if this thread reads under a restriction that excludes the type.</summary>
     public static void Check(Type type) => _current?.Check(type);
 
-    /// <summary>Restricts what this thread deserializes until the result is disposed.</summary>
+    /// <summary>Restricts deserialization on this thread to the allowed types until the result is disposed.</summary>
     public Restriction Enforce() => _current = new Restriction(this);
 
     private void Declare(Type root)
