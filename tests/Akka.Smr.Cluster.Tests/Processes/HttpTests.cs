@@ -222,7 +222,7 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     {
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2"}}""")).Expect(HttpStatusCode.BadRequest);
         Assert.Contains(
-            "0 to 3",
+            "between 0 and 3",
             (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":4}}""")).Expect(HttpStatusCode.Conflict).Text,
             StringComparison.Ordinal);
 

@@ -83,7 +83,7 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     [Theory]
     [InlineData("""{"promote":"n8"}""", "No member is called n8: choose one of n1.")]
     [InlineData("""{"promote":{"name":8}}""", "No member is called 8")]
-    [InlineData("""{"prioritize":{"name":"n1","priority":4}}""", "0 to 3")]
+    [InlineData("""{"prioritize":{"name":"n1","priority":4}}""", "between 0 and 3")]
     public async Task Change_rejected_by_the_group_returns_409(string body, string expected) =>
         Assert.Contains(expected, await Refused("members", body, HttpStatusCode.Conflict), StringComparison.Ordinal);
 

@@ -87,7 +87,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     private protected (IActorRef Journal, JournalRecovered Recovered) StartAndRecover()
     {
         var journal = StartJournal();
-        var recovered = ExpectMsg<JournalRecovered>(TimeSpan.FromSeconds(10));
+        var recovered = ExpectMsg<JournalRecovered>();
         _recorders.Add(journal, recovered.RecordsActor);
         return (journal, recovered);
     }
@@ -98,7 +98,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     private protected void Write(IActorRef journal, StorageRecord record)
     {
         Tell(journal, new WriteRecord(Group, record));
-        Assert.Equal(record.Number, ExpectMsg<RecordWritten>(TimeSpan.FromSeconds(10)).Number);
+        Assert.Equal(record.Number, ExpectMsg<RecordWritten>().Number);
     }
 
     /// <summary>Waits until all messages sent so far have reached the writing actor.</summary>

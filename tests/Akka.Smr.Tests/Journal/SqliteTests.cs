@@ -71,7 +71,7 @@ public sealed class SqliteTests : JournalTest
 
         var journal = StartJournal();
 
-        var detail = ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10)).Detail;
+        var detail = ExpectMsg<JournalCorrupt>().Detail;
         Assert.Contains(expectedText, detail, StringComparison.Ordinal);
         Assert.Contains("add it again", detail, StringComparison.Ordinal);
         ExpectStopped(journal);
@@ -91,7 +91,7 @@ public sealed class SqliteTests : JournalTest
 
         var journal = StartJournal();
 
-        var detail = ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10)).Detail;
+        var detail = ExpectMsg<JournalFailed>().Detail;
         Assert.Contains(expectedText, detail, StringComparison.Ordinal);
         Assert.Contains("Keep it", detail, StringComparison.Ordinal);
         ExpectStopped(journal);
@@ -104,7 +104,7 @@ public sealed class SqliteTests : JournalTest
         WriteFive();
         Execute("snapshots.db", "UPDATE snapshot SET snapshot = zeroblob(30)");
         StartJournal();
-        ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10));
+        ExpectMsg<JournalCorrupt>();
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class SqliteTests : JournalTest
 
         StartJournal();
 
-        Assert.Contains("belongs to member", ExpectMsg<JournalCorrupt>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
+        Assert.Contains("belongs to member", ExpectMsg<JournalCorrupt>().Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class SqliteTests : JournalTest
 
         Tell(first, new WriteRecord(Group, Record(6, EntryAt(5, term: 2))));
 
-        ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10));
+        ExpectMsg<JournalFailed>();
         Write(second, Record(7, EntryAt(6)));
     }
 
