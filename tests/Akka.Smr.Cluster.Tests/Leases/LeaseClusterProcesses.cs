@@ -101,6 +101,8 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
             seed-nodes = [{{string.Join(", ", Enumerable.Range(0, 3).Select(n => $"\"{AddressOf(n)}\""))}}]
             seed-node-timeout = 1 s
             min-nr-of-members = {{_ports.Length}}
+            # On a busy machine, healthy nodes miss heartbeats. The resolver would then down them too.
+            failure-detector.acceptable-heartbeat-pause = 10 s
             split-brain-resolver { stable-after = 10 s, lease-majority.acquire-lease-delay-for-minority = 500 ms }
           }
         }

@@ -39,8 +39,10 @@ public sealed class SplitTests
         var others = Enumerable.Range(0, 3).Select(i => nodes[i]).Where(node => node != holder).ToList();
 
         await holder.Pause();
-        await Polling.Until("another has taken its place", () =>
-            others.Exists(node => node.Output.Any(line => line.StartsWith("wrote", StringComparison.Ordinal))), TimeSpan.FromMinutes(2));
+        await Polling.Until(
+            "another node's singleton has written",
+            () => Task.FromResult(others.SelectMany(node => node.Output).ToList()),
+            output => output.Exists(line => line.StartsWith("wrote", StringComparison.Ordinal)));
         Assert.DoesNotContain(holder.Output, line => line.StartsWith("refused", StringComparison.Ordinal));
 
         // The paused singleton still exists. No lease can prevent that.

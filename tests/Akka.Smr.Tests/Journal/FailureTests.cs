@@ -115,6 +115,6 @@ public sealed class FailureTests : JournalTest
     public void Only_the_storage_id_and_record_actors_are_persistent_actors()
     {
         var persisting = typeof(JournalActor).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(Eventsourced)));
-        Assert.Equal([typeof(StorageIdActor), typeof(RecordsActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));
+        Assert.Equal([typeof(RecordsActor), typeof(StorageIdActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));
     }
 }

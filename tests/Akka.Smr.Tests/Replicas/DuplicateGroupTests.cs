@@ -28,7 +28,7 @@ public sealed class DuplicateGroupTests : PeeredTest
     [Fact]
     public void Response_from_another_group_stops_the_replica_with_both_group_ids_and_a_remedy()
     {
-        ExpectError("two groups were founded under the name bank");
+        ExpectError("two groups were bootstrapped under the name bank");
         var replica = StartMember();
 
         var question = N3.Expect<GetGroupId>();
@@ -46,7 +46,7 @@ public sealed class DuplicateGroupTests : PeeredTest
     [Fact]
     public void Probe_from_another_group_stops_the_replica_and_is_answered_even_after_the_stop()
     {
-        ExpectError("two groups were founded under the name bank");
+        ExpectError("two groups were bootstrapped under the name bank");
         var replica = StartMember();
         N3.Skip<GetGroupId>();
 

@@ -186,7 +186,7 @@ public sealed class ScheduledWorkTests : MachineTest
     }
 
     [Theory]
-    [InlineData("query in a timer", "declare Command<GetDiary>")]
+    [InlineData("query in a timer", "Declare Command<GetDiary>")]
     [InlineData("negative time", "delay")]
     [InlineData("no interval", "interval")]
     [InlineData("no key", "key")]

@@ -52,7 +52,7 @@ public sealed class ActorApiMisuseTests : MachineTest
         Sys.ActorOf(Props.Create(() => new MachineParent(Props.Create(() => new Timed()), probe.Ref)));
         probe.ExpectMsg<MachineParent.Created>();
         Assert.Contains(
-            "can't be IWithTimers", probe.ExpectMsg<MachineParent.Crashed>().Cause.GetBaseException().Message, StringComparison.Ordinal);
+            "cannot implement IWithTimers", probe.ExpectMsg<MachineParent.Crashed>().Cause.GetBaseException().Message, StringComparison.Ordinal);
         ExpectErrorLogged();
     }
 
