@@ -94,7 +94,7 @@ public sealed class AccountTests
     {
         var misused = AggregateTest.Of<Misused>();
         Assert.Contains("Declare Event<Deposited>", misused.When(new Deposit(1)).Refusal, StringComparison.Ordinal);
-        Assert.Contains("declare Command<GetBalance>", misused.When(new Withdraw(1)).Refusal, StringComparison.Ordinal);
+        Assert.Contains("Declare Command<GetBalance>", misused.When(new Withdraw(1)).Refusal, StringComparison.Ordinal);
         Assert.Contains("Declare Command<EffectGivenUp>", misused.When(new Remind("")).Refusal, StringComparison.Ordinal);
         Assert.Contains("return a Reply", misused.When(new ReleaseAll()).Refusal, StringComparison.Ordinal);
         Assert.Contains("End requires an event", misused.When(new Close()).Refusal, StringComparison.Ordinal);

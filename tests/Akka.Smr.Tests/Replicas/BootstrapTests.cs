@@ -134,7 +134,7 @@ public sealed class BootstrapTests : PeeredTest
     [Hazard(34)]
     public void Two_groups_with_the_same_name_stop_the_replica_with_an_error()
     {
-        ExpectError("two groups were founded under the name bank");
+        ExpectError("two groups were bootstrapped under the name bank");
         var replica = StartFollower();
 
         N3.Send(1, new Heartbeat(1, 1, LogIndex.Zero, 0), group: OtherGroup);

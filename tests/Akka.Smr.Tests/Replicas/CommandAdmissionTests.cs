@@ -173,7 +173,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Unsupported_vetted_command_stops_the_replica_permanently_with_a_remedy()
     {
-        ExpectError("out (MachineFailed)");
+        ExpectError("out of service (MachineFailed)");
         var replica = StartFollower();
 
         N2.Append(

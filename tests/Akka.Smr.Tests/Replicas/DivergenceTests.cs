@@ -16,7 +16,7 @@ public sealed class DivergenceTests : PeeredTest
     public void Diverged_replica_stops_when_two_other_members_agree()
     {
         ExpectError("The state machine is not deterministic");
-        ExpectError("out (Diverged)");
+        ExpectError("out of service (Diverged)");
         var (report, replica) = BeginAndApply();
         var others = Other(report);
 
