@@ -51,17 +51,6 @@ public sealed partial class RaftReplica
         }
     }
 
-    private RaftReplica(RaftReplica other)
-    {
-        _state = other._state.Clone();
-        _role = other._role?.Clone(_state);
-        _invariants = other._invariants.Clone(_role!);
-        _isNew = other._isNew;
-        _isHalted = other._isHalted;
-        _armed = other._armed;
-        _reportedRole = other._reportedRole;
-    }
-
     /// <summary>
     /// Processes one input and returns the effects to execute, in order. Time never moves backwards: an earlier value is treated as the
     /// previous one. The effects are valid until the next step.
@@ -97,18 +86,6 @@ public sealed partial class RaftReplica
         }
 
         return _state.Effects.All;
-    }
-
-    /// <summary>Returns an independent replica with the same state.</summary>
-    internal RaftReplica Clone() => new(this);
-
-    /// <summary>Writes all state that can affect future protocol behaviour.</summary>
-    internal void Encode(IStateWriter writer)
-    {
-        writer.Write((long)Role);
-        _state.Encode(writer, _role?.IsSticky ?? false);
-        if (!_isHalted)
-            _role?.Encode(writer);
     }
 
     private void Dispatch(in Input input)

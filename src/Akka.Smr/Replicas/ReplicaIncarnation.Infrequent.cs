@@ -1,0 +1,123 @@
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Replicas.HistoricalQueries;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas;
+
+// Dispatches the messages that are not on the path of a command or query.
+internal sealed partial class ReplicaIncarnation
+{
+    private void OnInfrequentMessage(object message)
+    {
+        switch (message)
+        {
+            case SnapshotChunk or SnapshotChunkReceived:
+                Snapshots.OnTransferMessage((ISmrMessage)message);
+                break;
+            case ReadEvents request:
+                Feed.Read(request);
+                break;
+            case AwaitIndex request:
+                Requests.Queries.Progress.OnRequest(request);
+                break;
+            case ReplicaSignals.IndexWaitExpired waited:
+                Requests.Queries.Progress.OnWaitExpired(waited.ReplyTo, waited.Request);
+                break;
+            case ReplicaSignals.TrimFeed:
+                Feed.Trim();
+                break;
+            case GetStatus:
+                var status = StatusReports.Of(Core,
+                    Host.Settings) with
+                { StateMachineVersion = Versions.ActiveVersion, IsCountingEvents = Feed.IsCounting };
+                Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
+                break;
+            case DescribeGroup request when IsOurs(request.Group):
+                Host.Sender.Tell(Describe(), Host.Me);
+                break;
+            case DemandSnapshot:
+                Snapshots.OnSnapshotRequested();
+                break;
+            case GetDigest when IsWitness:
+                Host.Sender.Tell(
+                    new AdministrationDone(false, false, $"{Host.Settings.NodeName} is a witness: it has no state.", null), Host.Me);
+                break;
+            case GetDigest:
+                Machine.Tell(new ComputeDigest(Host.Sender), Host.Me);
+                break;
+            case GetLog request:
+                AdminRequests.DescribeLog(request);
+                break;
+            case PastQuery request:
+                HistoricalQueries.OnQuery(request);
+                break;
+            case HistoricalQueryAnswered answer:
+                HistoricalQueries.OnAnswered(answer);
+                break;
+            case DigestReport report:
+                Digests.OnDigestReport(report);
+                break;
+            case CheckCommandSupport request:
+                Requests.Admission.OnCheckRequest(request);
+                break;
+            case CommandSupportResponse answer:
+                Requests.Admission.OnCheckResponse(answer);
+                break;
+            case GetSupportedVersion request:
+                Versions.Answer(request);
+                break;
+            case SupportedVersionResponse answer:
+                Versions.OnVersionReport(answer);
+                break;
+            case ReadBackup request:
+                Backups.Read(request);
+                break;
+            case ReplicaSignals.ContinueRestore:
+                Restoring.ProposeNextPart();
+                break;
+            case ReplicaSignals.CheckVersions:
+                Versions.CheckForUpgrade();
+                break;
+            case GetIdentity request when IsOurs(request.GroupName):
+                Host.Sender.Tell(Membership.CreateHello(), Host.Me);
+                break;
+            case GroupExists exists when IsOurs(exists.GroupName):
+                Membership.OnGroupExists(exists);
+                break;
+            case QuiescedLeaderLost gone:
+                LeaderFailureDetector.OnQuiescedLeaderLost(gone.Term);
+                break;
+            case ReplicaSignals.CheckLeaderContact:
+                Membership.CheckLeaderContact();
+                break;
+            case ReplicaSignals.CorrectAddresses:
+                MemberChanges.CorrectAddresses();
+                break;
+            case ReplicaSignals.AgreeOnSessions:
+                MemberChanges.AgreeOnSessions();
+                break;
+            case WatchLeaders:
+                Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
+                break;
+            default:
+                _unhandled(message);
+                break;
+        }
+    }
+
+    /// <summary>Describes the group for proxies.</summary>
+    private GroupDescription Describe()
+    {
+        // Use the observed addresses, which may not be in the configuration yet.
+        var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
+        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity))
+            .OfType<string>().ToList();
+        return new GroupDescription(
+            Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
+        {
+            PayloadFormat = Host.Replies.FormatVersion,
+            WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
+        };
+    }
+}
