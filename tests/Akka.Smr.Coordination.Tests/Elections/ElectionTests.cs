@@ -54,7 +54,7 @@ public sealed class ElectionTests
         Expect("uno");
         world.Await(first.DisposeAsync());
         Expect("two");
-        Assert.True(second.IsCompletedSuccessfully);
+        Assert.True(world.Await(second).IsHeld);
         world.World["guest"].Kill();
         Expect(null);
         Assert.Equal([null, "one", "uno", "two", null], observed);

@@ -48,7 +48,7 @@ public sealed class PluginInstancesTests
     [InlineData("akka.persistence.smr.bank.journal.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.log.dispatcher.executor = fork-join-executor", "akka.persistence.log.dispatcher")]
     public async Task Embedded_journal_runs_on_the_replica_threads_unless_a_dispatcher_is_configured(string config, string dispatcher) =>
-        await InSystem(config, system =>
+        await InSystem($"{config}\nakka.persistence.log.folder = unused", system =>
     {
         system.Settings.InjectTopLevelFallback(
             LogPersistence.DefaultConfig.WithFallback("akka.persistence.journal.log.replay-filter.mode = fail"));
