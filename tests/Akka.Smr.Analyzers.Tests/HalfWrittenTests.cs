@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Analyzers.Tests;
 
 /// <summary>Tests incomplete code, as an editor sees it during typing. The analyzer may report anything, but must not throw.</summary>
+[Trait("Category", "Slow")]
 public sealed class HalfWrittenTests
 {
     private const int Cuts = 12;

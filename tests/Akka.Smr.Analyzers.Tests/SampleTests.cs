@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Analyzers.Tests;
 
 /// <summary>Tests realistic state machines. The analyzer must report exactly the diagnostics that their comments list.</summary>
+[Trait("Category", "Slow")]
 public sealed class SampleTests
 {
     public static TheoryData<string> Samples =>

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Events.Tests;
 
 /// <summary>Readers of a single-member group with trimmed events, unreadable events and invalid positions.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReaderFailureTests : IAsyncLifetime
 {
     private const string Group = "notes";

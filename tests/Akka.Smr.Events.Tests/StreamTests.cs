@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Events.Tests;
 
 /// <summary>Tests event streams on real nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class StreamTests
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(2);

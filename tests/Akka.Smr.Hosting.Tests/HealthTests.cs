@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Tests the status and description of the liveness and readiness checks.</summary>
+[Trait("Category", "Slow")]
 public sealed class HealthTests
 {
     [Fact]

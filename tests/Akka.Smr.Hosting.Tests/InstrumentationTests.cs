@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Checks that OpenTelemetry receives the metrics, and traces that span from the caller to the leader.</summary>
+[Trait("Category", "Slow")]
 public sealed class InstrumentationTests
 {
     private static readonly ActivitySource Shop = new("Shop");

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Tests <c>WithReplicatedActor</c> on three member hosts and one non-member host.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReplicatedActorTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Checks that the plugin's defaults apply and that application settings override them, in any order of builder calls.</summary>
+[Trait("Category", "Slow")]
 public sealed class SettingsOrderTests
 {
     private const string Gate = "akka.remote.retry-gate-closed-for";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Events;
 
 /// <summary>Checks that a corrupt journal either returns exactly what was written or reports the corruption.</summary>
+[Trait("Category", "Slow")]
 public class JournalCorruptionTests
 {
     private const string Database = "events.db";

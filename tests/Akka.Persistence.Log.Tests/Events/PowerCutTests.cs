@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Events;
 
 /// <summary>Injects every disk fault at every step. Acknowledged operations must survive, and unacknowledged ones must be atomic.</summary>
+[Trait("Category", "Slow")]
 public class PowerCutTests
 {
     private const int Operations = 12;

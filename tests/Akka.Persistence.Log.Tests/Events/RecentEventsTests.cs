@@ -8,6 +8,7 @@ namespace Akka.Persistence.Log.Tests.Events;
 /// <summary>
 /// Events of many persistence ids in one flush are temporarily stored in a separate table. Checks that readers cannot observe this.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RecentEventsTests
 {
     private static readonly string[] Ids = [.. Enumerable.Range(0, 6).Select(static number => $"actor {number}")];

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Processes;
 
 /// <summary>Tests that need a separate process.</summary>
+[Trait("Category", "Slow")]
 public sealed class ProcessTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
 /// <summary>Checks the placement invariants while nodes join, leave and fail at random, with several moves in progress at a time.</summary>
+[Trait("Category", "Slow")]
 public sealed class PlacementProperties
 {
     private const int Replicas = 3;

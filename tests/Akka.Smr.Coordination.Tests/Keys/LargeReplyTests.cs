@@ -13,6 +13,7 @@ using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 namespace Akka.Smr.Coordination.Tests.Keys;
 
 /// <summary>Replies that exceed one message, in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class LargeReplyTests
 {
     private const string SmallMessages = "akka.smr.group.max-command-bytes = 4000";

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Locks;
 
+[Trait("Category", "Slow")]
 public sealed class ClusterLockTests
 {
     [Fact]

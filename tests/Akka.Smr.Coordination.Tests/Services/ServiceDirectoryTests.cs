@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Services;
 
+[Trait("Category", "Slow")]
 public sealed class ServiceDirectoryTests
 {
     private static readonly ServiceQuery Healthy = new() { Worst = ServiceHealth.Warning };

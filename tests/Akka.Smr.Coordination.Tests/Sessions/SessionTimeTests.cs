@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Sessions;
 
 /// <summary>Tests session expiry in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class SessionTimeTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);

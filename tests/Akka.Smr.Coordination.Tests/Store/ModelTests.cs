@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Store;
 
 /// <summary>Checks that the store behaves like <see cref="NaiveStore"/> for random commands.</summary>
+[Trait("Category", "Slow")]
 public sealed class ModelTests
 {
     private const int Seeds = 150;

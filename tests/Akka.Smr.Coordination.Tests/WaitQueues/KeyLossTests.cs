@@ -11,6 +11,7 @@ namespace Akka.Smr.Coordination.Tests.WaitQueues;
 
 /// <summary>An operator deletes or overwrites the key of a holder whose session is alive.</summary>
 [Hazard(88)]
+[Trait("Category", "Slow")]
 public sealed class KeyLossTests
 {
     private const string Entry = "services/web/one";

@@ -7,6 +7,7 @@ namespace Akka.Smr.Coordination.Tests.WaitQueues;
 
 /// <summary>Keys that are under the name of a recipe but belong to no holder or waiter.</summary>
 [Hazard(88)]
+[Trait("Category", "Slow")]
 public sealed class OrdinaryKeyTests
 {
     [Fact]

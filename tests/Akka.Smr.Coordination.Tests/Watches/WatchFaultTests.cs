@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Watches;
 
 /// <summary>Tests watches in virtual time while nodes crash, restart and are partitioned.</summary>
+[Trait("Category", "Slow")]
 public sealed class WatchFaultTests
 {
     private const string Prefix = "counted/";

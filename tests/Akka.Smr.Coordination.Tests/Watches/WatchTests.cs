@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Watches;
 
 [Collection(SharedNodes.Name)]
+[Trait("Category", "Slow")]
 public sealed class WatchTests(CoordinationNodes nodes)
 {
     private readonly string _prefix = nodes.NewPrefix();

@@ -9,6 +9,7 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 
 /// <summary>One of three members is down, and an operator tries to remove a live one.</summary>
 [Hazard(84)]
+[Trait("Category", "Slow")]
 public sealed class LiveMajorityTests : IAsyncLifetime
 {
     private Nodes _nodes = null!;

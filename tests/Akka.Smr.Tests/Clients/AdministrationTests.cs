@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Tests the client's administrative calls.</summary>
+[Trait("Category", "Slow")]
 public sealed class AdministrationTests : ProxyTest
 {
     private static readonly GroupStatus SomeStatus = new() { Group = "g", Node = "n1", Role = "Leader", Members = [] };

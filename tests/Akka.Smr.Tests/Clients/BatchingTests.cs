@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Tests that queued requests are batched, and that batch size and the number of in-flight batches are bounded.</summary>
+[Trait("Category", "Slow")]
 public sealed class BatchingTests : ProxyTest
 {
     private static readonly GroupSettings WideWindow = Group with { Sessions = new SessionOptions { WindowCommands = 4096 } };

@@ -9,6 +9,7 @@ namespace Akka.Smr.Tests.Clients;
 /// <summary>
 /// Tests queries with a read bound. The local replica answers immediately or declines, and the fallback query also carries the bound.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class BoundedQueryTests : ProxyTest
 {
     private static readonly ReadBound SomeBound = ReadBound.AtLeast(3).And(ReadBound.NoOlderThan(TimeSpan.FromSeconds(2)));

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Tests the group description, whose handled types determine whether a message is a command or a query.</summary>
+[Trait("Category", "Slow")]
 public sealed class DescriptionTests : ProxyTest
 {
     private readonly FakeReplica _n1;

@@ -12,6 +12,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Feeds;
 
 /// <summary>Tests how a replica stores its feed, fetches missing chunks and serves readers.</summary>
+[Trait("Category", "Slow")]
 public sealed class FeedActorTests : SnapshotTest
 {
     private const string Chunks = "-events";

@@ -14,6 +14,7 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>
 /// Tests erasing on real journals and snapshot stores. The region tests cover when erasing happens and how it survives a crash.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class EraserTests : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

@@ -10,6 +10,7 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>
 /// Tests a group in an application that also uses Akka.Persistence. Neither affects the other, regardless of start order.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
 {
     private const string Common = """

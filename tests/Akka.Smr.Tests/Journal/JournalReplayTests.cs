@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>Tests that a trimmed journal recovers the same state as an untrimmed one.</summary>
+[Trait("Category", "Slow")]
 public sealed class JournalReplayTests
 {
     private const int Histories = 400;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>Tests the high-water marks of groups that share a storage.</summary>
+[Trait("Category", "Slow")]
 public sealed class SharedHighWaterMarkStoreTests : JournalTest
 {
     private readonly TestProbe _store;

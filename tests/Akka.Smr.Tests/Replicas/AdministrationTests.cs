@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that every admin request is answered, and that a refusal explains the remedy.</summary>
+[Trait("Category", "Slow")]
 public sealed class AdministrationTests : PeeredTest
 {
     [Fact]

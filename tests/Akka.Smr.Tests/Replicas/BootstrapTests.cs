@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests when a replica with empty storage becomes a member.</summary>
+[Trait("Category", "Slow")]
 public sealed class BootstrapTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);

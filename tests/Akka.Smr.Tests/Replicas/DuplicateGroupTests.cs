@@ -13,6 +13,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// and has bootstrapped a group with n2 through the cluster. n3 is a cluster node but not a member.
 /// </summary>
 [Hazard(34)]
+[Trait("Category", "Slow")]
 public sealed class DuplicateGroupTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);

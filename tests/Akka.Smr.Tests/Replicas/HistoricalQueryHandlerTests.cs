@@ -13,6 +13,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// <summary>
 /// Tests historical queries. A temporary copy of the state machine answers them, as far back as the snapshots and the log reach.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class HistoricalQueryHandlerTests : ReplicaTest
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);

@@ -13,6 +13,7 @@ namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that invalid messages are dropped and counted, or refused. None is applied, and no actor crashes.</summary>
 [Hazard(58)]
+[Trait("Category", "Slow")]
 public sealed class InvalidMessageTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);

@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that losing the connection to the leader starts a pre-vote, and that losing any other connection has no effect.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeaderFailureDetectorTests : PeeredTest
 {
     private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(60);

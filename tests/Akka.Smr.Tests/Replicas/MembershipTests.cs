@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that a replica reports a fault for as long as it is not a member, and that a removed member is notified.</summary>
+[Trait("Category", "Slow")]
 public sealed class MembershipTests : PeeredTest
 {
     [Theory]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests members whose address differs from the one in the log.</summary>
+[Trait("Category", "Slow")]
 public sealed class MovedMembersTests : PeeredTest
 {
     private const string Nowhere = "akka.tcp://n2@127.0.0.1:1";

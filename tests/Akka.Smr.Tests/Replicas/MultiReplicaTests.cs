@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that need several real replicas, each in its own actor system.</summary>
+[Trait("Category", "Slow")]
 public sealed class MultiReplicaTests : ReplicaTest
 {
     private readonly List<ActorSystem> _systems = [];

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that a linearizable read is served once its read index is confirmed and applied, and a local read immediately.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReadTests : PeeredTest
 {
     [Fact]

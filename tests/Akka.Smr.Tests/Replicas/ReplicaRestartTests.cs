@@ -12,6 +12,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// Tests replica restarts. After any failure, a new incarnation recovers from storage and never overlaps the old one. All requests pending
 /// in the old one are answered.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ReplicaRestartTests() : ReplicaTest(Unserialized)
 {
     [Theory]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests a replica's local snapshots: when they are taken, how they are reported, and recovery from them.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotTests : ReplicaTest
 {
     [Fact]

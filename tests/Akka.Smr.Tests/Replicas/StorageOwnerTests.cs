@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that a group bootstraps at most once in a storage, even if its members are renamed.</summary>
+[Trait("Category", "Slow")]
 public sealed class StorageOwnerTests : PeeredTest
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);

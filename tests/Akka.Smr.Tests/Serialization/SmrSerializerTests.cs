@@ -15,6 +15,7 @@ using Message = Akka.Smr.Raft.Messages.Message;
 namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>Tests the guarantees of the plugin's serializer.</summary>
+[Trait("Category", "Slow")]
 public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly SmrSerializer _serializer;

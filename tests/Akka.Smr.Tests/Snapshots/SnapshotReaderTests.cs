@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Tests reading snapshots from the store, including read failures.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotReaderTests : SnapshotTest
 {
     private const string Nine = "-snap-a1-9";

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Tests receiving a snapshot from a peer.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotReceiverTests : SnapshotTest
 {
     private const string Nine = "-snap-a2-9";

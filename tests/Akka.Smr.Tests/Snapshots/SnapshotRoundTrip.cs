@@ -57,6 +57,7 @@ public sealed class MemoryRoundTripTests()
 public sealed class FaultlessRoundTripTests() : SnapshotRoundTrip(ScriptedSnapshotStore.Config);
 
 /// <summary>Runs the tests on SQLite.</summary>
+[Trait("Category", "Slow")]
 public sealed class SqliteRoundTripTests : SnapshotRoundTrip
 {
     private readonly string _folder;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Tests saving a local snapshot to the store.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotSaverTests : SnapshotTest
 {
     private const string Nine = "-snap-a1-9";

@@ -10,6 +10,7 @@ namespace Akka.Smr.Tests.StateMachines;
 /// <summary>Tests that the state at an index does not depend on how a replica reached it.</summary>
 [Hazard(38)]
 [Hazard(55)]
+[Trait("Category", "Slow")]
 public sealed class EquivalenceTests : MachineTest
 {
     [Theory]
