@@ -64,6 +64,9 @@ public sealed class MembershipTests : PeeredTest
 
         ExpectRemoved();
         Assert.False(Status(replica).IsHealthy);
+
+        // The followers alone can commit the removal. The replica applies it only when its own write is durable.
+        AwaitStatus(replica, status => status.AppliedIndex == 3);
         StopReplica(replica);
         replica = StartReplica(Settings);
         ExpectRemoved();

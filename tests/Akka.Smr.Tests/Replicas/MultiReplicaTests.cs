@@ -92,8 +92,7 @@ public sealed class MultiReplicaTests : ReplicaTest
     [Hazard(75)]
     public void Witness_counts_for_the_quorum_has_no_state_and_stays_a_witness_after_a_restart()
     {
-        // Remoting drops many messages for an actor that has been recreated under the same path, so the leader must not step down and must
-        // keep sending.
+        // The leader must not step down while the witness restarts.
         var settings = Compacting with
         {
             Raft = Compacting.Raft with { ElectionTimeoutMin = TimeSpan.FromSeconds(20), ElectionTimeoutMax = TimeSpan.FromSeconds(21) }
@@ -106,7 +105,11 @@ public sealed class MultiReplicaTests : ReplicaTest
             Bootstrap = BootstrapMode.Join,
             Members = [.. settings.Members, new("n2", AddressOf(system)) { IsWitness = true }]
         };
-        var witness = StartOn(system, asWitness);
+
+        // Remoting caches resolved refs, and may never deliver to an actor that is recreated under the same path.
+        var forwarder = ((ExtendedActorSystem)system).SystemActorOf(Props.Create<Forwarder>(), GroupPaths.Replica(settings.Name));
+        var witness = StartOn(system, asWitness, "before-restart");
+        forwarder.Tell(witness);
         var added = Ask<AdministrationDone>(first, new ChangeMembership(MembershipStep.AddWitness, "n2", AddressOf(system)));
         Assert.True(added.Succeeded, added.Error);
         Assert.Equal(["voter", "witness"], Status(first).Members.Select(member => member.Kind).Order());
@@ -117,11 +120,12 @@ public sealed class MultiReplicaTests : ReplicaTest
         Assert.Equal(ReplyKind.Refused, Read(witness, new GetTotal()).Kind);
         Assert.Contains("is a witness", Ask<AdministrationDone>(witness, GetDigest.Instance).Error, StringComparison.Ordinal);
 
+        var watcher = CreateTestProbe(system);
+        watcher.Watch(witness);
         system.Stop(witness);
-        AwaitCondition(
-            () => ((ExtendedActorSystem)system).Provider.ResolveActorRef(witness.Path.ToString()) is not { } left || !left.Equals(witness),
-            TimeSpan.FromSeconds(20));
-        witness = StartOn(system, settings with { NodeName = "n2" });
+        watcher.ExpectTerminated(witness, TimeSpan.FromSeconds(20));
+        witness = StartOn(system, settings with { NodeName = "n2" }, "after-restart");
+        forwarder.Tell(witness);
         AwaitStatus(witness, seen => seen is { IsHealthy: true, Role: "Follower" });
 
         // Commands sent in the meantime may have an unknown outcome. This one is safe to retry.
@@ -204,12 +208,26 @@ public sealed class MultiReplicaTests : ReplicaTest
         return system;
     }
 
-    private static IActorRef StartOn(ActorSystem system, GroupSettings settings)
+    private static IActorRef StartOn(ActorSystem system, GroupSettings settings, string? name = null)
     {
         var fault = new TillFault();
         return ((ExtendedActorSystem)system).SystemActorOf(
-            ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
+            ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), name ?? GroupPaths.Replica(settings.Name));
     }
 
     private static string AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString();
+
+    /// <summary>Forwards every message to the actor ref that it has received last.</summary>
+    private sealed class Forwarder : UntypedActor
+    {
+        private IActorRef _target = ActorRefs.Nobody;
+
+        protected override void OnReceive(object message)
+        {
+            if (message is IActorRef target)
+                _target = target;
+            else
+                _target.Forward(message);
+        }
+    }
 }

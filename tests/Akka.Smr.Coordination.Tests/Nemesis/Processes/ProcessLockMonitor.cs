@@ -9,7 +9,7 @@ namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 internal sealed class ProcessLockMonitor(RunRecords records)
 {
     private readonly Lock _lock = new();
-    private TaskCompletionSource<(NodeProcess, long)>? _pausing;
+    private TaskCompletionSource<(Action, long)>? _pausing;
 
     /// <summary>If true, the holder is told to release the lock and not to acquire it again.</summary>
     public bool IsOver { get; set; }
@@ -37,14 +37,14 @@ internal sealed class ProcessLockMonitor(RunRecords records)
     }
 
     /// <summary>
-    /// Pauses the next process that reads the storage, before it can write. Returns that process and the token that it will use when it
-    /// resumes.
+    /// Pauses the next process that reads the storage, before it can write. Returns an action that resumes the process, and the
+    /// token that it will then use.
     /// </summary>
-    public Task<(NodeProcess Process, long Token)> PauseHolder()
+    public Task<(Action Resume, long Token)> PauseHolder()
     {
         lock (_lock)
         {
-            _pausing = new TaskCompletionSource<(NodeProcess, long)>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _pausing = new TaskCompletionSource<(Action, long)>(TaskCreationOptions.RunContinuationsAsynchronously);
             return _pausing.Task;
         }
     }
@@ -62,14 +62,19 @@ internal sealed class ProcessLockMonitor(RunRecords records)
                     break;
                 case "read":
                     var read = records.Storage.Read(Number(1)).Result;
+                    var reply = read?.ToString(CultureInfo.InvariantCulture) ?? ParentProcessStorage.Refusal;
                     if (read is not null && _pausing is { } pausing)
                     {
+                        // Threads of a process can run for a moment after the signal, so the reply waits until the process resumes.
                         process.Pause();
                         _pausing = null;
-                        pausing.SetResult((process, Number(1)));
+                        pausing.SetResult((() => Resume(reply), Number(1)));
+                    }
+                    else
+                    {
+                        Answer(reply);
                     }
 
-                    Answer(read?.ToString(CultureInfo.InvariantCulture) ?? ParentProcessStorage.Refusal);
                     break;
                 case "write":
                     Answer(records.Storage.Write(Number(1), Number(2)).Result ? "done" : ParentProcessStorage.Refusal);
@@ -78,6 +83,12 @@ internal sealed class ProcessLockMonitor(RunRecords records)
                     Violations.Enqueue($"{name}: {line}");
                     break;
             }
+        }
+
+        void Resume(string reply)
+        {
+            process.Resume();
+            Answer(reply);
         }
 
         void Answer(string answer) => process.WriteLine(IsOver ? ParentProcessStorage.Last + answer : answer);

@@ -23,10 +23,10 @@ public sealed class ProcessTests
 
             // Pause the holder until another process has the lock. Its write must then be rejected.
             var refused = group.LockMonitor.Refused;
-            var (process, token) = await group.LockMonitor.PauseHolder().WaitAsync(TimeSpan.FromMinutes(1));
+            var (resume, token) = await group.LockMonitor.PauseHolder().WaitAsync(TimeSpan.FromMinutes(1));
             await Polling.Until("another one has the lock", () => group.LockMonitor.Token > token, TimeSpan.FromMinutes(1));
-            process.Resume();
-            await Polling.Until("the storage refuses who was stopped", () => group.LockMonitor.Refused > refused, TimeSpan.FromMinutes(1));
+            resume();
+            await Polling.Until("the stale write is rejected", () => group.LockMonitor.Refused > refused, TimeSpan.FromMinutes(1));
         }
 
         await group.Verify();
