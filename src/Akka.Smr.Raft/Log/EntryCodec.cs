@@ -4,13 +4,13 @@ namespace Akka.Smr.Raft.Log;
 
 /// <summary>
 /// The binary format of an entry, for both the journal and the network: version, flags, kind, index, term, cluster time, UTC, hash, length
-/// and payload, all little-endian. A reader rejects unknown versions. All versions share this layout. Versions 2, 4 and 5 mark entry kinds
+/// and payload, all little-endian. A reader rejects unknown versions. All versions share this layout. Versions 2 and 4 to 6 mark kinds
 /// that an older reader would silently skip. Version 3 marks a configuration in a format that older readers cannot read.
 /// </summary>
 public static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is written only once every member can read it.</summary>
-    public const byte Version = 5;
+    public const byte Version = 6;
 
     /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;
@@ -24,6 +24,9 @@ public static class EntryCodec
     /// <summary>The version of checked commands; see <see cref="EntryKind.IsChecked"/>.</summary>
     public const byte CheckedVersion = 5;
 
+    /// <summary>The version of decisions and receipts.</summary>
+    public const byte DecisionVersion = 6;
+
     /// <summary>The size of the header that precedes the payload.</summary>
     public const int HeaderBytes = 3 + (5 * sizeof(long)) + sizeof(int);
 
@@ -34,6 +37,8 @@ public static class EntryCodec
     /// </summary>
     public static byte VersionOf(EntryKind kind) =>
         kind.IsChecked ? CheckedVersion
+        : kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.Receipt
+            ? DecisionVersion
         : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart
             ? WorldVersion
         : kind.IsVetted ? VettedVersion

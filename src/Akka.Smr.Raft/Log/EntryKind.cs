@@ -51,6 +51,18 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>A part of the backup from which the group is bootstrapped.</summary>
     public static EntryKind RestorePart => new(12);
 
+    /// <summary>The outcome of a command whose handler ran on the leader only.</summary>
+    public static EntryKind Decision => new(13);
+
+    /// <summary>A leading part of a <see cref="Decision"/> that is too large for one entry.</summary>
+    public static EntryKind DecisionPart => new(14);
+
+    /// <summary>Switches the group from replicating commands to replicating decisions, permanently.</summary>
+    public static EntryKind DecisionsOn => new(15);
+
+    /// <summary>The hashes of the outcomes that the leader computed for earlier entries.</summary>
+    public static EntryKind Receipt => new(16);
+
     /// <summary>True for a command that every member has confirmed it can execute.</summary>
     public bool IsVetted => Unchecked == VettedCommand || Unchecked == VettedSessionCommand;
 
@@ -87,6 +99,10 @@ public readonly record struct EntryKind(byte Value)
         9 => "effect",
         11 => "version",
         12 => "restore",
+        13 => "decision",
+        14 => "decision-part",
+        15 => "decisions-on",
+        16 => "receipt",
         _ => $"kind-{Value}",
     };
 }
