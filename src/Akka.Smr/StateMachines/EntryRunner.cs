@@ -35,6 +35,15 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     /// <summary>The command that the last entry ran, in the form needed to replay it after a rollback.</summary>
     public DoneCommand Done => new(Body, ScheduledWork.TimerAnswers);
 
+    /// <summary>True if the log holds decisions instead of commands. Entries that are applied meanwhile need no receipt.</summary>
+    public bool ReplicatesDecisions { get; set; }
+
+    /// <summary>The last index for which an operator has accepted results that differ from the recorded ones.</summary>
+    public LogIndex AcceptedUpTo { get; set; }
+
+    /// <summary>True if the result of this entry is not to be compared with the recorded one, because an operator has accepted it.</summary>
+    public bool AcceptsResultsAt(LogIndex index) => index <= AcceptedUpTo;
+
     /// <summary>Resumes from a snapshot.</summary>
     public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> scheduledWork)
     {

@@ -1,0 +1,10 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>
+/// Applying an entry gave another result than the log records for it. The replica stops applying entries until the code is rolled back, or
+/// an operator replaces its state or accepts the new results.
+/// </summary>
+[ExtensionApi]
+internal sealed class ResultMismatchException(string message, Exception? cause = null) : Exception(message, cause);
