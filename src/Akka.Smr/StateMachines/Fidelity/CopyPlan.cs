@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using System.Reflection;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>Describes which parts of a type's instances <see cref="StateCopy"/> must inspect.</summary>
+internal sealed class CopyPlan
+{
+    // Ends the proof for a generic type that refers to ever larger constructions of itself.
+    private const int MaxTypesInProof = 1000;
+
+    public CopyPlan(TypeModel model)
+    {
+        var type = model.Type;
+        IsImmutableCollection = KnownTypes.IsImmutableCollection(type);
+        HasWritableFields = !IsShared(model) && (type.IsArray || Member.FieldsOf(type).Any(static field => !field.IsInitOnly));
+        IsImmutable = IsShared(model) || (!type.IsArray && (IsImmutableCollection || !HasWritableFields) && AreImmutable(PartsOf(type)));
+        Fields = IsImmutable ? [] :
+        [
+            .. Member.Of(type).Where(static member => !AreImmutable([member.Type]))
+                .Select(static member => (member, IsCollectionStorage(member.Field))),
+        ];
+        HasOpenElements = type.IsArray && !type.GetElementType()!.IsPointer && !AreImmutable([type.GetElementType()!]);
+        HasOpenKeys = model.Kind == TypeKind.Collection && model.Collection is { IsSet: true, ItemType: var item }
+            && !AreImmutable([KnownTypes.DefinitionOf(item) == typeof(KeyValuePair<,>) ? item.GenericTypeArguments[0] : item]);
+    }
+
+    /// <summary>True if nothing that an instance of exactly this type refers to can change.</summary>
+    public bool IsImmutable { get; }
+
+    public bool IsImmutableCollection { get; }
+
+    /// <summary>True for an array, and for a type with a field that is not read-only.</summary>
+    public bool HasWritableFields { get; }
+
+    /// <summary>
+    /// The fields that may refer to mutable objects. A storage field holds a node or array of an immutable collection, which is writable
+    /// but is never written.
+    /// </summary>
+    public (Member Member, bool IsStorage)[] Fields { get; }
+
+    /// <summary>True for an array whose elements may refer to mutable objects.</summary>
+    public bool HasOpenElements { get; }
+
+    /// <summary>True for a set or dictionary whose keys may be copied.</summary>
+    public bool HasOpenKeys { get; }
+
+    private static bool IsShared(TypeModel model) =>
+        model.Kind is TypeKind.Scalar or TypeKind.Handle or TypeKind.Service || model.Type == typeof(Google.Protobuf.ByteString);
+
+    private static IEnumerable<Type> PartsOf(Type type) => KnownTypes.IsImmutableCollection(type)
+        ? [KnownTypes.Implemented(type, typeof(IEnumerable<>))!.GenericTypeArguments[0]]
+        : Member.FieldsOf(type).Select(static field => field.FieldType);
+
+    /// <summary>Returns true if read-only fields of these declared types can refer to nothing mutable.</summary>
+    private static bool AreImmutable(IEnumerable<Type> declared)
+    {
+        var pending = new Stack<Type>(declared);
+        var seen = new HashSet<TypeModel>();
+        while (pending.TryPop(out var next))
+        {
+            var model = TypeModel.Of(next);
+            if (IsShared(model) || !seen.Add(model))
+                continue;
+            var type = model.Type;
+            var isFixed = type.IsValueType || KnownTypes.IsImmutableCollection(type)
+                || (type.IsSealed && !type.IsArray && Member.FieldsOf(type).All(static field => field.IsInitOnly));
+            if (!isFixed || seen.Count > MaxTypesInProof)
+                return false;
+            foreach (var part in PartsOf(type))
+                pending.Push(part);
+        }
+
+        return true;
+    }
+
+    // A field that is declared as a type parameter holds the user's item, which may be an array too.
+    private static bool IsCollectionStorage(FieldInfo field) =>
+        field.DeclaringType!.Assembly == typeof(ImmutableArray).Assembly
+        && field.Module.ResolveField(field.MetadataToken)!.FieldType is { IsGenericParameter: false } declared
+        && (declared.IsArray || declared.Assembly == typeof(ImmutableArray).Assembly);
+}

@@ -1,0 +1,67 @@
+using System.Runtime.CompilerServices;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>Describes which members of a type a <see cref="Fingerprint"/> covers.</summary>
+internal sealed class FingerprintPlan
+{
+    // Ends the search for a generic type that refers to ever larger constructions of itself.
+    private const int MaxReachableTypes = 1000;
+
+    private readonly TypeModel _model;
+
+    public FingerprintPlan(TypeModel model)
+    {
+        _model = model;
+        var type = model.Type;
+        var isCovered = model.Kind == TypeKind.Composite && (!KnownTypes.IsLibrary(type) || type.IsAssignableTo(typeof(ITuple))
+            || KnownTypes.DefinitionOf(type) == typeof(KeyValuePair<,>));
+        Members = isCovered ? [.. model.Content.Where(static member => member.IsPublic && !IsHashCode(member))] : [];
+        Branches = Members.Count(static member => member.Model.Kind is TypeKind.Composite or TypeKind.Collection);
+        HasShape = type.IsEnum || (isCovered && !KnownTypes.IsLibrary(type));
+        var parts = type.IsEnum
+            ? Enum.GetNames(type).Order(StringComparer.Ordinal).Select(name => $"{name}={Enum.Format(type, Enum.Parse(type, name), "D")}")
+            : Members.Select(static member => $"{member.Name}:{KnownTypes.NameOf(member.Type)}");
+        OwnShape = HasShape ? Fingerprint.OfText($"{KnownTypes.NameOf(type)}({string.Join(",", parts)})") : 0;
+    }
+
+    /// <summary>The covered members, ordered by name.</summary>
+    public Member[] Members { get; }
+
+    /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
+    public int Branches { get; }
+
+    /// <summary>True for an enum or a composite type of the application, whose declaration may change in a deployment.</summary>
+    public bool HasShape { get; }
+
+    /// <summary>A hash of the type's name and of the names and declared types of its covered members.</summary>
+    public ulong OwnShape { get; }
+
+    /// <summary>This type and all types that its covered members declare, recursively, and the sum of their shapes.</summary>
+    public Closure Reachable => field ??= FindReachable();
+
+    // The hash codes of strings differ between processes.
+    private static bool IsHashCode(Member member) => member.Model.Type == typeof(int)
+        && (member.Name.EndsWith("Hash", StringComparison.OrdinalIgnoreCase)
+            || member.Name.EndsWith("HashCode", StringComparison.OrdinalIgnoreCase));
+
+    private Closure FindReachable()
+    {
+        var (seen, pending, shape) = (new HashSet<TypeModel>(), new Queue<TypeModel>([_model]), 0UL);
+        while (seen.Count < MaxReachableTypes && pending.TryDequeue(out var model))
+        {
+            if (!seen.Add(model))
+                continue;
+            shape += model.FingerprintPlan.OwnShape;
+            if (model.Kind == TypeKind.Collection)
+                pending.Enqueue(model.Collection.Item);
+            foreach (var member in model.FingerprintPlan.Members)
+                pending.Enqueue(member.Model);
+        }
+
+        return new Closure(seen, shape);
+    }
+
+    /// <summary>A set of types that is never modified, and the sum of their shapes.</summary>
+    internal sealed record Closure(HashSet<TypeModel> Types, ulong Shape);
+}

@@ -1,0 +1,125 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>An instance field of a type, or a field of a protobuf message, with accessors that are compiled on first use.</summary>
+internal sealed class Member
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    // Matched by name, so that the serializers that define them need not be referenced.
+    private static readonly string[] IgnoreAttributes =
+        ["JsonIgnoreAttribute", "NonSerializedAttribute", "IgnoreDataMemberAttribute", "IgnoreMemberAttribute", "ProtoIgnoreAttribute"];
+
+    private readonly FieldInfo? _field;
+    private Func<object, object?>? _get;
+    private Action<object, object?>? _set;
+
+    private Member(FieldInfo field)
+    {
+        _field = field;
+        var owner = field.DeclaringType!;
+
+        // C# names its generated fields <Name>suffix, and F# names them Name@.
+        Name = field.Name.StartsWith('<') ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name.TrimEnd('@');
+        Type = field.FieldType;
+        var property = Name == field.Name ? null : Array.Find(owner.GetProperties(Declared), each => each.Name == Name);
+
+        // A hand-written getter that uses the keyword "field" may fill the field lazily.
+        IsPublic = field.IsPublic || (property?.GetMethod is { IsPublic: true } getter
+            && (getter.IsDefined(typeof(CompilerGeneratedAttribute)) || !field.Name.EndsWith("BackingField", StringComparison.Ordinal)))
+            || (owner.IsGenericType && KnownTypes.IsLibrary(owner));
+        IsTransient = IsMarked(field) || (property is not null && IsMarked(property)) || owner.GetEvent(field.Name, Declared) is not null;
+    }
+
+    private Member(FieldDescriptor field, Type message)
+    {
+        (Name, IsPublic) = (field.PropertyName, true);
+        Type = message.GetProperty(Name, Declared)?.PropertyType ?? typeof(object);
+        _get = owner => field.Accessor.GetValue((IMessage)owner);
+    }
+
+    /// <summary>The name in the source code.</summary>
+    public string Name { get; }
+
+    /// <summary>The declared type.</summary>
+    public Type Type { get; }
+
+    /// <summary>The model of the declared type.</summary>
+    public TypeModel Model => field ??= TypeModel.Of(Type);
+
+    /// <summary>True for a public field or public auto-property, which serializers are expected to store.</summary>
+    public bool IsPublic { get; }
+
+    /// <summary>True for an event, and for a member that is marked as a cache.</summary>
+    public bool IsTransient { get; }
+
+    /// <summary>The field; not available for a protobuf member.</summary>
+    public FieldInfo Field => _field!;
+
+    /// <summary>Returns all instance fields, including inherited ones.</summary>
+    public static IEnumerable<FieldInfo> FieldsOf(Type type)
+    {
+        for (var level = type; level is not null; level = level.BaseType)
+        {
+            foreach (var field in level.GetFields(Declared))
+            {
+                if (!field.FieldType.IsPointer && !field.FieldType.IsFunctionPointer)
+                    yield return field;
+            }
+        }
+    }
+
+    /// <summary>Returns a member for each instance field.</summary>
+    public static IEnumerable<Member> Of(Type type) => FieldsOf(type).Select(static field => new Member(field));
+
+    /// <summary>Returns the fields of a protobuf schema; null for any other type. The class's own fields keep cleared values.</summary>
+    public static IEnumerable<Member>? OfMessage(Type type) =>
+        type.IsAssignableTo(typeof(IMessage))
+        && type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null) is MessageDescriptor schema
+            ? schema.Fields.InFieldNumberOrder().Select(field => new Member(field, type))
+            : null;
+
+    /// <summary>Reads the member. A struct is returned in a new box.</summary>
+    public object? Get(object owner) => (_get ??= Compile<Func<object, object?>>(isSetter: false))(owner);
+
+    /// <summary>Writes the field, even if it is read-only. A boxed owner is changed in place.</summary>
+    public void Set(object owner, object? value) => (_set ??= Compile<Action<object, object?>>(isSetter: true))(owner, value);
+
+    // System.Text.Json's attribute with a condition other than Always (1) omits only default values.
+    private static bool IsMarked(MemberInfo member) => member.CustomAttributes.Any(static mark =>
+        mark.AttributeType == typeof(TransientAttribute)
+        || (IgnoreAttributes.Contains(mark.AttributeType.Name)
+            && mark.NamedArguments.All(static argument => argument.MemberName != "Condition" || argument.TypedValue.Value is 1)));
+
+    // Expression trees cannot assign read-only fields.
+    private T Compile<T>(bool isSetter)
+        where T : Delegate
+    {
+        var owner = Field.DeclaringType!;
+        Type[] parameters = isSetter ? [typeof(object), typeof(object)] : [typeof(object)];
+        var method = new DynamicMethod(Name, isSetter ? null : typeof(object), parameters, typeof(Member).Module, skipVisibility: true);
+        var code = method.GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(owner.IsValueType ? OpCodes.Unbox : OpCodes.Castclass, owner);
+        if (isSetter)
+        {
+            code.Emit(OpCodes.Ldarg_1);
+            code.Emit(OpCodes.Unbox_Any, Type);
+            code.Emit(OpCodes.Stfld, Field);
+        }
+        else
+        {
+            code.Emit(OpCodes.Ldfld, Field);
+            if (Type.IsValueType)
+                code.Emit(OpCodes.Box, Type);
+        }
+
+        code.Emit(OpCodes.Ret);
+        return method.CreateDelegate<T>();
+    }
+}

@@ -1,0 +1,246 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>
+/// Compares an object with its deserialized copy, including private fields and comparers. It ignores the order of sets and dictionaries,
+/// the types of collections, shared references, services (<see cref="KnownTypes"/>) and transient members. It is thread-safe.
+/// </summary>
+[ExtensionApi]
+internal static class StateComparison
+{
+    private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
+
+    /// <summary>Returns a sentence that names the first member that differs, or null if nothing is lost.</summary>
+    public static string? FirstLoss(object? original, object? readBack) => Find(original, readBack)?.Description;
+
+    /// <summary>Returns the first difference, or null. A difference in public members takes precedence.</summary>
+    public static StateLoss? Find(object? original, object? readBack)
+    {
+        var root = new Step(null, null, 0, (original ?? readBack)?.GetType(), IsPrivate: false);
+        var loss = new Walk(null, fillsCaches: false).Run(original, readBack, root);
+
+        // A private field that a getter computes on first use is a cache, even if it is not marked as one.
+        return loss is { IsPrivate: true } ? new Walk(null, fillsCaches: true).Run(original, readBack, root) : loss;
+    }
+
+    /// <summary>Calls the public getters of an object, and returns the object.</summary>
+    private static object FillCaches(object value, TypeModel model)
+    {
+        var methods = model.Type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
+            .Select(static property => property.GetGetMethod()).Where(static getter => getter?.GetParameters() is []);
+        if (Array.Exists(model.Content, static member => member.Name.Contains("hash", StringComparison.OrdinalIgnoreCase)))
+            methods = methods.Append(model.Type.GetMethod(nameof(GetHashCode), Type.EmptyTypes));
+        foreach (var method in methods)
+        {
+            try
+            {
+                if (method?.IsDefined(typeof(CompilerGeneratedAttribute)) == false)
+                    method.Invoke(value, null);
+            }
+            catch (Exception thrown) when (thrown is TargetInvocationException or NotSupportedException)
+            {
+                // A getter may be valid only in some states, or return a span.
+            }
+        }
+
+        return value;
+    }
+
+    /// <summary>The last step of a path: a member of <paramref name="Owner"/>, an index, or -1 for an item without a position.</summary>
+    private sealed record Step(Step? Parent, Member? Member, int Index, Type? Owner, bool IsPrivate)
+    {
+        private const int MaxShownSteps = 12;
+
+        public Step To(Member member, Type owner) => new(this, member, 0, owner, IsPrivate || !member.IsPublic);
+
+        public Step ToItem(int index) => new(this, null, index, null, IsPrivate);
+
+        public StateLoss Loss(string problem, string? remedy = null)
+        {
+            var (steps, root, owner) = (new List<string>(), this, default(Type));
+            for (; root.Parent is not null; root = root.Parent)
+            {
+                steps.Add(root.Member is { } member ? $".{member.Name}" : root.Index < 0 ? "[]" : $"[{root.Index}]");
+                owner ??= root.Owner is { } type && !KnownTypes.IsLibrary(type) ? type : null;
+            }
+
+            var path = KnownTypes.NameOf(root.Owner!) + (steps.Count > MaxShownSteps ? ".." : "")
+                + string.Concat(steps.Take(MaxShownSteps).Reverse());
+            var where = owner is null || owner == root.Owner ? "" : $" (in {KnownTypes.NameOf(owner)})";
+            return new StateLoss(
+                $"{path}{where} does not survive serialization: {problem}.",
+                remedy ?? "Keep the content in a public property with a set or init accessor, of a type that the serializer supports, or "
+                + $"{BindSerializer}. If the member is only a cache, mark it [Transient].",
+                IsPrivate);
+        }
+    }
+
+    /// <summary>One comparison. A nested walk tests whether two items of unordered collections match.</summary>
+    private sealed class Walk(Walk? outer, bool fillsCaches)
+    {
+        private readonly Queue<(object Original, object ReadBack, TypeModel Model, Step Path)> _pending = new();
+        private readonly HashSet<Pair> _seen = [];
+        private readonly Walk? _outer = outer;
+        private StateLoss? _loss;
+
+        private bool IsDecided => _loss is not null && (!_loss.IsPrivate || _outer is not null);
+
+        public StateLoss? Run(object? original, object? readBack, Step path)
+        {
+            Compare(original, readBack, TypeModel.Of(typeof(object)), path);
+            while (!IsDecided && _pending.TryDequeue(out var next))
+            {
+                if (next.Model.Kind == TypeKind.Collection)
+                    CompareCollections(next.Original, next.ReadBack, next.Model, next.Path);
+                if (next.ReadBack.GetType() == next.Model.Type)
+                    CompareMembers(next.Original, next.ReadBack, next.Model, next.Path);
+            }
+
+            return _loss;
+        }
+
+        private static bool IsEmpty(object value, TypeModel model) =>
+            value is "" || (model.Kind == TypeKind.Collection && !model.Collection.Items(value).Cast<object?>().Any());
+
+        // Saves allocating a path for the most frequent case.
+        private static bool AreSame(object? original, object? readBack, TypeModel declared) => ReferenceEquals(original, readBack)
+            || (declared.Kind == TypeKind.Scalar && original is not (null or DateTimeOffset) && original.Equals(readBack));
+
+        private static ulong KeyHash(object? item) =>
+            Fingerprint.OfValue(
+                item is not null && KnownTypes.DefinitionOf(item.GetType()) == typeof(KeyValuePair<,>)
+                    ? TypeModel.Of(item.GetType()).Content[0].Get(item)
+                    : item);
+
+        private void Report(StateLoss loss) => _loss = _loss is null || (_loss.IsPrivate && !loss.IsPrivate) ? loss : _loss;
+
+        private void Compare(object? original, object? readBack, TypeModel declared, Step path)
+        {
+            if (ReferenceEquals(original, readBack) || (path.IsPrivate && _loss is not null))
+                return;
+            var model = declared.For((original ?? readBack)!);
+            if (model.Kind == TypeKind.Service || declared.Kind == TypeKind.Service)
+                return;
+            if (original is null || readBack is null)
+            {
+                if (original is not null)
+                    Report(path.Loss("it is read back as null"));
+                else if (!IsEmpty(readBack!, model))
+                    Report(path.Loss("it is null, but is read back with a value"));
+                return;
+            }
+
+            var other = model.For(readBack);
+            if (model.Kind != other.Kind || (model.Kind == TypeKind.Composite && model != other))
+                Report(path.Loss($"it is a {KnownTypes.NameOf(model.Type)}, but is read back as a {KnownTypes.NameOf(other.Type)}"));
+            else if (model.Kind is TypeKind.Composite or TypeKind.Collection)
+                Enqueue(original, readBack, model, path);
+            else if (!LibraryValues.AreEqual(original, readBack, model.Kind))
+                Report(path.Loss("it is read back with another value"));
+        }
+
+        private void Enqueue(object original, object readBack, TypeModel model, Step path)
+        {
+            if (!model.Type.IsValueType)
+            {
+                var pair = new Pair(original, readBack);
+                for (var walk = _outer; walk is not null; walk = walk._outer)
+                {
+                    if (walk._seen.Contains(pair))
+                        return;
+                }
+
+                if (!_seen.Add(pair))
+                    return;
+            }
+
+            _pending.Enqueue((original, readBack, model, path));
+        }
+
+        private void CompareMembers(object original, object readBack, TypeModel model, Step path)
+        {
+            if (fillsCaches && Array.Exists(model.Content, static member => !member.IsPublic) && !KnownTypes.IsLibrary(model.Type))
+                (original, readBack) = (FillCaches(TypeModel.ShallowCopy(original), model), FillCaches(readBack, model));
+            foreach (var member in model.Content)
+            {
+                var (before, after) = (member.Get(original), member.Get(readBack));
+                if (!AreSame(before, after, member.Model))
+                    Compare(before, after, member.Model, path.To(member, model.Type));
+            }
+        }
+
+        private void CompareCollections(object original, object readBack, TypeModel model, Step path)
+        {
+            var (left, right) = (model.Collection, model.For(readBack).Collection);
+            if (left.HasSameScalars(original, readBack))
+                return;
+            List<object?> before = [.. left.Items(original).Cast<object?>()], after = [.. right.Items(readBack).Cast<object?>()];
+            if (before.Count != after.Count)
+            {
+                Report(path.Loss($"it has {before.Count} {(before.Count == 1 ? "item" : "items")}, but is read back with {after.Count}"));
+                return;
+            }
+
+            var (comparer, restored) = (left.CustomComparer(original), right.CustomComparer(readBack));
+            if (!Equals(comparer, restored) && (comparer is StringComparer || comparer?.GetType() != restored?.GetType()))
+            {
+                var remedy = $"Store normalized keys (for example in lower case), sort a list in the handler, or {BindSerializer}.";
+                Report(path.Loss("it loses its comparer", remedy) with { IsPrivate = true });
+            }
+
+            var isOrdered = left.Order != ItemOrder.None && !right.IsSet;
+            if (!isOrdered && before.Count > 1)
+                Align(before, after, path.ToItem(-1));
+            for (var i = 0; i < before.Count && !IsDecided; i++)
+            {
+                if (!AreSame(before[i], after[i], left.Item))
+                    Compare(before[i], after[i], left.Item, path.ToItem(isOrdered ? i : -1));
+            }
+        }
+
+        /// <summary>
+        /// Reorders the items of two unordered collections so that counterparts have the same index. The collections' own lookup cannot
+        /// find them, because keys may be compared by reference.
+        /// </summary>
+        private void Align(List<object?> before, List<object?> after, Step path)
+        {
+            var candidates = after.GroupBy(KeyHash).ToDictionary(static group => group.Key, static group => new LinkedList<object?>(group));
+            var (unmatched, searches) = (new List<int>(), RuntimeHelpers.TryEnsureSufficientExecutionStack());
+            for (var i = 0; i < before.Count; i++)
+            {
+                if (candidates.TryGetValue(KeyHash(before[i]), out var similar) && similar.Count > 0)
+                    after[i] = Take(similar, before[i]);
+                else
+                    unmatched.Add(i);
+            }
+
+            var rest = new LinkedList<object?>(candidates.Values.SelectMany(static items => items));
+            foreach (var i in unmatched)
+                after[i] = Take(rest, before[i]);
+
+            object? Take(LinkedList<object?> items, object? wanted)
+            {
+                var match = items.First;
+                while (searches && items.Count > 1 && match is not null
+                    && new Walk(this, fillsCaches).Run(wanted, match.Value, path) is not null)
+                    match = match.Next;
+
+                // One item without a counterpart proves a loss. Searching for the others would take quadratic time.
+                searches &= match is not null;
+                match ??= items.First!;
+                items.Remove(match);
+                return match.Value;
+            }
+        }
+    }
+
+    private readonly record struct Pair(object Original, object ReadBack)
+    {
+        public bool Equals(Pair other) => ReferenceEquals(Original, other.Original) && ReferenceEquals(ReadBack, other.ReadBack);
+
+        public override int GetHashCode() => RuntimeHelpers.GetHashCode(Original) ^ RuntimeHelpers.GetHashCode(ReadBack);
+    }
+}
