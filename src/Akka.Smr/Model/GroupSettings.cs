@@ -180,6 +180,15 @@ public sealed record GroupSettings
     /// </summary>
     public TimeSpan JournalRestartInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>A handler that has not returned after this time is reported as <see cref="ReplicaFault.HandlerStuck"/>.</summary>
+    public TimeSpan StuckHandlerReportAfter { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// A handler whose message is not in the log, such as a query, is abandoned after this time. The replica then restarts with a new state
+    /// machine.
+    /// </summary>
+    public TimeSpan StuckHandlerTimeout { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>Random delay, at most this, between losing the leader's connection and considering an election.</summary>
     public TimeSpan FaultHintJitter { get; init; } = TimeSpan.FromMilliseconds(20);
 

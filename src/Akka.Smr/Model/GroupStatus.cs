@@ -137,4 +137,10 @@ public enum ReplicaFault : byte
     /// The replica's state differs from that of the other replicas at the same index: the state machine is not deterministic.
     /// </summary>
     Diverged = 8,
+
+    /// <summary>
+    /// A handler or callback of the state machine has not returned for <see cref="GroupSettings.StuckHandlerReportAfter"/>. The fault ends
+    /// when it returns.
+    /// </summary>
+    HandlerStuck = 9,
 }

@@ -9,6 +9,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Watchdog;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;
@@ -139,7 +140,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _host.Health.Report(fault, detail);
         ReleaseIncarnation();
-        if (isPermanent || fault is not (ReplicaFault.DiskFault or ReplicaFault.MachineFailed))
+        if (isPermanent || fault is not (ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck))
         {
             Become(Stopped);
             return;
@@ -156,6 +157,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             (_lastStatus, _lastGroup) = (StatusReports.Of(incarnation.Core, _settings), incarnation.OwnGroup);
         _host.Timers.CancelAll();
         _host.Metrics.Role = ReplicaRole.None;
+        _host.Health.SetStuckHandler(null);
         _incarnation?.Shutdown();
         (_startup, _incarnation) = (null, null);
         foreach (var child in Context.GetChildren())
@@ -267,6 +269,10 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case Terminated ended:
                 OnChildTerminated(ended.ActorRef);
+                break;
+            case HandlerStuck when _stoppingChildren.Contains(Sender):
+                // A state machine writes nothing to storage itself, so the next incarnation need not wait for it.
+                StuckActors.Abandon(Self, Sender);
                 break;
             case ThisActorSystemQuarantinedEvent quarantined:
                 OnQuarantinedBy(quarantined.RemoteAddress);

@@ -11,6 +11,12 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>A description of the fault; null if there is none.</summary>
     public string? Detail { get; private set; }
 
+    /// <summary>
+    /// A description of the handler that is stuck; null if there is none. It is independent of <see cref="Fault"/>, which takes precedence,
+    /// because either may begin and end while the other lasts.
+    /// </summary>
+    public string? StuckHandler { get; private set; }
+
     /// <summary>The reason why this replica's last snapshot failed; null once there is a newer snapshot.</summary>
     public string? SnapshotFault { get; set; }
 
@@ -36,6 +42,19 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         if (Fault == ReplicaFault.None)
             return;
         (Fault, Detail) = (ReplicaFault.None, null);
-        host.Publish(new SmrReplicaRecovered(host.Settings.Name));
+        PublishStuckHandlerOrRecovery();
     }
+
+    /// <summary>Sets or clears <see cref="StuckHandler"/>. Only its beginning and its end are published.</summary>
+    public void SetStuckHandler(string? detail)
+    {
+        var hasChanged = (detail is null) != (StuckHandler is null);
+        StuckHandler = detail;
+        if (hasChanged && Fault == ReplicaFault.None)
+            PublishStuckHandlerOrRecovery();
+    }
+
+    private void PublishStuckHandlerOrRecovery() => host.Publish(StuckHandler is { } stuck
+        ? new SmrReplicaFaulted(host.Settings.Name, ReplicaFault.HandlerStuck, stuck)
+        : new SmrReplicaRecovered(host.Settings.Name));
 }

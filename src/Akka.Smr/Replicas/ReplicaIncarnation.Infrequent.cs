@@ -2,6 +2,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Replicas;
 
@@ -52,8 +53,15 @@ internal sealed partial class ReplicaIncarnation
             case PastQuery request:
                 HistoricalQueries.OnQuery(request);
                 break;
-            case HistoricalQueryAnswered answer:
+            case HistoricalQueryAnswered answer when HistoricalQueries.IsFrom(Host.Sender):
+                StuckHandlers.OnHistoricalEnded();
                 HistoricalQueries.OnAnswered(answer);
+                break;
+            case HandlerStuck stuck when HistoricalQueries.IsFrom(Host.Sender):
+                StuckHandlers.OnHistoricalStuck(stuck);
+                break;
+            case HandlerReturned when HistoricalQueries.IsFrom(Host.Sender):
+                StuckHandlers.OnHistoricalEnded();
                 break;
             case DigestReport report:
                 Digests.OnDigestReport(report);

@@ -6,6 +6,7 @@ using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Watchdog;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
@@ -194,6 +195,12 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case MachineFailed failed when IsFrom(Machine):
                 OnMachineFailed(failed);
+                break;
+            case HandlerStuck stuck when IsFrom(Machine):
+                StuckHandlers.OnStuck(stuck);
+                break;
+            case HandlerReturned when IsFrom(Machine):
+                StuckHandlers.OnReturned();
                 break;
             case BackupAwaited awaited when IsFrom(Machine):
                 Restoring.OnProgress(awaited);

@@ -28,6 +28,7 @@ namespace Akka.Smr.Replicas;
 /// <item><see cref="LeaderFailureDetector"/> and <see cref="Quiescence"/>: failure detection and quiescence.</item>
 /// <item><see cref="Digests"/>: divergence detection. <see cref="Versions"/>: the active state machine version.</item>
 /// <item><see cref="ScheduledWork"/>: timers and effects. <see cref="Feed"/>: published events.</item>
+/// <item><see cref="StuckHandlers"/>: handlers that do not return.</item>
 /// </list>
 /// <c>ReplicaIncarnation.Roles.cs</c> dispatches messages to them. A component sees this object only as an
 /// <see cref="IReplicaIncarnation"/>, and gets the other components that it uses as constructor arguments.
@@ -81,6 +82,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         MemberChanges = new MemberChanges(this, AdminRequests, Membership);
         Quiescence = new QuiescenceHandler(this);
         Digests = new DigestExchange(this);
+        StuckHandlers = new StuckHandlerMonitor(this);
         ScheduledWork = new ScheduledWorkDriver(this, Machine);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
@@ -123,6 +125,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private QuiescenceHandler Quiescence { get; }
 
     private DigestExchange Digests { get; }
+
+    private StuckHandlerMonitor StuckHandlers { get; }
 
     private ScheduledWorkDriver ScheduledWork { get; }
 

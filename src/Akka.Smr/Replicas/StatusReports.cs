@@ -47,9 +47,9 @@ internal static class StatusReports
         {
             Role = role,
             Leader = leader,
-            IsHealthy = isRunning && health.Fault == ReplicaFault.None,
-            Fault = health.Detail,
-            FaultKind = health.Fault,
+            IsHealthy = isRunning && health.Fault == ReplicaFault.None && health.StuckHandler is null,
+            Fault = health.Detail ?? health.StuckHandler,
+            FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             SnapshotFault = health.SnapshotFault,
             MissingEvents = health.MissingEvents,
         });

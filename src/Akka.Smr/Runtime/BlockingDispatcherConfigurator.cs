@@ -57,6 +57,7 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     {
         private readonly object _poolLock = new();
         private readonly int _threads;
+        private readonly int _maxReplacementThreads;
         private readonly TimeSpan? _pollInterval;
         private BlockingWorkerPool? _pool;
 
@@ -71,6 +72,9 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
             ShutdownTimeout = config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
             _threads = ThreadCount(config, Environment.ProcessorCount);
             _pollInterval = config.GetBoolean("pass-turns", false) ? BlockingWorkerPool.PollInterval : null;
+            _maxReplacementThreads = config.GetInt("max-replacement-threads", BlockingWorkerPool.DefaultMaxReplacementThreads);
+            if (_maxReplacementThreads < 0)
+                throw new ConfigurationException($"{Id}.max-replacement-threads is {_maxReplacementThreads}. It must be at least 0.");
         }
 
         /// <summary>
@@ -95,7 +99,10 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
             {
                 if (_pool is { IsStopped: false } pool)
                     return pool;
-                return _pool = new BlockingWorkerPool(Id, _threads, _pollInterval, Configurator.Prerequisites.EventStream);
+                return _pool = new BlockingWorkerPool(Id, _threads, _pollInterval, Configurator.Prerequisites.EventStream)
+                {
+                    MaxReplacementThreads = _maxReplacementThreads,
+                };
             }
         }
     }

@@ -14,7 +14,7 @@ namespace Akka.Smr.Runtime;
 /// task to an idle pool wakes no worker, and runs the task itself after its current mailbox run. That run may block, even on the submitted
 /// task. Hand-off is therefore used only while one idle worker of the target pool acts as the poller, which checks the queue periodically.
 /// </remarks>
-internal sealed class BlockingWorkerPool
+internal sealed partial class BlockingWorkerPool
 {
     /// <summary>
     /// The maximum number of tasks that may wait for a busy thread before another thread is woken. A leader submits three at once: one to
@@ -54,7 +54,7 @@ internal sealed class BlockingWorkerPool
     {
         (_id, _pollInterval, _log) = (id, pollInterval, log);
         for (var number = 1; number <= threads; number++)
-            new Thread(Run) { IsBackground = true, Name = $"{id}_{number}" }.Start();
+            StartThread();
     }
 
     public bool IsStopped { get; private set; }
@@ -111,7 +111,8 @@ internal sealed class BlockingWorkerPool
     {
         using var signal = new AutoResetEvent(false);
         _ownPool = _pollInterval is null ? null : this;
-        while ((DequeueHandedOff() ?? Next(signal)) is { } run)
+        var worker = _currentWorker = new Worker(this);
+        while (!worker.IsReplaced && (DequeueHandedOff() ?? Next(signal)) is { } run)
         {
             try
             {
@@ -122,6 +123,9 @@ internal sealed class BlockingWorkerPool
                 _log.Publish(new Error(failure, _id, typeof(BlockingDispatcherConfigurator), failure.Message));
             }
         }
+
+        if (worker.IsReplaced)
+            Retire();
     }
 
     /// <summary>

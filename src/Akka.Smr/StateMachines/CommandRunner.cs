@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -45,6 +46,7 @@ internal sealed class CommandRunner(
 
         context.EnterCommand(entry);
         ScheduledWork.Enter(entry, UserPayload.FormatOf(payload), serialization, entry.Kind.IsChecked ? _reader : null);
+        definition.Watch.Enter(command);
         try
         {
             var reply = handler.Run(command);
@@ -66,6 +68,7 @@ internal sealed class CommandRunner(
         }
         finally
         {
+            definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();
         }
@@ -82,12 +85,14 @@ internal sealed class CommandRunner(
         var handler = _reader.Read(payload, isQuery: false, out var command, out var invalid) ?? throw new InvalidDataException(invalid);
         context.EnterCommand(entry);
         ScheduledWork.EnterReplay(done.TimerAnswers);
+        definition.Watch.Enter(command);
         try
         {
             handler.Run(command);
         }
         finally
         {
+            definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();
         }
@@ -101,6 +106,7 @@ internal sealed class CommandRunner(
 
         context.EnterQuery(position);
         ScheduledWork.EnterQuery();
+        definition.Watch.EnterAs(HandlerKind.Query, query);
         try
         {
             return handler.Run(query) switch
@@ -115,6 +121,7 @@ internal sealed class CommandRunner(
         }
         finally
         {
+            definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();
         }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -15,6 +16,9 @@ internal sealed class MachineDefinition
 
     /// <summary>The pending timers and effects.</summary>
     public ScheduledWork ScheduledWork { get; set; }
+
+    /// <summary>Records the running handler for the watchdog. All versions in one actor share it.</summary>
+    public HandlerWatch Watch { get; set; } = new();
 
     /// <summary>The version of the state machine class.</summary>
     public int Version { get; private set; } = 1;

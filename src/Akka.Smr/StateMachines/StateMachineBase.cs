@@ -1,6 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -78,6 +79,21 @@ public abstract partial class StateMachineBase : ActorBase
 
     /// <summary>Sealed: declare commands and queries in the constructor.</summary>
     protected sealed override bool Receive(object message)
+    {
+        if (message is StartMachine start && _host is null)
+            HandlerWatchdog.Monitor(Definition.Watch, _actor, Definition.HostedType ?? GetType(), start.Settings);
+        Definition.Watch.BeginMessage(message);
+        try
+        {
+            return Dispatch(message);
+        }
+        finally
+        {
+            Definition.Watch.EndMessage();
+        }
+    }
+
+    private bool Dispatch(object message)
     {
         if (message is StartMachine start && _host is null)
         {

@@ -1,5 +1,6 @@
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -60,9 +61,17 @@ internal sealed class StateMachineInstance
     /// <summary>Imports the state of the previous version. The state is serialized and deserialized, so no objects are shared.</summary>
     public void UpgradeFrom(StateMachineInstance previous)
     {
-        ResetToInitial(LogIndex.Zero);
-        foreach (var part in previous.Declared.Take(
-            part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
-            Definition.Upgrade!.Import(previous.Codec.Decode(part));
+        Definition.Watch.EnterAs(HandlerKind.Upgrade);
+        try
+        {
+            ResetToInitial(LogIndex.Zero);
+            foreach (var part in previous.Declared.Take(
+                part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
+                Definition.Upgrade!.Import(previous.Codec.Decode(part));
+        }
+        finally
+        {
+            Definition.Watch.Exit();
+        }
     }
 }

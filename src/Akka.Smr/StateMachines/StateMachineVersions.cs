@@ -28,6 +28,7 @@ internal sealed class StateMachineVersions
                     + $"version below {machine.Definition.Since}.");
             before.Definition.Close();
             before.Definition.ScheduledWork = ScheduledWork;
+            before.Definition.Watch = newest.Definition.Watch;
             (before.Apply.CommandEntered, before.Apply.QueryEntered) = (newest.Apply.CommandEntered, newest.Apply.QueryEntered);
             machine = before;
         }

@@ -82,6 +82,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "replay-records", "0", "1" },
         { "replay-records", "10001", "10000" },
         { "trim-records", "1001", "1000" },
+        { "stuck-handler-report-after", "100 ms", "500 ms" },
+        { "stuck-handler-timeout", "1 s", "5 s" },
         { "journal-stall-timeout", "0 s", "10 ms" },
         { "journal-write-timeout", "1 s", "1001 ms" },
         { "journal-restart-interval", "0 s", "10 ms" },

@@ -66,6 +66,8 @@ internal static class GroupSettingsParser
         PastEntries = reader.LongCount("past-entries"),
         ReplayRecords = reader.Count("replay-records"),
         TrimRecords = reader.Count("trim-records"),
+        StuckHandlerReportAfter = reader.Time("stuck-handler-report-after"),
+        StuckHandlerTimeout = reader.Time("stuck-handler-timeout"),
         JournalStallTimeout = reader.Time("journal-stall-timeout"),
         JournalWriteTimeout = reader.Time("journal-write-timeout"),
         JournalRestartInterval = reader.Time("journal-restart-interval"),

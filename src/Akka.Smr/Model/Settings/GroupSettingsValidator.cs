@@ -199,6 +199,11 @@ internal static class GroupSettingsValidator
             "journal-write-timeout", settings.JournalWriteTimeout,
             $"it must exceed journal-stall-timeout, {ValidationErrors.Show(settings.JournalStallTimeout)}, and be at most 10 m");
         errors.Between("journal-restart-interval", settings.JournalRestartInterval, Tick, TimeSpan.FromMinutes(10));
+        errors.Between("stuck-handler-report-after", settings.StuckHandlerReportAfter, Second / 2, TimeSpan.FromDays(1));
+        errors.Require(
+            settings.StuckHandlerTimeout >= settings.StuckHandlerReportAfter && settings.StuckHandlerTimeout <= TimeSpan.FromDays(1),
+            "stuck-handler-timeout", settings.StuckHandlerTimeout,
+            $"it must be at least stuck-handler-report-after, {ValidationErrors.Show(settings.StuckHandlerReportAfter)}, and at most 1 d");
         errors.Between("fault-hint-jitter", settings.FaultHintJitter, TimeSpan.Zero, settings.Raft.ElectionTimeoutMin);
         errors.Require(
             settings.DigestIntervalEntries is 0 or >= 100, "digest-interval-entries", settings.DigestIntervalEntries,

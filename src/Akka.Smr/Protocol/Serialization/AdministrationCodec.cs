@@ -27,7 +27,8 @@ internal static class AdministrationCodec
             Members = { status.Members.Select(ToProto) },
             IntendedMembers = { status.IntendedMembers.Select(ToProto) },
             IsHealthy = status.IsHealthy,
-            FaultKind = (uint)status.FaultKind,
+            FaultKind = (uint)(status.FaultKind > ReplicaFault.Diverged ? ReplicaFault.MachineFailed : status.FaultKind),
+            LaterFaultKind = status.FaultKind > ReplicaFault.Diverged ? (uint)status.FaultKind : 0,
             Lease = status.Lease?.ToProto(),
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
@@ -65,7 +66,7 @@ internal static class AdministrationCodec
             IntendedMembers = [.. message.IntendedMembers.Select(ToMember)],
             IsHealthy = message.IsHealthy,
             Fault = message.HasFault ? message.Fault : null,
-            FaultKind = (ReplicaFault)Small(message.FaultKind, (int)ReplicaFault.Diverged),
+            FaultKind = FaultOf(message),
             Lease = message.Lease.ToCore(),
             SnapshotFault = message.HasSnapshotFault ? message.SnapshotFault : null,
             Sessions = message.Sessions.ToCore(),
@@ -75,6 +76,12 @@ internal static class AdministrationCodec
             IsAsleep = message.IsAsleep,
         });
     }
+
+    /// <summary>Returns the later fault if this version knows it, and otherwise the fault that all versions know.</summary>
+    private static ReplicaFault FaultOf(Proto.StatusReport message) =>
+        message.LaterFaultKind is > 0 and <= byte.MaxValue && Enum.IsDefined((ReplicaFault)message.LaterFaultKind)
+            ? (ReplicaFault)message.LaterFaultKind
+            : (ReplicaFault)Small(message.FaultKind, (int)ReplicaFault.Diverged);
 
     public static byte[] Write(DigestAnswer answer)
     {

@@ -30,11 +30,12 @@ internal sealed class HistoricalQueryHandler(
         incarnation.SendAnswers();
     }
 
+    /// <summary>Returns true if the sender is the temporary state machine of the running query.</summary>
+    public bool IsFrom(IActorRef sender) => sender.Equals(_copy);
+
     /// <summary>Handles the result or failure of the temporary state machine.</summary>
     public void OnAnswered(HistoricalQueryAnswered answer)
     {
-        if (!_host.Sender.Equals(_copy))
-            return;
         _copy = null;
         if (answer.Outcome is { } outcome)
             _host.Replies.Add(_requester, outcome);

@@ -4,6 +4,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
@@ -22,6 +23,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
 
     private readonly ActorTimers _timers = new(Context);
     private readonly IActorRef _replica = Context.Parent;
+    private readonly TimeSpan _stuckHandlerTimeout;
     private bool _isAnswered;
 
     public HistoricalStateMachine(
@@ -32,6 +34,8 @@ internal sealed class HistoricalStateMachine : UntypedActor
         ReadOnlyMemory<Entry> entries,
         ReadOnlyMemory<byte> query)
     {
+        _stuckHandlerTimeout = settings.StuckHandlerTimeout;
+
         // Digests are disabled, because the copy has no peers to compare them with.
         var machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
         machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
@@ -65,6 +69,12 @@ internal sealed class HistoricalStateMachine : UntypedActor
                 break;
             case Terminated:
                 Answer(new HistoricalQueryAnswered(null, "The copy of the state machine could not be created."));
+                break;
+            case HandlerStuck { IsReadOnly: true } stuck when stuck.Duration >= _stuckHandlerTimeout:
+                Answer(new HistoricalQueryAnswered(null, $"{stuck.Describe()}, which exceeds stuck-handler-timeout."));
+                break;
+            case HandlerStuck or HandlerReturned:
+                _replica.Tell(message, Self);
                 break;
             case QueryTimedOut:
                 Answer(new HistoricalQueryAnswered(null, $"Rebuilding the state took more than {PastQuery.QueryTimeout.TotalSeconds} s."));
