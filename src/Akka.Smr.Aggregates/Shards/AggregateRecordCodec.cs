@@ -48,7 +48,8 @@ internal sealed class AggregateRecordCodec
             return cached;
 
         // States are immutable, so shared references need not be tracked. Tracking them would double the size.
-        var state = UserPayload.Encode(_serialization, record.State, PayloadUse.Request, PayloadFormatVersion.Second);
+        var state = UserPayload.MarkAsState(
+            _serialization, UserPayload.Encode(_serialization, record.State, PayloadUse.Request, PayloadFormatVersion.Second));
         _states.Decode(state);
         var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length);
         writer.Int64(1, record.Sequence);

@@ -45,7 +45,8 @@ internal sealed class CommandRunner(
             return TextOutcome(ReplyKind.Invalid, entry.Id, invalid);
 
         context.EnterCommand(entry);
-        ScheduledWork.Enter(entry, UserPayload.FormatOf(payload), serialization, entry.Kind.IsChecked ? _reader : null);
+        ScheduledWork.Enter(
+            entry, UserPayload.OutputFormatOf(payload, entry.Kind.IsChecked), serialization, entry.Kind.IsChecked ? _reader : null);
         definition.Watch.Enter(command);
         try
         {
@@ -54,7 +55,7 @@ internal sealed class CommandRunner(
                 return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
 
             var streamed = reply as IStreamedReply;
-            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked);
+            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, isChecked: entry.Kind.IsChecked);
             definition.Accept?.Invoke();
             ScheduledWork.Accept();
             IsDone = true;
@@ -159,8 +160,8 @@ internal sealed class CommandRunner(
     /// Serializes a reply in the format version of its request. The request is in the log, so all replicas produce the same bytes, and the
     /// caller can read them.
     /// </summary>
-    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true) =>
-        UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.FormatOf(request), limitDepth);
+    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true, bool isChecked = false) =>
+        UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.ReplyFormatOf(request, isChecked), limitDepth);
 
     private static object? ThrowIfTask(object? reply) => reply is Task
         ? throw new InvalidOperationException(

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text;
 using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
@@ -17,7 +18,8 @@ internal static class LegacyJsonReader
     private const string TypeName = "$type";
 
     /// <summary>
-    /// Reads a snapshot part as the expected type. Returns false if another serializer wrote it or if this reader fails too.
+    /// Reads a snapshot part as the expected type. Returns false if another serializer wrote it or if this reader fails too. Throws
+    /// <see cref="UnknownMemberException"/> if the part is readable only with a loss.
     /// </summary>
     public static bool TryRead(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, Type type, out object? part)
     {
@@ -30,16 +32,18 @@ internal static class LegacyJsonReader
         {
             // Use a separate serializer instance, because its settings are modified.
             var settings = new NewtonSoftJsonSerializer(serialization.System).Settings;
-            settings.SerializationBinder = new Binder();
+            settings.SerializationBinder = new FormerNameBinder(new Binder());
+            settings.ContractResolver = new LegacyContracts(settings.ContractResolver!);
             settings.DateParseHandling = DateParseHandling.None;
             var root = JsonConvert.DeserializeObject<JToken>(
                 Encoding.UTF8.GetString(json), new JsonSerializerSettings { DateParseHandling = DateParseHandling.None });
             if (root is JContainer container)
                 RemoveIds(container);
-            part = root?.ToObject(type, JsonSerializer.Create(settings));
+            part = UserJson.Of(serialization).UnknownMembers.Read(
+                json, JsonSerializer.Create(settings), (serializer, _) => root?.ToObject(type, serializer));
             return type.IsInstanceOfType(part);
         }
-        catch (Exception other) when (other is not (OutOfMemoryException or InsufficientExecutionStackException))
+        catch (Exception other) when (other is not (OutOfMemoryException or InsufficientExecutionStackException or UnknownMemberException))
         {
             // The caller reports the error of the regular serializer.
             return false;

@@ -17,14 +17,14 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
     {
         try
         {
-            return UserPayload.Encode(serialization, part, PayloadUse.State, formatVersion);
+            return UserPayload.MarkAsState(serialization, UserPayload.Encode(serialization, part, PayloadUse.State, formatVersion));
         }
         catch (Exception) when (formatVersion != PayloadFormatVersion.First)
         {
             // Format version 1 supports some unusual types that version 2 rejects, and existing states contain them. The result is verified
             // like any other part.
             if (TryEncodeInFirstFormat(part) is { } bytes)
-                return bytes;
+                return UserPayload.MarkAsState(serialization, bytes);
             throw;
         }
     }
@@ -46,9 +46,18 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             (error, cause) = (thrown.Message, thrown);
         }
 
-        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued)
-            ? rescued
-            : throw new UnreadablePartException(type, error, cause);
+        try
+        {
+            if (cause is not (UnknownMemberException or NameDeclarationException)
+                && LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued))
+                return rescued;
+        }
+        catch (UnknownMemberException unknown)
+        {
+            (error, cause) = (unknown.Message, unknown);
+        }
+
+        throw new UnreadablePartException(type, error, cause);
     }
 
     private byte[]? TryEncodeInFirstFormat(object? part)
@@ -78,6 +87,6 @@ internal sealed class UnreadablePartException(Type type, string error, Exception
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string RemedyForStoredState =
         "The stored state is not corrupt and must not be wiped: it is restored as soon as it can be deserialized. "
-        + "Revert the change to the type or the serializer; " +
+        + "Declare the old name of a renamed or moved type with [FormerName], or revert the change to the type or the serializer; " +
         "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }

@@ -102,6 +102,7 @@ internal static class HazardCatalogue
         ("86", "a reader's position is silently moved"),
         ("87", "a plugin's defaults change other plugins of the application"),
         ("88", "a holder's key is deleted, or ordinary keys count as waiters"),
+        ("90", "bytes that are produced again differ after a harmless change of a type"),
         ("93", "one handler that never returns takes the threads of all groups, and its retry hangs each new leader"),
     ];
 }

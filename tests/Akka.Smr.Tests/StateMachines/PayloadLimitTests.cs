@@ -70,7 +70,8 @@ public sealed class PayloadLimitTests : MachineTest
         var outcome = Run(replica, Checked, new Produce(output, OverflowsTheStack), isFirstForm);
 
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
-        Assert.Contains($"nested more than {(isFirstForm ? 64 : 128)} levels deep", Text(outcome), StringComparison.Ordinal);
+        var limit = isFirstForm && output == "reply" ? 64 : 128;
+        Assert.Contains($"nested more than {limit} levels deep", Text(outcome), StringComparison.Ordinal);
         Assert.Equal(0, replica.Value(new GetCount()));
     }
 

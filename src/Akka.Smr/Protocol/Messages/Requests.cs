@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Messages;
@@ -69,5 +70,9 @@ internal sealed record GroupDescription(
 internal readonly record struct HandledType(string TypeName, bool IsQuery)
 {
     /// <summary>Returns the name by which proxies and state machines identify a type.</summary>
-    public static string NameOf(Type type) => $"{WireNameAttribute.Of(type)}, {type.Assembly.GetName().Name}";
+    public static string NameOf(Type type)
+    {
+        var (name, assembly) = FormerTypeNames.ToStored(type, WireNameAttribute.Of(type) ?? "", type.Assembly.GetName().Name);
+        return $"{name}, {assembly}";
+    }
 }

@@ -12,4 +12,10 @@ internal enum PayloadFormatVersion : byte
 
     /// <summary>Objects without their own serializer use <see cref="Json.UserJson"/>. Written only if every member can read it.</summary>
     Second = 2,
+
+    /// <summary>
+    /// The second format without <see cref="Json.UnsetMembers"/>, so that adding an optional property does not change the bytes. It has the
+    /// same tags, and every reader of the second format reads it. The outputs of checked entries use it; proxies never do.
+    /// </summary>
+    Third = 3,
 }

@@ -14,7 +14,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and the serializer's output. Numbers are
 /// little-endian.</item>
 /// <item>2: <see cref="UserJson"/>, for objects without their own serializer. That class lists the supported types.</item>
-/// <item>3: like 1, from a writer that uses the second payload format.</item>
+/// <item>3: like 1, from a writer that uses the second or third payload format.</item>
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
 /// </list>
@@ -71,6 +71,26 @@ internal static class UserPayload
         payload.Span is [OfJson or OfSerializerInSecondFormat or OfFeedCommand or GivenUpCodec.FormatByte, ..]
             ? PayloadFormatVersion.Second
             : PayloadFormatVersion.First;
+
+    /// <summary>
+    /// Returns the format of a logged command's timer messages, events and effects. Version 1.0 applies entries that are not checked, and
+    /// all replicas must produce the same bytes.
+    /// </summary>
+    public static PayloadFormatVersion OutputFormatOf(ReadOnlyMemory<byte> command, bool isChecked) =>
+        isChecked ? PayloadFormatVersion.Third : FormatOf(command);
+
+    /// <summary>Like <see cref="OutputFormatOf"/>, for the reply. A caller that sent the first format may read no other.</summary>
+    public static PayloadFormatVersion ReplyFormatOf(ReadOnlyMemory<byte> command, bool isChecked) =>
+        OutputFormatOf(command, isChecked && FormatOf(command) != PayloadFormatVersion.First);
+
+    /// <summary>
+    /// Marks a payload as stored state, so that <see cref="Decode"/> refuses it if it has a member that its class lacks. The output of a
+    /// user's serializer is returned unchanged.
+    /// </summary>
+    public static byte[] MarkAsState(Akka.Serialization.Serialization serialization, byte[] payload) =>
+        payload is [OfJson, ..] || (payload is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, ..] && HasAkkaJson(serialization))
+            ? [.. payload, UnknownMembers.StateMark]
+            : payload;
 
     /// <summary>
     /// Returns the header that precedes the serializer's output: format byte, serializer id and manifest. Empty for an unknown format.
@@ -136,10 +156,17 @@ internal static class UserPayload
             : reply;
     }
 
+    private static bool HasAkkaJson(Akka.Serialization.Serialization serialization) =>
+        UserJson.Of(serialization).IsAkkaSerializerRegistered;
+
     private static object? Deserialize(Akka.Serialization.Serialization serialization, byte[] body, int id, string manifest)
     {
-        if (id == AkkaJsonSerializerId && AllowedTypes.IsEnforced)
-            return UserJson.Of(serialization).ReadLegacyRestricted(body);
+        if (id == AkkaJsonSerializerId && (AllowedTypes.IsEnforced || (manifest.Length == 0 && HasAkkaJson(serialization))))
+        {
+            return Akka.Serialization.Serialization.WithTransport(
+                serialization.System, (serialization, body), static from => UserJson.Of(from.serialization).ReadLegacy(from.body));
+        }
+
         if (_nestedPayloads >= MaxNestedPayloads)
             throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
         _nestedPayloads++;
@@ -170,12 +197,12 @@ internal static class UserPayload
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
-        if (isDefault && format == PayloadFormatVersion.Second)
-            return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes);
+        if (isDefault && format != PayloadFormatVersion.First)
+            return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, omitUnset: format == PayloadFormatVersion.Third);
 
         var body = !isDefault ? serializer.ToBinary(message)
             : use == PayloadUse.Request ? UserJson.Of(serialization).WriteLegacy(message, limitDepth)
-            : Encoding.UTF8.GetBytes(LegacyJsonWriter.Serialize(message, ((NewtonSoftJsonSerializer)serializer).Settings, limitDepth));
+            : UserJson.Of(serialization).WriteLegacyOutput(message, limitDepth);
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)
@@ -184,7 +211,7 @@ internal static class UserPayload
 
         var whole = new byte[reservedBytes + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(reservedBytes);
-        bytes[0] = format == PayloadFormatVersion.Second ? OfSerializerInSecondFormat : OfSerializer;
+        bytes[0] = format == PayloadFormatVersion.First ? OfSerializer : OfSerializerInSecondFormat;
         BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializer.Identifier);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
         Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);

@@ -94,7 +94,10 @@ internal sealed class AllowedTypes
             || IsActorReference(type) || IsListed(definition) || _baseTypes.Exists(type.IsAssignableTo);
     }
 
-    private bool IsListed(Type type) => type.FullName is { } fullName && _names.Any(name =>
+    private bool IsListed(Type type) =>
+        type.FullName is { } fullName && (IsListed(fullName) || FormerTypeNames.Of(type).Any(former => IsListed(former.FullName)));
+
+    private bool IsListed(string fullName) => _names.Any(name =>
         name.EndsWith(".*", StringComparison.Ordinal) ? fullName.StartsWith(name[..^1], StringComparison.Ordinal) : fullName == name);
 
     private static bool IsCollectionOrTuple(Type type) => type.IsGenericType && (type.IsAssignableTo(typeof(ITuple))

@@ -9,7 +9,9 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="system">Resolves actor refs.</param>
 /// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
-internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph)
+/// <param name="omitsUnset">If true, applies <see cref="UnsetMembers"/>.</param>
+internal sealed class UserContracts(
+    ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool omitsUnset = false)
     : DefaultContractResolver
 {
     private readonly PolymorphicValueConverter _polymorphic = new(system);
@@ -53,6 +55,10 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
                 property.Ignored = true;
         }
 
+        if (omitsUnset)
+            UnsetMembers.Omit(contract, isMadeOfParts);
+        FormerMemberNames.Apply(contract);
+        UnknownMembers.Detect(contract, isFirstFormat: false);
         return contract;
     }
 

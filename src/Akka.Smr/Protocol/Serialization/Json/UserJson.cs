@@ -48,10 +48,12 @@ internal sealed class UserJson
     private static StringBuilder? _spare;
 
     private readonly LegacyJsonWriter _legacyWriter;
-    private readonly NewtonSoftJsonSerializer _restrictedAkka;
+    private readonly NewtonSoftJsonSerializer _legacyReader;
+    private readonly JsonSerializerSettings _legacyOutputs;
     private readonly IReadOnlyList<string>? _allowedNames;
     private readonly PolymorphicValueConverter _root;
     private readonly JsonSerializer _trees;
+    private readonly JsonSerializer _treesWithoutUnset;
     private readonly JsonSerializerSettings _graphs;
 
     private UserJson(ExtendedActorSystem system)
@@ -63,15 +65,29 @@ internal sealed class UserJson
         _legacyWriter = new LegacyJsonWriter(akka.Settings);
         _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
+        _treesWithoutUnset =
+            JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
         var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
         _allowedNames = isRestricted || names.Count > 0 || !EncodesTypeNames ? names : null;
-        _restrictedAkka = CreateAkkaSerializer(system);
-        var binder = new UserTypeNames(_restrictedAkka.Settings.SerializationBinder);
-        _restrictedAkka.Settings.SerializationBinder = ((JsonSerializer)_restrictedAkka.Serializer).SerializationBinder = binder;
+        IsAkkaSerializerRegistered = Type.GetType(system.Settings.Config.GetString("akka.actor.serializers.json", ""))
+            == typeof(NewtonSoftJsonSerializer);
+        UnknownMembers = new UnknownMembers(system);
+
+        _legacyReader = CreateAkkaSerializer(system);
+        var (settings, serializer) = (_legacyReader.Settings, (JsonSerializer)_legacyReader.Serializer);
+        settings.ContractResolver = serializer.ContractResolver = new LegacyContracts(settings.ContractResolver!);
+        _legacyOutputs = new JsonSerializerSettings(settings) { SerializationBinder = new FormerNameBinder(settings.SerializationBinder) };
+        settings.SerializationBinder = serializer.SerializationBinder = new UserTypeNames(settings.SerializationBinder);
     }
+
+    /// <summary>False if the user has replaced Akka's JSON serializer, for example with a subclass that has the same id.</summary>
+    public bool IsAkkaSerializerRegistered { get; }
+
+    /// <summary>Reports the members that a deserialization skips.</summary>
+    public UnknownMembers UnknownMembers { get; }
 
     /// <summary>False if Akka's JSON serializer has <c>encode-type-names = false</c>.</summary>
     public bool EncodesTypeNames { get; }
@@ -86,13 +102,15 @@ internal sealed class UserJson
     /// Writes an object after <paramref name="reservedBytes"/> unused bytes and the byte <paramref name="formatByte"/>. For an unsupported
     /// value, throws an exception with its path in the object.
     /// </summary>
-    public byte[] Write(object value, PayloadUse use, byte formatByte, int reservedBytes = 0)
+    public byte[] Write(object value, PayloadUse use, byte formatByte, int reservedBytes = 0, bool omitUnset = false)
     {
         if (use == PayloadUse.State)
             return WriteGraph(value, use, formatByte, reservedBytes);
         try
         {
-            return Write(_trees, value, use, formatByte, reservedBytes);
+            return omitUnset
+                ? WriteWithoutUnset(value, use, formatByte, reservedBytes)
+                : Write(_trees, value, use, formatByte, reservedBytes);
         }
         catch (JsonSerializationException)
         {
@@ -104,18 +122,25 @@ internal sealed class UserJson
     /// <summary>Writes a request for members that read only Akka.NET's JSON format.</summary>
     public byte[] WriteLegacy(object request, bool limitDepth) => _legacyWriter.Write(request, limitDepth);
 
+    /// <summary>Writes a reply or a state exactly as Akka.NET's serializer does, except for former names.</summary>
+    public byte[] WriteLegacyOutput(object value, bool limitDepth) =>
+        Encoding.UTF8.GetBytes(LegacyJsonWriter.Serialize(value, _legacyOutputs, limitDepth));
+
     /// <summary>
-    /// Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is
-    /// used.
+    /// Reads Akka's own JSON with former names, and with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so
+    /// none is used.
     /// </summary>
-    public object? ReadLegacyRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
+    public object? ReadLegacy(byte[] json) =>
+        UnknownMembers.Read(json, (_legacyReader, json), static (from, _) => from._legacyReader.FromBinary(from.json, null));
 
     /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
     public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
         _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
 
     /// <summary>Deserializes an object, regardless of the purpose for which it was written.</summary>
-    public object? Read(ReadOnlySpan<byte> json)
+    public object? Read(ReadOnlySpan<byte> json) => UnknownMembers.Read(json, this, static (self, bytes) => self.Parse(bytes));
+
+    private object? Parse(ReadOnlySpan<byte> json)
     {
         using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
         reader.DateParseHandling = DateParseHandling.None;
@@ -153,6 +178,9 @@ internal sealed class UserJson
         var configured = system.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
         return configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
     }
+
+    private byte[] WriteWithoutUnset(object value, PayloadUse use, byte formatByte, int reservedBytes) => UnsetMembers.Write(
+        value, one => Write(_treesWithoutUnset, one, use, formatByte, reservedBytes), bytes => Read(bytes.AsSpan(reservedBytes + 1)));
 
     // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
     private byte[] WriteGraph(object value, PayloadUse use, byte formatByte, int reservedBytes) =>

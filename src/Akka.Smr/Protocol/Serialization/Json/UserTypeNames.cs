@@ -36,7 +36,7 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
 
     private static readonly Dictionary<Type, string> ShortNames = Short.ToDictionary(pair => pair.Value, pair => pair.Key);
 
-    private readonly ISerializationBinder _binder = binder ?? new DefaultSerializationBinder();
+    private readonly FormerNameBinder _binder = new(binder);
     private readonly ConcurrentDictionary<Type, string> _names = new();
 
     /// <summary>Returns the short name of a type if it has one, and otherwise its full name.</summary>

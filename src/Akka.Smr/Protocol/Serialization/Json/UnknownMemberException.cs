@@ -1,0 +1,6 @@
+using System.Runtime.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>Stored state has content for which its class has no member.</summary>
+internal sealed class UnknownMemberException(string message) : SerializationException(message);

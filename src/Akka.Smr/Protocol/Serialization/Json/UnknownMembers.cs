@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Akka.Actor;
+using Akka.Event;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// Reports stored members that their class no longer has, unless they are unset or declared as dropped. They are an error in state that
+/// ends with <see cref="StateMark"/>. Elsewhere they are a warning: state of version 1.0.0 must keep opening, and a message from a node
+/// that already runs newer code must not stop this one.
+/// </summary>
+internal sealed class UnknownMembers(ActorSystem system)
+{
+    /// <summary>Follows the JSON of stored state. It is white space, which earlier versions ignore and never write.</summary>
+    public const byte StateMark = (byte)'\n';
+
+    // Hostile messages can have any number of members.
+    private const int MaxReportedMembers = 1024;
+
+    // Json.NET passes no context to a contract's callbacks.
+    [ThreadStatic]
+    private static SkippedMembers? _findings;
+
+    private readonly ConcurrentDictionary<(Type Type, string Member), bool> _reported = new();
+
+    /// <summary>Makes a contract record the members that it skips. Call it after former names were applied.</summary>
+    /// <param name="contract">The contract.</param>
+    /// <param name="isFirstFormat">True for Akka.NET's JSON, which also stores members that it cannot set.</param>
+    public static void Detect(JsonObjectContract contract, bool isFirstFormat)
+    {
+        var type = Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;
+        var dropped = type.GetCustomAttributes<DroppedMemberAttribute>(inherit: true).Select(attribute => attribute.Name ?? "")
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in dropped)
+        {
+            if (contract.Properties.GetClosestMatchProperty(name) is { Ignored: false, Writable: true })
+            {
+                throw new NameDeclarationException(
+                    $"{type} has [DroppedMember(\"{name}\")], but it also stores a member under that name, which would receive the "
+                    + "dropped values. Rename that member, or remove the attribute.");
+            }
+        }
+
+        // A type with [JsonExtensionData] keeps its unknown members.
+        if (contract.ExtensionDataSetter is not null || contract.ExtensionDataGetter is not null)
+            return;
+
+        // As a token, the value is read without instantiating the types that it names.
+        contract.ExtensionDataValueType = typeof(JToken);
+        contract.ExtensionDataSetter = (_, name, value) =>
+        {
+            var isKnown = contract.Properties.GetClosestMatchProperty(name) is { } property
+                ? !property.Ignored || (isFirstFormat && !property.Writable)
+                : contract.CreatorParameters.GetClosestMatchProperty(name) is not null;
+            if (!isKnown && !name.StartsWith('$'))
+                (_findings ??= new SkippedMembers()).Add(contract, name, value as JToken, dropped.Contains(name));
+        };
+    }
+
+    /// <summary>Runs a deserialization of <paramref name="json"/>, and reports the members that it skipped.</summary>
+    public object? Read<TReader>(ReadOnlySpan<byte> json, TReader reader, Func<TReader, ReadOnlySpan<byte>, object?> read)
+    {
+        var outer = _findings;
+        _findings = null;
+        try
+        {
+            var value = read(reader, json);
+            if (_findings is { } findings)
+                Report(findings, json);
+            return value;
+        }
+        catch (JsonException wrapper) when (wrapper.GetBaseException() is NameDeclarationException conflict)
+        {
+            throw new NameDeclarationException(conflict.Message);
+        }
+        finally
+        {
+            _findings = outer;
+        }
+    }
+
+    private void Report(SkippedMembers findings, ReadOnlySpan<byte> json)
+    {
+        var losses = findings.Losses(json);
+        if (json is [.., StateMark])
+        {
+            if (losses.Count > 0)
+            {
+                var members = string.Join(", ", losses.Select(lost => $"\"{lost.Member}\" in {lost.Type}"));
+                throw new UnknownMemberException(
+                    $"The stored state has members that the code no longer has: {members}. {Remedy(losses[0].Member)}");
+            }
+
+            if (findings.OwnerOfSharedObject(json) is { } owner)
+            {
+                throw new UnknownMemberException(
+                    $"The member \"{owner.Member}\" of {owner.Type} cannot be dropped: it stores an object to which another member "
+                    + "refers. Restore the member, clear it with a command, take a snapshot, and then remove it.");
+            }
+        }
+
+        foreach (var lost in losses)
+        {
+            if (_reported.Count < MaxReportedMembers && _reported.TryAdd(lost, true))
+            {
+                Logging.GetLogger(system, typeof(UnknownMembers)).Warning(
+                    "Serialized data of {0} has the member \"{1}\", which the type does not have, so its value is ignored. {2}",
+                    lost.Type, lost.Member, Remedy(lost.Member));
+            }
+        }
+    }
+
+    private static string Remedy(string member) =>
+        $"If the member was renamed, put [FormerName(\"{member}\")] on it. If its values may be discarded, put "
+        + $"[DroppedMember(\"{member}\")] on the type. If newer code added it, deploy that code on this node.";
+}
