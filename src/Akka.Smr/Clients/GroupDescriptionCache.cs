@@ -11,7 +11,8 @@ namespace Akka.Smr.Clients;
 /// <param name="settings">The group's settings on this node.</param>
 /// <param name="routing">The replicas to ask.</param>
 /// <param name="backoff">The delays between refreshes until the handled types are known.</param>
-internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting routing, Backoff backoff)
+/// <param name="boundNameOf">See <see cref="TypeClassifier"/>.</param>
+internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting routing, Backoff backoff, Func<Type, string?> boundNameOf)
 {
     /// <summary>Distinguishes commands from queries; null until a replica has reported the handled types.</summary>
     public TypeClassifier? Classifier { get; private set; }
@@ -59,7 +60,7 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
 
         IsRefreshing = false;
         if (Classifier is null || !Classifier.Handled.SequenceEqual(description.Handled))
-            Classifier = new TypeClassifier(description.Handled);
+            Classifier = new TypeClassifier(description.Handled, boundNameOf);
         return true;
     }
 

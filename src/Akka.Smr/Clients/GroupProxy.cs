@@ -52,7 +52,7 @@ internal sealed partial class GroupProxy : UntypedActor
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
-        _description = new GroupDescriptionCache(settings, _routing, NewBackoff());
+        _description = new GroupDescriptionCache(settings, _routing, NewBackoff(), UserJson.Of(Context.System.Serialization).BoundNameOf);
         _shutdown = new ProxyShutdown(settings, Self);
         _pending = new PendingTable(settings.MaxPendingRequests, settings.MaxPendingBytes);
         _session = new ProxySession(settings.Sessions.WindowCommands);

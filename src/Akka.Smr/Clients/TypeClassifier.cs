@@ -17,7 +17,9 @@ internal enum MessageKind : byte
 /// Classifies messages as commands or queries by the state machine's declarations. The first declared type that the message's type equals,
 /// derives from or implements decides. Types are compared by name, because the state machine may run on another node than the proxy.
 /// </summary>
-internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
+/// <param name="handled">The state machine's declarations.</param>
+/// <param name="boundNameOf">Returns a second name of a type, under which a user's binder writes it.</param>
+internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled, Func<Type, string?>? boundNameOf = null)
 {
     private const int MaxRememberedTypes = 4096;
 
@@ -38,11 +40,11 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
     {
         if (type == typeof(FeedCommand))
             return MessageKind.Command;
-        var names = new HashSet<string>(StringComparer.Ordinal);
+        var names = new HashSet<string?>(StringComparer.Ordinal);
         for (var t = type; t is not null; t = t.BaseType)
-            names.Add(HandledType.NameOf(t));
+            names.UnionWith([HandledType.NameOf(t), boundNameOf?.Invoke(t)]);
         foreach (var t in type.GetInterfaces())
-            names.Add(HandledType.NameOf(t));
+            names.UnionWith([HandledType.NameOf(t), boundNameOf?.Invoke(t)]);
 
         foreach (var declared in Handled)
         {

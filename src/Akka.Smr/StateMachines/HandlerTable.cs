@@ -30,6 +30,20 @@ internal sealed class HandlerTable
     public IReadOnlyList<HandledType> Describe() =>
         [.. _declared.Where(handler => handler.Type != typeof(FeedCommand)).SelectMany(handler => handler.Describe())];
 
+    /// <summary>
+    /// Like <see cref="Describe()"/>, and lists a type again if a user's binder writes it under another name. Proxies that run the code
+    /// from before the type was moved know only that name.
+    /// </summary>
+    public IReadOnlyList<HandledType> Describe(Func<Type, string?> boundNameOf)
+    {
+        var bound = MessageTypes.ToLookup(HandledType.NameOf, boundNameOf);
+        return
+        [
+            .. Describe().SelectMany(handled => bound[handled.TypeName].OfType<string>().Prepend(handled.TypeName).Distinct()
+                .Select(name => handled with { TypeName = name })),
+        ];
+    }
+
     public void Add(Handler handler)
     {
         if (_declared.Exists(other => other.Type == handler.Type))

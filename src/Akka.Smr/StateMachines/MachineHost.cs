@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Scheduling;
@@ -22,6 +23,7 @@ internal sealed partial class MachineHost
     private readonly IActorRef _self;
     private readonly IActorRef _replica;
     private readonly ILoggingAdapter _log;
+    private readonly UserJson _json;
     private readonly EntryRunner _entries;
     private (int Version, bool AwaitsBackup) _reported;
     private MachineMode _mode = new MachineMode.Running();
@@ -33,6 +35,7 @@ internal sealed partial class MachineHost
         _self = actor.Self;
         _replica = actor.Parent;
         _log = log;
+        _json = UserJson.Of(actor.System.Serialization);
         _entries = new EntryRunner(versions, _settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
         versions.SetRunner(_entries);
         _trustsCheckpoints = start.TrustsCheckpoints;
@@ -51,7 +54,7 @@ internal sealed partial class MachineHost
         _reported = current;
         var machine = awaitsBackup ? null : _versions.CurrentOrNull;
         _replica.Tell(
-            new MachineStarted(machine?.Definition.Handlers.Describe() ?? [])
+            new MachineStarted(machine?.Definition.Handlers.Describe(_json.BoundNameOf) ?? [])
             {
                 Reader = machine?.NewReader(),
                 Version = _versions.ActiveVersion,

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 using Xunit;
@@ -163,6 +164,23 @@ public sealed class FormerNameTests : ChangedTypesTest
         });
     }
 
+    [Fact]
+    public void Old_and_new_nodes_recognize_a_type_that_a_binder_writes_under_its_old_name()
+    {
+        const string old = "Mapped.Original, Akka.Smr.Tests";
+        var binding = NewtonSoftJsonSerializerSetup.Create(settings => settings.SerializationBinder = new Binder());
+        using var system = ActorSystem.Create("bound", ActorSystemSetup.Create(binding));
+        var json = UserJson.Of(system.Serialization);
+        var handlers = new HandlerTable();
+        handlers.Add(new Handler<Original>(_ => null, isQuery: true));
+        handlers.Add(new Handler<Settable>(_ => null, isQuery: false));
+
+        Assert.Equal(
+            [new(HandledType.NameOf(typeof(Original)), true), new(old, true), new(HandledType.NameOf(typeof(Settable)), false)],
+            handlers.Describe(json.BoundNameOf));
+        Assert.Equal(MessageKind.Query, new TypeClassifier([new(old, true)], json.BoundNameOf).Classify(typeof(Original)));
+    }
+
     public sealed record Original(long Sum, string Note);
 
     [FormerName("Billing.Payment, Billing", "Sales.Payment")]
@@ -234,6 +252,9 @@ public sealed class FormerNameTests : ChangedTypesTest
 
     private sealed class Binder : DefaultSerializationBinder
     {
+        public override void BindToName(Type serializedType, out string? assemblyName, out string? typeName) => (assemblyName, typeName) =
+            (serializedType.Assembly.FullName, serializedType == typeof(Original) ? "Mapped.Original" : serializedType.FullName);
+
         public override Type BindToType(string? assemblyName, string typeName) => typeName == typeof(Rootless).FullName
             ? throw new SerializationException("The type is forbidden.")
             : base.BindToType(assemblyName, typeName.Replace("Mapped.", Here, StringComparison.Ordinal));

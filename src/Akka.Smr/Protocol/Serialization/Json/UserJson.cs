@@ -50,6 +50,7 @@ internal sealed class UserJson
     private readonly LegacyJsonWriter _legacyWriter;
     private readonly NewtonSoftJsonSerializer _legacyReader;
     private readonly JsonSerializerSettings _legacyOutputs;
+    private readonly UserTypeNames? _boundNames;
     private readonly IReadOnlyList<string>? _allowedNames;
     private readonly PolymorphicValueConverter _root;
     private readonly JsonSerializer _trees;
@@ -63,6 +64,7 @@ internal sealed class UserJson
         var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer))
             .ToArray();
         _legacyWriter = new LegacyJsonWriter(akka.Settings);
+        _boundNames = akka.Settings.SerializationBinder is { } binder ? new UserTypeNames(binder) : null;
         _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
         _treesWithoutUnset =
@@ -132,6 +134,20 @@ internal sealed class UserJson
     /// </summary>
     public object? ReadLegacy(byte[] json) =>
         UnknownMembers.Read(json, (_legacyReader, json), static (from, _) => from._legacyReader.FromBinary(from.json, null));
+
+    /// <summary>Returns the name under which the user's binder writes a type; null if there is no binder or it refuses the type.</summary>
+    public string? BoundNameOf(Type type)
+    {
+        try
+        {
+            return _boundNames?.FullNameOf(type);
+        }
+        catch (Exception refused) when (refused is not OutOfMemoryException)
+        {
+            // The type may be one that is never written, such as an interface or a type with a serializer of its own.
+            return null;
+        }
+    }
 
     /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
     public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
