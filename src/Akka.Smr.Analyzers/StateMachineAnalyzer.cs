@@ -8,6 +8,7 @@ namespace Akka.Smr.Analyzers;
 
 /// <summary>
 /// Reports code that makes the replicas of a state machine diverge, in its handlers and in everything that they call in the same project.
+/// Also reports data that is lost because it is not serialized, or is kept outside the state.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
@@ -26,8 +27,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(Report.Machine) is null)
                 return;
-            var findings = new ProjectDiagnostics(
-                start.Compilation, HasCultures(start.Compilation, start.Options.AnalyzerConfigOptionsProvider.GlobalOptions));
+            var options = start.Options.AnalyzerConfigOptionsProvider;
+            var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions), options);
             start.RegisterSemanticModelAction(file =>
             {
                 foreach (var diagnostic in findings.In(file.SemanticModel.SyntaxTree, file.CancellationToken))

@@ -26,6 +26,7 @@ internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
         return created.Type is { } type && (_collections.Contains(type) || type.AllInterfaces.Any(_collections.Contains));
     }
 
-    private static ITypeSymbol? StateOf(INamedTypeSymbol? type) =>
+    /// <summary>Returns the state type of an aggregate class, and null for any other type.</summary>
+    public static ITypeSymbol? StateOf(INamedTypeSymbol? type) =>
         type is null ? null : type.Is("Akka.Smr.Aggregates.Aggregate`1") ? type.TypeArguments[0] : StateOf(type.BaseType);
 }

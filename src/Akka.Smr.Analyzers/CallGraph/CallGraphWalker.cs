@@ -1,4 +1,5 @@
 using Akka.Smr.Analyzers.Detectors;
+using Akka.Smr.Analyzers.States;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -15,20 +16,24 @@ internal sealed class CallGraphWalker
     /// advised to use <c>Apply</c>.
     /// </summary>
     private static readonly HandlerKinds[] HandlersInOrder =
-        [HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot];
+    [
+        HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot, HandlerKinds.Decision,
+        HandlerKinds.AsyncDecision,
+    ];
 
     private readonly Code _code;
     private readonly Implementations _implementations;
     private readonly Dictionary<ISymbol, Function> _functions = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<HandlerKinds, HashSet<ISymbol>> _visited = [];
     private readonly List<Step> _handlers = [];
+    private readonly AggregateFields _fields = new();
     private readonly Report _report;
 
     private CallGraphWalker(Code code)
     {
         _code = code;
         _implementations = new Implementations(code);
-        _report = new Report(new AggregateStates(_implementations.Types));
+        _report = new Report(new AggregateStates(_implementations.Types), _fields);
     }
 
     /// <summary>Returns all diagnostics of a project, by file.</summary>
@@ -42,7 +47,17 @@ internal sealed class CallGraphWalker
         foreach (var kind in HandlersInOrder)
             walk.ReportFindings(walk.Visit(walk._handlers.Where(handler => handler.Kind == kind)));
         walk.ReportFindings(constructionSteps);
+        walk.CheckStates();
         return walk._report.ByFile();
+    }
+
+    private void CheckStates()
+    {
+        var mutations = new StateMutations(_code, _implementations);
+        foreach (var handler in _handlers)
+            mutations.Check(handler, _report);
+        _fields.Check(_report);
+        new StoredTypes(_code, _implementations, _report).Check(_functions.Values);
     }
 
     private void ReportFindings(List<Step> steps)
@@ -69,6 +84,7 @@ internal sealed class CallGraphWalker
                 _functions.Add(
                     step.Symbol, function = step.Lambda is { } lambda ? Function.Of(lambda, _code) : Function.Of(step.Symbol, _code));
             visited.Add(step);
+            _fields.Add(function, step.Kind);
             foreach (var call in function.Calls)
             {
                 if (Next(step, call) is { } next)
@@ -89,16 +105,20 @@ internal sealed class CallGraphWalker
             return null;
         var lambda = call.Site as IAnonymousFunctionOperation;
         if (step.Kind == HandlerKinds.Construction && call.Site is IAnonymousFunctionOperation or IMethodReferenceOperation
-            && Declaration.Enclosing(call.Site) is { } declaration)
+            && Declaration.Enclosing(call.Site, _code) is { } declaration)
         {
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
             _handlers.Add(
                 new Step(target, declaration.Kind,
                     new CallPath(null, declaration.Name))
-                { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
+                { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState, StateAccess = declaration.StateAccess });
             return null;
         }
+
+        // A decision may use any static value, and the work that it awaits on the thread pool may block.
+        if ((step.Kind & HandlerKinds.Decisions) != 0 && (target is not IMethodSymbol || DecisionDetector.RunsOnThreadPool(call.Site)))
+            return null;
 
         // A static field is initialized once per process, by whichever code first accesses it.
         var kind = target is IMethodSymbol ? step.Kind : HandlerKinds.Construction;

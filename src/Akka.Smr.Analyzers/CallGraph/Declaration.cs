@@ -1,3 +1,4 @@
+using Akka.Smr.Analyzers.Detectors;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -9,7 +10,11 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <param name="message">The message type, for a command or query handler.</param>
 internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? message)
 {
+    private const string DecisionType = "Akka.Smr.Aggregates.Decision`1";
+
     private static readonly Declaration AssumedCommandHandler = new(HandlerKinds.Command, "a handler", null);
+    private static readonly Declaration AssumedDecision = new(HandlerKinds.Decision, "a handler", null);
+    private static readonly Declaration AssumedAsyncDecision = new(HandlerKinds.AsyncDecision, "a handler", null);
 
     public HandlerKinds Kind => kind;
 
@@ -20,12 +25,17 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
     /// <inheritdoc cref="Step.ReturnsState" />
     public bool ReturnsState { get; private init; }
 
+    /// <inheritdoc cref="Step.StateAccess" />
+    public StateAccess StateAccess { get; private init; }
+
     /// <summary>
     /// Returns the declaration that encloses a lambda or method group, or null. A delegate that is stored in a local or a field, returned,
     /// or passed to the base class may be declared as a handler later, so it is treated as a command handler.
     /// </summary>
-    public static Declaration? Enclosing(IOperation function)
+    public static Declaration? Enclosing(IOperation function, Code code)
     {
+        var signature = (function as IAnonymousFunctionOperation)?.Symbol ?? (function as IMethodReferenceOperation)?.Method;
+        var decision = code.HasDeterministicCommands(function.Syntax.SyntaxTree) ? HandlerKinds.Command : HandlerKinds.Decision;
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
             // The factory of the previous version is construction code, which declares its own handlers.
@@ -33,31 +43,58 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
                 return null;
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
                 && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
-                return Of(method);
+                return Of(method, signature, decision);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
-                return AssumedCommandHandler;
+                return Assumed(signature, decision);
             if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation
                 or IReturnOperation)
-                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at ? AssumedCommandHandler : null;
+                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at
+                    ? Assumed(signature, decision)
+                    : null;
         }
 
         return null;
     }
 
-    private static Declaration Of(IMethodSymbol method)
+    /// <summary>Only an aggregate's command handler returns a decision.</summary>
+    private static Declaration Assumed(IMethodSymbol? signature, HandlerKinds decision) => signature?.ReturnType switch
     {
+        var result when result.Is(DecisionType) && decision == HandlerKinds.Decision => AssumedDecision,
+        INamedTypeSymbol { Name: "Task", TypeArguments.Length: 1 } task when task.TypeArguments[0].Is(DecisionType) => AssumedAsyncDecision,
+        _ => AssumedCommandHandler,
+    };
+
+    /// <param name="method">The method that declares the handler.</param>
+    /// <param name="signature">The handler.</param>
+    /// <param name="decision">The kind of an aggregate's synchronous command handlers.</param>
+    private static Declaration Of(IMethodSymbol method, IMethodSymbol? signature, HandlerKinds decision)
+    {
+        var isAggregate = method.ContainingType.Name is "Aggregate" or "AggregateBase";
         var kind = method.Name switch
         {
             "Query" => HandlerKinds.Query,
             "Snapshot" => HandlerKinds.Snapshot,
             "Digest" => HandlerKinds.Digest,
             "Upgrade" when method.ContainingType.Name == "Aggregate" => HandlerKinds.Upgrade,
+            "Command" or "Tag" when isAggregate => decision,
+            "CommandAsync" when isAggregate => HandlerKinds.AsyncDecision,
             _ => HandlerKinds.Command,
         };
-        var message = kind is HandlerKinds.Command or HandlerKinds.Query ? method.TypeArguments.FirstOrDefault() : null;
+        var hasMessage = (kind & (HandlerKinds.Command | HandlerKinds.Query | HandlerKinds.Decisions)) != 0;
+        var message = hasMessage ? method.TypeArguments.FirstOrDefault() : null;
+        var takesState = method.ContainingType.TypeArguments.FirstOrDefault() is { } state
+            && SymbolEqualityComparer.Default.Equals(signature?.Parameters.FirstOrDefault()?.Type, state);
         return new Declaration(kind, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
         {
             ReturnsState = method is { Name: "Event", ContainingType.Name: "Aggregate" },
+            StateAccess = method.Name switch
+            {
+                _ when !takesState => StateAccess.None,
+                "Event" => StateAccess.Applies,
+                "Command" when !isAggregate => StateAccess.Replaces,
+                "Command" or "CommandAsync" or "Query" => StateAccess.Reads,
+                _ => StateAccess.None,
+            },
         };
     }
 }

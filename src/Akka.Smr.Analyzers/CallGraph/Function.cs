@@ -13,11 +13,13 @@ internal sealed class Function
         Symbol = symbol;
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var calls = ImmutableArray.CreateBuilder<Call>();
+        var operations = ImmutableArray.CreateBuilder<IOperation>();
         var pending = new Stack<IOperation>(bodies);
         while (pending.Count > 0)
         {
             code.Cancellation.ThrowIfCancellationRequested();
             var operation = pending.Pop();
+            operations.Add(operation);
             DetectorSet.Detect(operation, code, findings);
             calls.AddRange(Call.In(operation));
 
@@ -33,6 +35,7 @@ internal sealed class Function
 
         Findings = findings.ToImmutable();
         Calls = calls.ToImmutable();
+        Operations = operations.ToImmutable();
     }
 
     public ISymbol Symbol { get; }
@@ -40,6 +43,9 @@ internal sealed class Function
     public ImmutableArray<Finding> Findings { get; }
 
     public ImmutableArray<Call> Calls { get; }
+
+    /// <summary>The function's own operations, without those of nested functions.</summary>
+    public ImmutableArray<IOperation> Operations { get; }
 
     /// <summary>Analyzes a named function.</summary>
     public static Function Of(ISymbol symbol, Code code) =>

@@ -24,6 +24,17 @@ internal enum HandlerKinds
     /// <summary>Converts an aggregate's state to a new version when a replica first needs it.</summary>
     Upgrade = 32,
 
+    /// <summary>An aggregate's command handler or tag function. It runs only on the leader, and the log records its result.</summary>
+    Decision = 64,
+
+    /// <summary>Like <see cref="Decision"/>, and it may await.</summary>
+    AsyncDecision = 128,
+
+    Decisions = Decision | AsyncDecision,
+
+    /// <summary>The handlers that must be deterministic.</summary>
     Handlers = Command | Query | Snapshot | Digest | Upgrade,
+
+    /// <summary>All code that must be deterministic.</summary>
     All = Handlers | Construction,
 }

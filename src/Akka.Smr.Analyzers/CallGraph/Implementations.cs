@@ -34,6 +34,9 @@ internal sealed class Implementations(Code code)
         return found;
     }
 
+    /// <summary>Returns the project's types that derive from or implement a type of the project.</summary>
+    public IEnumerable<INamedTypeSymbol> DerivedFrom(INamedTypeSymbol type) => DerivedTypes[type.OriginalDefinition];
+
     private static IEnumerable<ISymbol> AncestorsOf(INamedTypeSymbol type)
     {
         var ancestors = type.AllInterfaces.ToList();

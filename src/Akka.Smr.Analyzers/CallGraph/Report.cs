@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Smr.Analyzers.Detectors;
 using Akka.Smr.Analyzers.Rules;
+using Akka.Smr.Analyzers.States;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
@@ -10,15 +11,16 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <summary>
 /// Selects the findings that are relevant in their context and turns them into diagnostics, at most one per rule and location.
 /// </summary>
-internal sealed class Report(AggregateStates states)
+internal sealed class Report(AggregateStates states, AggregateFields fields)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
-    private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
+    public const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
     private const string NoComparerAdvice =
         "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MaxNameLength = 40;
 
     private readonly HashSet<(SyntaxNode, Rule)> _reported = [];
+    private readonly HashSet<(Location, DiagnosticDescriptor)> _reportedAt = [];
     private readonly List<Diagnostic> _diagnostics = [];
 
     /// <summary>Returns true if replicas run this type: it is a state machine, or an aggregate, which a state machine hosts.</summary>
@@ -37,13 +39,27 @@ internal sealed class Report(AggregateStates states)
             ? fix.ToProperties()
             : ImmutableDictionary<string, string?>.Empty;
         _diagnostics.Add(
-            Diagnostic.Create(finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path));
+            Diagnostic.Create(
+                finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path,
+                finding.Rule.ReasonFor(step.Kind)));
     }
 
-    private static bool IsRelevant(Finding finding, Step step)
+    /// <summary>Adds a diagnostic whose first argument is the reported code.</summary>
+    public void Add(DiagnosticDescriptor rule, IOperation operation, params object[] arguments) =>
+        Add(rule, LocationOf(operation), [NameOf(operation), .. arguments]);
+
+    public void Add(DiagnosticDescriptor rule, Location location, params object[] arguments)
+    {
+        if (_reportedAt.Add((location, rule)))
+            _diagnostics.Add(Diagnostic.Create(rule, location, arguments));
+    }
+
+    private bool IsRelevant(Finding finding, Step step)
     {
         if (!finding.Rule.AppliesTo(step.Kind) || (finding.OnlyIn & step.Kind) == 0 || (finding.AppliesToReplyOnly && !step.IsHandler)
             || (finding.AppliesToDigestOnly && step.ReturnsState))
+            return false;
+        if (step.Kind == HandlerKinds.Construction && fields.IsOnlyForDecisions(finding.Value))
             return false;
         if (finding.SkipsFlowCheck)
             return true;
@@ -76,7 +92,7 @@ internal sealed class Report(AggregateStates states)
     /// For a call, returns the location of the method name, including the type name for a static call. Otherwise returns the whole
     /// expression.
     /// </summary>
-    private static Location LocationOf(IOperation operation) => operation.Syntax switch
+    public static Location LocationOf(IOperation operation) => operation.Syntax switch
     {
         AwaitExpressionSyntax wait => wait.AwaitKeyword.GetLocation(),
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member }

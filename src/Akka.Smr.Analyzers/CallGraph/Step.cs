@@ -23,4 +23,7 @@ internal sealed class Step(ISymbol symbol, HandlerKinds kind, CallPath path)
 
     /// <summary>True if the function returns the next state of an aggregate, which may contain any collection.</summary>
     public bool ReturnsState { get; init; }
+
+    /// <summary>The purpose of the state that a declared handler receives.</summary>
+    public StateAccess StateAccess { get; init; }
 }

@@ -50,7 +50,7 @@ internal static class ApiDetector
 
     private static bool HasBody(IMethodSymbol method) => method.IsInSource() && !method.IsAbstract && !method.IsExtern;
 
-    private static bool IsTask(ITypeSymbol? type) => type is not null && (
+    public static bool IsTask(ITypeSymbol? type) => type is not null && (
         type.IsOrDerivesFrom("System.Threading.Tasks.Task") || type.Is("System.Threading.Tasks.ValueTask")
             || type.Is("System.Threading.Tasks.ValueTask`1")
         || type.Is("System.Collections.Generic.IAsyncEnumerable`1"));

@@ -13,6 +13,8 @@ internal static class DetectorSet
         if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation)
             ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
             findings.Add(finding);
+        if (DecisionDetector.Of(operation) is { } decision)
+            findings.Add(decision);
         if (CommandContextDetector.Of(operation) is { } commandContext)
             findings.Add(commandContext);
         if (OrderDetector.Of(operation, code) is { } order)

@@ -22,7 +22,7 @@ internal sealed class Finding(Rule rule, IOperation value, Fix? fix = null)
     /// <summary>True if the finding applies only when the returned value enters the digest unchanged.</summary>
     public bool AppliesToDigestOnly { get; init; }
 
-    /// <summary>Restricts the finding to a subset of the handler kinds to which its rule applies.</summary>
+    /// <summary>The handler kinds in which the finding counts, as far as its rule applies to them.</summary>
     public HandlerKinds OnlyIn { get; init; } = HandlerKinds.All;
 
     /// <summary>

@@ -36,7 +36,8 @@ internal static class SerializedMembers
         _ => type.GetMembers().Select(TypeOf).OfType<ITypeSymbol>().Concat(type.BaseType is { } inherited ? PartsOf(inherited) : []),
     };
 
-    private static ITypeSymbol? TypeOf(ISymbol member) => member switch
+    /// <summary>Returns the type of a member that is serialized, and otherwise null.</summary>
+    public static ITypeSymbol? TypeOf(ISymbol member) => member switch
     {
         { IsStatic: true } or { DeclaredAccessibility: not Accessibility.Public } => null,
         _ when member.GetAttributes().Any(attribute => attribute.AttributeClass.Is("Newtonsoft.Json.JsonIgnoreAttribute")) => null,

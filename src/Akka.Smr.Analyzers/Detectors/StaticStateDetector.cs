@@ -33,6 +33,9 @@ internal static class StaticStateDetector
         _ => null,
     };
 
+    /// <summary>Returns true if the method changes the collection on which it is called.</summary>
+    public static bool Mutates(IMethodSymbol method) => MutatingMethods.Contains(method.Name) && IsMutable(method.ContainingType);
+
     private static bool HasBackingField(IPropertySymbol property) =>
         property.ContainingType.GetMembers().Any(
             member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));

@@ -102,7 +102,8 @@ internal static class ValueFlow
         return sinks;
     }
 
-    private static IOperation EnclosingMethod(IOperation operation)
+    /// <summary>Returns the outermost operation that contains this one.</summary>
+    public static IOperation EnclosingMethod(IOperation operation)
     {
         while (operation.Parent is { } parent)
             operation = parent;

@@ -11,6 +11,7 @@ namespace Akka.Smr.Analyzers.Rules;
 internal static class Catalogue
 {
     private const string Category = "Akka.Smr";
+    private const string ActorsAdvice = "use Effects.Tell, or Effects.Run if the message must arrive";
 
     private static readonly DiagnosticDescriptor ClockDescriptor = new(
         "SMR0001", "A state machine reads a clock", "'{0}' returns a different time on each replica: {1}{2}", Category,
@@ -26,12 +27,11 @@ internal static class Catalogue
 
     private static readonly DiagnosticDescriptor ConcurrencyDescriptor = new(
         "SMR0004", "A state machine uses tasks, threads or timers",
-        "'{0}' blocks or runs asynchronously, and completes at a different time on each replica: {1}{2}", Category,
-        DiagnosticSeverity.Warning, true);
+        "'{0}' {3}: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor ActorsDescriptor = new(
         "SMR0005", "A state machine sends messages to other actors",
-        "'{0}' runs on every replica, and again when the log is replayed: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+        "'{0}' {3}: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor ExternalIoDescriptor = new(
         "SMR0006", "A state machine uses files, the network or a database",
@@ -78,10 +78,20 @@ internal static class Catalogue
     public static readonly Rule NewGuid = new(NewGuidDescriptor, "use Apply.NewGuid() in a command", HandlerKinds.All);
 
     public static readonly Rule Concurrency = new(
-        ConcurrencyDescriptor, "use synchronous code, Timers for later work, or Effects.Run for external work", HandlerKinds.Handlers);
+        ConcurrencyDescriptor, "use synchronous code, Timers for later work, or Effects.Run for external work",
+        HandlerKinds.Handlers | HandlerKinds.Decisions)
+    {
+        Reason = "blocks or runs asynchronously, and completes at a different time on each replica",
+        InDecisions = (
+            "blocks all aggregates of the shard, or starts work that outlives the handler",
+            "await it in a CommandAsync handler, or use Timers for later work and Effects.Run for external work"),
+    };
 
-    public static readonly Rule Actors = new(
-        ActorsDescriptor, "use Effects.Tell, or Effects.Run if the message must arrive", HandlerKinds.Handlers);
+    public static readonly Rule Actors = new(ActorsDescriptor, ActorsAdvice, HandlerKinds.Handlers | HandlerKinds.Decisions)
+    {
+        Reason = "runs on every replica, and again when the log is replayed",
+        InDecisions = ("may run more than once for a command, and for a command that is never committed", ActorsAdvice),
+    };
 
     public static readonly Rule ExternalIo = new(
         ExternalIoDescriptor, "use Effects.Run, or pass the data in the command", HandlerKinds.Handlers);
@@ -89,7 +99,7 @@ internal static class Catalogue
     public static readonly Rule Environment = new(EnvironmentDescriptor, "pass the value in the command", HandlerKinds.All);
 
     public static readonly Rule StaticState = new(
-        StaticStateDescriptor, "keep it in the state, or make it a constant", HandlerKinds.Handlers);
+        StaticStateDescriptor, "keep it in the state, or make it a constant", HandlerKinds.Handlers | HandlerKinds.Decisions);
 
     public static readonly Rule HashCode = new(
         HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", HandlerKinds.All);
@@ -113,6 +123,6 @@ internal static class Catalogue
         ClockDescriptor, RandomNumbersDescriptor, NewGuidDescriptor, ConcurrencyDescriptor, ActorsDescriptor, ExternalIoDescriptor,
         EnvironmentDescriptor,
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
-        CommandContextDescriptor,
+        CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
     ];
 }

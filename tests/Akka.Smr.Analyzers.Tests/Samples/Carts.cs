@@ -1,3 +1,4 @@
+// editorconfig: akka_smr.deterministic_commands = true
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates;
 using Newtonsoft.Json;

@@ -1,0 +1,31 @@
+using Microsoft.CodeAnalysis;
+
+namespace Akka.Smr.Analyzers.Rules;
+
+/// <summary>The rules about where data is kept and how it is changed. Code that loses data is a warning.</summary>
+internal static class StateRules
+{
+    private const string Category = "Akka.Smr";
+
+    /// <summary>Its arguments are the member, the stored type that contains it, and the advice.</summary>
+    public static readonly DiagnosticDescriptor LostContent = new(
+        "SMR0015", "A state, snapshot or event loses content when it is serialized",
+        "'{0}' loses its content when '{1}' is serialized and read back: {2}", Category, DiagnosticSeverity.Warning, true);
+
+    /// <summary>Its arguments are the code, and the consequence with the advice.</summary>
+    public static readonly DiagnosticDescriptor Mutation = new(
+        "SMR0016", "A handler mutates a state that it must not change", "'{0}' mutates the state, {1}", Category,
+        DiagnosticSeverity.Warning, true);
+
+    /// <summary>Its argument is the code.</summary>
+    public static readonly DiagnosticDescriptor CopiedState = new(
+        "SMR0017", "An aggregate's event handler mutates the state",
+        "'{0}' mutates the state, which is correct but costs a copy of the state for each command: use records and immutable collections",
+        Category, DiagnosticSeverity.Info, true);
+
+    /// <summary>Its argument is the field.</summary>
+    public static readonly DiagnosticDescriptor AggregateField = new(
+        "SMR0018", "An aggregate keeps data in a field",
+        "'{0}' is shared by all aggregates of a shard, and is neither replicated nor persisted: keep the data in the state, or mark a "
+        + "cache with [Transient]", Category, DiagnosticSeverity.Warning, true);
+}
