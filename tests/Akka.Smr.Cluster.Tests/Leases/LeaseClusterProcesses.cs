@@ -1,5 +1,6 @@
 using Akka.Smr.Cluster.Tests.Deployments;
 using Akka.Smr.Cluster.Tests.Processes;
+using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Leases;
@@ -52,6 +53,21 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
 
         foreach (var i in one.Concat(other))
             await AwaitOutput(_nodes[i], line => line.StartsWith("cut off from", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// Pauses a node while it has no lock on the singletons' storage. A process that is paused during a write would keep the lock, and no
+    /// other node could ever write.
+    /// </summary>
+    public async Task PauseBetweenWrites(StoreProcess node)
+    {
+        await using var storage = new SqliteConnection($"Data Source={Path.Combine(_folder.FullName, "storage.db")};Pooling=False");
+        await storage.OpenAsync();
+        await using var exclusive = storage.CreateCommand();
+        exclusive.CommandText = "BEGIN EXCLUSIVE";
+        exclusive.CommandTimeout = (int)Polling.DefaultTimeout.TotalSeconds;
+        await exclusive.ExecuteNonQueryAsync();
+        await node.Pause();
     }
 
     /// <summary>Waits until a node prints a matching line, and returns the line.</summary>

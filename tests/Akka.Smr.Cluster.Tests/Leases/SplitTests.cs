@@ -38,7 +38,7 @@ public sealed class SplitTests
         var holder = await nodes.AwaitUp();
         var others = Enumerable.Range(0, 3).Select(i => nodes[i]).Where(node => node != holder).ToList();
 
-        await holder.Pause();
+        await nodes.PauseBetweenWrites(holder);
         await Polling.Until(
             "another node's singleton has written",
             () => Task.FromResult(others.SelectMany(node => node.Output).ToList()),
