@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates;
@@ -15,11 +16,14 @@ namespace Akka.Smr.Aggregates;
 /// which its move has started; the move is complete when no group has a joining or leaving node. A plan that is too large for one reply is
 /// read afterwards in pages, each with its own timeout, and may include later changes.
 /// </remarks>
-public sealed class RegionClient
+public sealed partial class RegionClient
 {
+    private readonly Smr _smr;
+    private readonly string _region;
     private readonly SmrClient _coordinator;
 
-    internal RegionClient(SmrClient coordinator) => _coordinator = coordinator;
+    internal RegionClient(Smr smr, string region) =>
+        (_smr, _region, _coordinator) = (smr, region, smr.Client(RegionGroups.NameOf(region, 0)));
 
     /// <summary>Returns the current placement plan.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>

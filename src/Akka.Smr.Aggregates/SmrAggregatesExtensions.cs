@@ -82,6 +82,6 @@ public static class SmrAggregatesExtensions
     public static RegionClient Region(this Smr smr, string region)
     {
         ArgumentNullException.ThrowIfNull(smr);
-        return new RegionClient(smr.Client(RegionGroups.NameOf(region, 0)));
+        return new RegionClient(smr, region);
     }
 }

@@ -24,13 +24,19 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 /// <remarks>
 /// <para>
-/// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. Handlers must be
-/// deterministic: no clocks, random numbers, I/O or <c>Dictionary</c> iteration order. Use <see cref="AggregateBase.Apply"/>,
-/// <see cref="AggregateBase.Timers"/> and <see cref="AggregateBase.Effects"/> instead.
+/// The shard's leader runs a command handler, and replicates its decision: events, timers, effects and reply. A command handler may
+/// therefore use clocks, random numbers and injected services, and may change with any deployment. It may run more than once for a command,
+/// or without its decision being committed, so changes to other systems belong in <see cref="AggregateBase.Effects"/>. In a region that has
+/// not switched to decisions, command handlers must be deterministic too; see <see cref="RegionClient.ReplicateDecisions"/>.
 /// </para>
 /// <para>
-/// A command that is refused, or whose handler throws, changes nothing and costs no more than a reply. The caller receives the reason. This
-/// requires that states and events are never mutated: build them from records and immutable collections.
+/// Event handlers run on every replica and again after a restart. They must be deterministic: no clocks, random numbers, I/O or
+/// <c>Dictionary</c> iteration order. Only they may change the state.
+/// </para>
+/// <para>
+/// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. A command that is
+/// refused, or whose handler throws, changes nothing. Mutable state is copied for every handler, so prefer records and immutable
+/// collections.
 /// </para>
 /// </remarks>
 /// <typeparam name="TState">The state of one aggregate. It must be serializable.</typeparam>
@@ -74,7 +80,32 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Declares how an event of this type changes the state. The handler is called once per event and must not refuse it.
+    /// Declares a command handler that may await before it decides, for example another actor or a database. Later commands of the same
+    /// aggregate wait for it. Other aggregates and all queries continue.
+    /// </summary>
+    /// <remarks>
+    /// The handler gets committed state. After <c>command-async-timeout</c> its token is cancelled and the command fails. The token is also
+    /// cancelled when the leader changes, and the next leader runs the handler again. Handlers of different aggregates run concurrently, so
+    /// the services that they share must be thread-safe.
+    /// </remarks>
+    protected void CommandAsync<T>(Func<TState, T, CancellationToken, Task<Decision<TState>>> decide)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(decide);
+        Definition.Declare(new AsyncHandler(
+            typeof(T), async (state, command, token) => decide((TState)state!, (T)command, token) is { } task ? await task.ConfigureAwait(false) : null));
+    }
+
+    /// <inheritdoc cref="CommandAsync{T}(Func{TState, T, CancellationToken, Task{Decision{TState}}})" />
+    protected void CommandAsync<T>(Func<TState, T, Task<Decision<TState>>> decide)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(decide);
+        CommandAsync<T>((state, command, _) => decide(state, command));
+    }
+
+    /// <summary>
+    /// Declares how an event of this type changes the state. The handler must be deterministic, and must not refuse the event.
     /// </summary>
     protected void Event<T>(Func<TState, T, TState> apply)
         where T : notnull

@@ -36,7 +36,7 @@ public abstract partial class AggregateBase : ActorBase
     protected AggregateEffects Effects { get; }
 
     /// <summary>
-    /// Writes to the actor system's log. Every replica writes each line, and writes it again when the Raft log is replayed.
+    /// Writes to the actor system's log. In an event handler, every replica writes each line, and writes it again after a restart.
     /// </summary>
     protected ILoggingAdapter Log { get; }
 

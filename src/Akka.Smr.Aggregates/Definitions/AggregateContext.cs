@@ -1,102 +1,90 @@
-using System.Collections.Immutable;
-using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>
-/// The context of the aggregate whose command or query is being handled. Its timers and effects go into the shard's scheduled work, which
-/// is rolled back if the command fails. This class tracks which of them belong to the aggregate.
-/// </summary>
+/// <summary>Gives an aggregate's handlers the <see cref="AggregateTurn"/> in which they run, and checks their timers and effects.</summary>
 internal sealed class AggregateContext(AggregateDefinition definition)
 {
-    private static readonly ImmutableSortedSet<string> None = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    // The turn of an asynchronous handler, which follows its continuations to other threads.
+    private readonly AsyncLocal<AggregateTurn?> _flowing = new();
 
-    private StateMachineApi? _shard;
-    private ApplyContext? _apply;
-    private ReplicatedEffects? _effects;
-    private string? _id;
+    // The turn of the synchronous handler that the shard is running.
+    private AggregateTurn? _current;
 
-    // The timers and effects of imported events have already run in the source system, so they are not started again.
-    private bool _isImporting;
+    public string Id => TurnFor("An aggregate's Id is available").Id;
 
-    public string Id =>
-        _id ?? throw new InvalidOperationException("An aggregate's Id is available only while a command or a query is handled.");
+    public ApplyContext Apply => TurnFor("Apply can be used").Apply;
 
-    public ApplyContext Apply =>
-        _apply ?? throw new InvalidOperationException("Apply can be used only in the handlers of a started aggregate.");
+    private AggregateTurn Turn => TurnFor("Timers and Effects can be used");
 
-    public ReplicatedEffects Effects =>
-        _effects ?? throw new InvalidOperationException("Effects can be used only in the handlers of a started aggregate.");
+    /// <summary>Makes a turn the current one, until <see cref="Exit"/>.</summary>
+    public void Enter(AggregateTurn turn)
+    {
+        // A dispatcher may carry the execution context of an asynchronous handler into the shard's actor.
+        if (_flowing.Value is not null)
+            _flowing.Value = null;
+        _current = turn;
+    }
 
-    /// <summary>The aggregate's pending timers and effects. Handlers change it.</summary>
-    public AggregateMetadata Metadata { get; private set; }
+    public void Exit() => _current = null;
 
-    /// <summary>Attaches the context to the shard that hosts the aggregates.</summary>
-    public void Attach(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) =>
-        (_shard, _apply, _effects) = (shard, apply, effects);
-
-    /// <summary>Makes an aggregate the current one.</summary>
-    public void Enter(string id, AggregateMetadata metadata, bool isImporting) =>
-        (_id, Metadata, _isImporting) = (id, metadata, isImporting);
-
-    public void Exit() => _id = null;
+    /// <summary>Runs an asynchronous handler in a turn of its own. The turn does not flow back to the caller.</summary>
+    public async Task<IDecision?> Run(AggregateTurn turn, Func<Task<IDecision?>> handler)
+    {
+        _flowing.Value = turn;
+        try
+        {
+            return await handler().ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.HasEnded = true;
+        }
+    }
 
     public void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(message);
-        if (definition.Handlers.Find(message.GetType()) is not { IsQuery: false })
+        if (!definition.IsCommand(message.GetType()))
             throw new InvalidOperationException(
                 $"Cannot start the timer: its message has no command handler. "
                 + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");
-        if (_isImporting)
-            return;
-        var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
-        Shard.StartTimer(TimerName(Id, key), timer, delay, interval);
-        Metadata = Metadata with { Timers = (Metadata.Timers ?? None).Add(key) };
+        Turn.StartTimer(key, message, delay, interval);
     }
 
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return !_isImporting && Shard.IsTimerActive(TimerName(Id, key));
+        return Turn.IsTimerActive(key);
     }
 
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (_isImporting)
-            return;
-        Shard.CancelTimer(TimerName(Id, key));
-        Metadata = Metadata.Without(key);
+        Turn.CancelTimer(key);
     }
 
-    public void CancelAllTimers()
-    {
-        if (_isImporting)
-            return;
-        foreach (var key in Metadata.Timers ?? None)
-            Shard.CancelTimer(TimerName(Id, key));
-        Metadata = Metadata with { Timers = null };
-    }
+    public void CancelAllTimers() => Turn.CancelAllTimers();
 
     public void StartEffect(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (definition.Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
+        if (!definition.IsCommand(typeof(EffectGivenUp)))
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        if (_isImporting)
-            return;
-        Shard.StartEffect(new AggregateEffect(Id, message, Metadata.CreatedAtIndex));
-        Metadata = Metadata with { PendingEffects = Metadata.PendingEffects + 1 };
+        Turn.StartEffect(message);
     }
 
-    private StateMachineApi Shard =>
-        _shard ?? throw new InvalidOperationException("Timers and Effects can be used only in the handlers of a started aggregate.");
+    public void Tell(PendingTell tell)
+    {
+        ArgumentNullException.ThrowIfNull(tell.Message, "message");
+        Turn.Tell(tell);
+    }
 
-    // The length prefix separates the id from the key, whatever characters they contain.
-    private static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";
+    private AggregateTurn TurnFor(string use) => (_flowing.Value ?? _current) is { HasEnded: false } turn
+        ? turn
+        : throw new InvalidOperationException($"{use} only while a command or a query is handled.");
 }

@@ -68,6 +68,24 @@ internal sealed class AggregateDefinition(Type state, object? initial)
 
     public void Close() => _isClosed = true;
 
+    public static string NullDecision(object command) =>
+        $"The handler of {command.GetType().Name} returned null. Return Persist, Reply or Refuse.";
+
+    /// <summary>Returns true if a type has a command handler. Thread-safe.</summary>
+    public bool IsCommand(Type type) => Handlers.Search(type) is { IsQuery: false };
+
+    /// <summary>Returns true if a type has an event handler. Thread-safe.</summary>
+    public bool IsEvent(Type type)
+    {
+        foreach (var handling in _events)
+        {
+            if (handling.Type.IsAssignableFrom(type))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
     public EventHandling HandlingOf(object @event)
     {

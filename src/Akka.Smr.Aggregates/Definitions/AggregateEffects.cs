@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates;
 
@@ -33,10 +34,18 @@ public sealed class AggregateEffects
     /// </summary>
     /// <param name="target">The actor.</param>
     /// <param name="message">The message. It must not be mutated afterwards.</param>
-    public void Tell(IActorRef target, object message) => _context.Effects.Tell(target, message);
+    public void Tell(IActorRef target, object message)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        _context.Tell(new PendingTell(target, null, message));
+    }
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
     /// <param name="path">The actor's path, either local to the leader, such as <c>/user/mailer</c>, or with an address.</param>
     /// <param name="message">The message. It must not be mutated afterwards.</param>
-    public void Tell(string path, object message) => _context.Effects.Tell(path, message);
+    public void Tell(string path, object message)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        _context.Tell(new PendingTell(null, path, message));
+    }
 }

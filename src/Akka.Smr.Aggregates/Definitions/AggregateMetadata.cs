@@ -10,6 +10,8 @@ namespace Akka.Smr.Aggregates.Definitions;
 /// <param name="Timers">The names of its timers; null for none.</param>
 internal readonly record struct AggregateMetadata(long CreatedAtIndex, int PendingEffects, ImmutableSortedSet<string>? Timers)
 {
+    private static readonly ImmutableSortedSet<string> NoTimers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
     /// <summary>The sequence number of the last imported event; zero if the aggregate was not imported.</summary>
     public long LastImported { get; init; }
 
@@ -17,6 +19,9 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     public bool IsImporting { get; init; }
 
     public bool IsEmpty => PendingEffects == 0 && Timers is null;
+
+    /// <summary>Returns a copy with the given timer.</summary>
+    public AggregateMetadata With(string timer) => this with { Timers = (Timers ?? NoTimers).Add(timer) };
 
     /// <summary>Returns a copy without the given timer.</summary>
     public AggregateMetadata Without(string timer) => this with { Timers = Timers?.Remove(timer) is { Count: > 0 } left ? left : null };

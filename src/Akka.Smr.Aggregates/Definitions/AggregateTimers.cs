@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates;
 /// <remarks>
 /// Timers use <see cref="ApplyContext.ClusterTime"/>. They never fire early, and are late by a few milliseconds plus the time that the
 /// group had no leader. If the command that starts or cancels a timer is refused or throws, the timer is unchanged. The reply to a timer's
-/// command is discarded; if the command fails, each replica logs a warning. Ending an aggregate cancels its timers.
+/// command is discarded; if the command fails, a warning is logged. Ending an aggregate cancels its timers.
 /// </remarks>
 public sealed class AggregateTimers
 {

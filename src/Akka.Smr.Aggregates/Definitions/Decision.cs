@@ -10,6 +10,7 @@ namespace Akka.Smr.Aggregates;
 public sealed record Decision<TState> : IDecision
 {
     private Func<TState, object?>? _reply;
+    private object? _constant;
 
     internal Decision()
     {
@@ -27,6 +28,8 @@ public sealed record Decision<TState> : IDecision
 
     bool IDecision.IsEnd => IsEnd;
 
+    bool IDecision.ReadsState => _reply is not null;
+
     /// <summary>Sets the reply to the caller. The default reply is null.</summary>
     /// <param name="reply">Computes the reply from the state after the events.</param>
     public Decision<TState> Reply(Func<TState, object?> reply)
@@ -40,7 +43,7 @@ public sealed record Decision<TState> : IDecision
     /// <param name="reply">
     /// The reply. It may be null, but the literal <c>null</c> binds to the function overload: omit the call instead.
     /// </param>
-    public Decision<TState> Reply(object? reply) => Refusal is null ? this with { _reply = _ => reply } : throw Refused();
+    public Decision<TState> Reply(object? reply) => Refusal is null ? this with { _reply = null, _constant = reply } : throw Refused();
 
     /// <summary>
     /// Ends the aggregate after these events and deletes its state and timers. Its pending effects still run, but their replies are
@@ -53,7 +56,7 @@ public sealed record Decision<TState> : IDecision
         : throw new InvalidOperationException(
             "End requires an event, so that event readers learn that the aggregate has ended. For example: Persist(new Closed()).End().");
 
-    object? IDecision.ReplyTo(object? state) => _reply?.Invoke((TState)state!);
+    object? IDecision.ReplyTo(object? state) => _reply is null ? _constant : _reply((TState)state!);
 
     private static InvalidOperationException Refused() =>
         new("Reply cannot be combined with Refuse: the caller of a refused command receives only the reason.");

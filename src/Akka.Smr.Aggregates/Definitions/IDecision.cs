@@ -12,6 +12,9 @@ internal interface IDecision
     /// <summary>True if the aggregate ends after these events.</summary>
     bool IsEnd { get; }
 
+    /// <summary>True if the reply is computed from the state.</summary>
+    bool ReadsState { get; }
+
     /// <summary>Computes the reply from the state after the events.</summary>
     object? ReplyTo(object? state);
 }

@@ -18,6 +18,10 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>True if an operator has paused automatic moves.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>True if the shards replicate decisions, or switch to them; see <see cref="RegionClient.ReplicateDecisions"/>.</summary>
+    [OmittedWhileEmpty]
+    public bool ReplicatesDecisions { get; init; }
+
     /// <summary>The nodes that may host replicas, sorted by name.</summary>
     public IReadOnlyList<RegionNode> Nodes { get; init; } = [];
 

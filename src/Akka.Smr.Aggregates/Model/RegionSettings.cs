@@ -57,6 +57,9 @@ public sealed record RegionSettings
     /// <summary>The maximum number of active aggregates, which are kept as objects, per shard and node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
 
+    /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
+    internal bool BootstrapsWithCommands { get; init; }
+
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();
 

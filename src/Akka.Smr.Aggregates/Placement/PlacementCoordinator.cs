@@ -31,6 +31,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
                     : OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
         Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
+        Command<EnableDecisions>(SwitchToDecisions);
         Command<DismissNode>(Dismiss);
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
@@ -43,6 +44,13 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
 
     private static PlanState Changed(PlanState state, RegionPlan plan) =>
         state with { Plan = plan with { Version = state.Plan.Version + 1 } };
+
+    private static (PlanState Next, object? Reply) SwitchToDecisions(PlanState state, EnableDecisions command)
+    {
+        if (!state.Plan.ReplicatesDecisions && !(command.OnlyIfNew && state.Plan.IsFounded))
+            state = Changed(state, state.Plan with { ReplicatesDecisions = true });
+        return (state, state.Plan);
+    }
 
     private (PlanState Next, object? Reply) AdvanceAndReply(PlanState state)
     {

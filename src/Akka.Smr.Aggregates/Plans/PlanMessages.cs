@@ -41,6 +41,10 @@ internal sealed record RegionParameters(int Nodes, int Shards, int Replicas)
     public TimeSpan GoneAfter { get; init; }
 }
 
+/// <summary>Switches the region to decisions. The reply is the plan.</summary>
+/// <param name="OnlyIfNew">True if a region that already has shards stays as it is.</param>
+internal sealed record EnableDecisions(bool OnlyIfNew) : IRegionMessage;
+
 /// <summary>Requests the plan if a newer version exists.</summary>
 /// <param name="Known">The version that the sender has. The reply is a <see cref="PlanUpdate"/>.</param>
 internal sealed record GetPlan(long Known) : IRegionMessage;

@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Messages;
 [assembly: WireName(typeof(ReplicaAdded), "Akka.Smr.Aggregates.Placement.BroughtIn")]
 [assembly: WireName(typeof(DismissNode), "Akka.Smr.Aggregates.Placement.DismissNode")]
 [assembly: WireName(typeof(ReplicaLost), "Akka.Smr.Aggregates.Placement.Disowned")]
+[assembly: WireName(typeof(EnableDecisions), "Akka.Smr.Aggregates.Placement.EnableDecisions")]
 [assembly: WireName(typeof(NodeHeartbeat), "Akka.Smr.Aggregates.Placement.Enlist")]
 [assembly: WireName(typeof(GetPlan), "Akka.Smr.Aggregates.Placement.GetPlan")]
 [assembly: WireName(typeof(HandoverCompleted), "Akka.Smr.Aggregates.Placement.HandedOver")]

@@ -27,6 +27,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         _orphans.ApplyPlan(plan, Now);
         WarnOfSingleSeedNode(before, plan);
+        ApplyDecisions(before, plan);
         foreach (var removed in before.Groups.Where(
             group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
             smr.StopReplica(groups.NameOf(removed.Number), before.AddressesOf(removed));
@@ -66,6 +67,23 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         _orphans.Complete(isClean, Now);
         ApplyPlan(plan, plan);
+    }
+
+    /// <summary>Passes the switch to decisions on to the running shards, or warns once that it is still to be made.</summary>
+    private void ApplyDecisions(RegionPlan before, RegionPlan plan)
+    {
+        if (plan.ReplicatesDecisions && !before.ReplicatesDecisions)
+        {
+            foreach (var shard in plan.Groups.Skip(1).Select(group => groups.NameOf(group.Number)).Where(smr.HasReplica))
+                smr.RequestDecisions(shard);
+        }
+        else if (!plan.ReplicatesDecisions && plan.IsFounded && !before.IsFounded)
+        {
+            smr.System.Log.Warning(
+                "Region {0} replicates commands and runs their handlers again at every restart, so command handlers must not change. "
+                + "Once all nodes are upgraded, switch it with RegionClient.ReplicateDecisions. The switch cannot be undone.",
+                settings.Name);
+        }
     }
 
     /// <summary>

@@ -28,10 +28,14 @@ internal sealed class PlanWatch
     private readonly bool _mayBeCoordinator;
     private bool _isRefreshing;
 
+    // A new region must be switched to decisions before it gets its shards, so this node's heartbeats do not bootstrap it until then.
+    private bool _hasRequestedDecisions;
+
     public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, bool hasAggregates)
     {
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, hasAggregates);
         _log = context.System.Log;
+        _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         _mayBeCoordinator = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
@@ -74,9 +78,26 @@ internal sealed class PlanWatch
             _isRefreshing = false;
         else if (completed.About is GetStatus)
             OnStatus(completed.Result, plan);
+        else if (completed is { About: NodeHeartbeat, Result.IsDone: true } && MustRequestDecisions(newer ?? plan))
+            Ask(new EnableDecisions(OnlyIfNew: true), MessageKind.Command);
+        else if (completed.About is EnableDecisions)
+            OnDecisionsRequested(completed.Result, plan);
         else if (completed.About is NodeHeartbeat || !_hasAggregates)
             SchedulePoll(newer ?? plan);
         return newer;
+    }
+
+    private bool MustRequestDecisions(RegionPlan plan) => plan is { IsFounded: false, ReplicatesDecisions: false } && !_hasRequestedDecisions;
+
+    /// <summary>Continues the bootstrap. If a member of the coordinator group is too old for decisions, the region starts without them.</summary>
+    private void OnDecisionsRequested(in SmrResult<object?> result, RegionPlan plan)
+    {
+        _hasRequestedDecisions = result is { IsDone: true }
+            or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled };
+        if (_hasRequestedDecisions)
+            Poll(plan);
+        else
+            SchedulePoll(plan);
     }
 
     private void RecordError(in SmrResult<object?> result)
@@ -109,7 +130,8 @@ internal sealed class PlanWatch
         // Other nodes must not complete the node count while a coordinator member is missing: that member would be a voter that the plan
         // does not list.
         var coordinatorCount = (plan.Find(0)?.Members ?? []).Union(isCoordinator ? [_settings.NodeName] : []).Count();
-        var nodes = plan.IsFounded || coordinatorCount >= _settings.CoordinatorCount ? _settings.BootstrapNodes : RegionParameters.NotYet;
+        var mayBootstrap = plan.IsFounded || (coordinatorCount >= _settings.CoordinatorCount && !MustRequestDecisions(plan));
+        var nodes = mayBootstrap ? _settings.BootstrapNodes : RegionParameters.NotYet;
         var parameters = new RegionParameters(nodes, _settings.Shards, _settings.Replicas)
         {
             Moves = _settings.MovesAtOnce,

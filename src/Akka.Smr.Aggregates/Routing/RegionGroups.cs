@@ -50,6 +50,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         return Of(group.Number) with
         {
             Members = [.. members],
+            WantsDecisions = group.Number > 0 && plan.ReplicatesDecisions,
             Bootstrap = group.HasMoved || !group.Members.Contains(settings.NodeName) ? BootstrapMode.Join : BootstrapMode.New,
         };
     }

@@ -110,6 +110,7 @@ internal sealed class HandoverParticipant(
             [.. timers.Select(
                 timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
             [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
+        shard.InvalidateDecisions();
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
         effects.ForEach(effect => shard.RemoveEffect(effect.Id));
         Ownership =
@@ -125,6 +126,7 @@ internal sealed class HandoverParticipant(
     /// <summary>Starts serving slices whose aggregates and sessions are stored here.</summary>
     private void Serve(TransferBatch batch)
     {
+        shard.InvalidateDecisions();
         foreach (var timer in batch.Timers)
             shard.ImportTimer(timer.Key, timer.Command, timer.LeftTicks, timer.IntervalTicks);
         foreach (var effect in batch.Calls)

@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -21,6 +22,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private readonly AggregateDefinition _definition;
     private readonly AggregateStore _store;
     private readonly PendingAggregateUpdate _pending;
+    private readonly ShardDecider _decider;
     private long _passivationFailures;
 
     // The aggregate is constructed first, because the actor that is constructed last receives the messages.
@@ -35,13 +37,14 @@ internal sealed partial class ShardActor : StateMachineBase
         (_aggregate, _definition, _pending) = (aggregate, aggregate.Definition, pending);
         _api = new StateMachineApi(this);
         _api.DeclareHostedType(aggregate.GetType());
-        aggregate.AggregateContext.Attach(_api, Apply, Effects);
         var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
         pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed);
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
+        _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
+        _api.DeclareDecider(_decider);
         DeclareHandovers();
         DeclareHandlers();
         DeclareState(codec, options);
@@ -57,14 +60,14 @@ internal sealed partial class ShardActor : StateMachineBase
     public Exception? PassivationFailure { get; private set; }
 
     /// <summary>The state of an aggregate.</summary>
-    public object? StateOf(string id) => _store.Find(id) is { } record ? record.State : _definition.Initial;
+    public object? StateOf(string id) => _store.Find(id) is { } record ? record.State : StateCopy.Of(_definition.Initial);
 
     /// <summary>For tests: applies events to an aggregate without a command and without publishing them.</summary>
     public void ApplyGiven(string id, IEnumerable<object> events)
     {
         var record = _store.Find(id);
         var (sequence, metadata) = (record?.Sequence ?? 0, record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null));
-        EnterAggregate(id, record, metadata, isImporting: true);
+        EnterAggregate(record, new AggregateTurn(id, metadata, Apply));
         try
         {
             foreach (var @event in events)
@@ -94,6 +97,7 @@ internal sealed partial class ShardActor : StateMachineBase
             new AggregateEnvelopeHandler<AggregateEffectResult>(
                 handlers, answer => OnEffectResult(answer.Id, answer.CreatedAtIndex, answer.Message), isQuery: false));
         _api.Declare(new Handler<EffectGivenUp>(OnEffectGivenUp, isQuery: false));
+        _api.Declare(new EventSupportCheck(_definition));
         _api.DeclareFeedCommands(_pending.Clear);
     }
 
@@ -130,25 +134,26 @@ internal sealed partial class ShardActor : StateMachineBase
                 RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion));
     }
 
+    /// <summary>Runs a logged command, in a shard that has not switched to decisions.</summary>
     private object? Run(string id, object message)
     {
         _pending.Clear();
         if (Enter(id) is { } redirect)
             return redirect;
         _commands++;
-        if ((message is AdaptedImport adapted ? adapted.Import : message) is ImportEvents import)
+        if (ImportBatch.Of(message) is { } import)
             return Import(id, import);
 
         var record = _store.Find(id);
         if (record is { Metadata.IsImporting: true })
-            return Fail($"{id} is still being imported.");
+            return Fail(ImportBatch.StillImporting(id));
         var metadata = record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
-        EnterAggregate(id, record, metadata);
+        var turn = new DirectTurn(id, metadata, Apply, _api);
+        EnterAggregate(record, turn);
         try
         {
             var decision = _definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
-                ?? throw new InvalidOperationException(
-                    $"The handler of {message.GetType().Name} returned null. Return Persist, Reply or Refuse.");
+                ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
             if (decision.Refusal is { } refusal)
                 return Fail(refusal);
             var sequence = record?.Sequence ?? 0;
@@ -156,9 +161,9 @@ internal sealed partial class ShardActor : StateMachineBase
                 ApplyAndPublish(id, ++sequence, decision.Events[i], Apply.UtcNow, isLast: decision.IsEnd && i == decision.Events.Count - 1);
             var reply = decision.ReplyTo(_aggregate.State);
             if (decision.IsEnd)
-                EndAggregate(id, metadata.LastImported);
-            else if (decision.Events.Count > 0 || _aggregate.AggregateContext.Metadata != metadata)
-                _pending.Put(id, new AggregateRecord(sequence, _aggregate.AggregateContext.Metadata, _aggregate.State));
+                EndAggregate(turn);
+            else if (decision.Events.Count > 0 || turn.Metadata != metadata)
+                _pending.Put(id, new AggregateRecord(sequence, turn.Metadata, _aggregate.State));
             return reply;
         }
         finally
@@ -176,10 +181,10 @@ internal sealed partial class ShardActor : StateMachineBase
             { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.PreviousFeedOffsets });
     }
 
-    private void EndAggregate(string id, long imported)
+    private void EndAggregate(AggregateTurn turn)
     {
-        _aggregate.AggregateContext.CancelAllTimers();
-        _pending.Remove(id, imported);
+        turn.CancelAllTimers();
+        _pending.Remove(turn.Id, turn.Metadata.LastImported);
     }
 
     private object? RunQuery(AggregateQuery query)
@@ -189,7 +194,9 @@ internal sealed partial class ShardActor : StateMachineBase
         if (query.Message is GetEndedImport)
             return _store.EndedImports.Find(query.Id);
         var record = _store.Find(query.Id);
-        EnterAggregate(query.Id, record, record?.Metadata ?? default);
+        EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, Apply, _api));
+        if (record is not null)
+            _aggregate.State = StateCopy.Of(record.State);
         try
         {
             return _definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
@@ -206,10 +213,10 @@ internal sealed partial class ShardActor : StateMachineBase
         }
     }
 
-    private void EnterAggregate(string id, AggregateRecord? record, AggregateMetadata metadata, bool isImporting = false)
+    private void EnterAggregate(AggregateRecord? record, AggregateTurn turn)
     {
-        _aggregate.State = record is null ? _definition.Initial : record.State;
-        _aggregate.AggregateContext.Enter(id, metadata, isImporting);
+        _aggregate.State = record is null ? StateCopy.Of(_definition.Initial) : record.State;
+        _aggregate.AggregateContext.Enter(turn);
     }
 
     /// <summary>Runs a timer's command. The timer counts as fired even if the command fails.</summary>

@@ -29,7 +29,7 @@ public sealed class AggregateTest
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
         _id = id;
-        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0 });
+        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0 }) { Decides = true };
         if (_shard.Machine.DefinitionWarnings is [var first, ..])
             throw new InvalidOperationException(first);
     }
@@ -67,11 +67,12 @@ public sealed class AggregateTest
         return this;
     }
 
-    /// <summary>Runs a command.</summary>
+    /// <summary>Runs a command. It waits for an asynchronous handler.</summary>
+    /// <exception cref="InvalidOperationException">An event handler gives another state when it runs again, as on another replica.</exception>
     public AggregateOutcome When(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return Outcome(_shard.Run(new AggregateCommand(_id, command)));
+        return Outcome(Verified(() => _shard.Run(new AggregateCommand(_id, command))));
     }
 
     /// <summary>Runs a query. The outcome contains the reply or refusal, and no events.</summary>
@@ -88,7 +89,7 @@ public sealed class AggregateTest
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         var until = _shard.ClusterTime + time;
         var outcomes = new List<AggregateOutcome>();
-        while (_shard.RunNextTimer(until) is { } outcome)
+        while (Verified(() => _shard.RunNextTimer(until)) is { } outcome)
             outcomes.Add(Outcome(outcome));
         _shard.ClusterTime = until;
         return outcomes;
@@ -101,11 +102,23 @@ public sealed class AggregateTest
     public AggregateOutcome Answer(object answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
-        return Outcome(_shard.Answer(call => new AggregateEffectResult(call.Id, answer, call.CreatedAtIndex)));
+        return Outcome(Verified(() => _shard.Answer(call => new AggregateEffectResult(call.Id, answer, call.CreatedAtIndex))));
     }
 
     /// <summary>Returns the aggregate's state.</summary>
     public TState State<TState>() => (TState)_shard.Machine.StateOf(_id)!;
+
+    private static T Verified<T>(Func<T> run)
+    {
+        try
+        {
+            return run();
+        }
+        catch (ResultMismatchException mismatch)
+        {
+            throw new InvalidOperationException(mismatch.Message, mismatch.InnerException);
+        }
+    }
 
     private AggregateOutcome Outcome((object? Reply, string? WhyNot) result)
     {

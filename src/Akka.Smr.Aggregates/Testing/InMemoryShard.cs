@@ -16,7 +16,7 @@ namespace Akka.Smr.Aggregates.Testing;
 /// </summary>
 internal sealed class InMemoryShard
 {
-    private static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem _system;
 
@@ -25,7 +25,7 @@ internal sealed class InMemoryShard
         AggregateSerializer.Bind(system);
         _system = system;
         var factory = system.ActorOf(Props.Create(() => new MachineFactoryActor(ShardMachine.Props(aggregate, options))));
-        Runner = factory.Ask<object>("make", CreationTimeout).GetAwaiter().GetResult() switch
+        Runner = factory.Ask<object>("make", Timeout).GetAwaiter().GetResult() switch
         {
             UnreplicatedMachine made => made,
             Exception thrown => throw new InvalidOperationException($"{aggregate.Type.Name} cannot be created: {thrown.Message}", thrown),
@@ -37,6 +37,9 @@ internal sealed class InMemoryShard
     public ShardActor Machine => (ShardActor)Runner.Current;
 
     public UnreplicatedMachine Runner { get; }
+
+    /// <summary>True to decide commands and apply the decisions; false to run them as logged commands.</summary>
+    public bool Decides { get; init; }
 
     /// <summary>The number of commands run so far.</summary>
     public long Index { get; set; }
@@ -60,7 +63,8 @@ internal sealed class InMemoryShard
     public (object? Reply, string? WhyNot) Run(object command) => Run(Encode(command));
 
     /// <inheritdoc cref="Run(object)" />
-    public (object? Reply, string? WhyNot) Run(ReadOnlyMemory<byte> command) => Runner.RunCommand(NextEntry(command));
+    public (object? Reply, string? WhyNot) Run(ReadOnlyMemory<byte> command) =>
+        Decides ? Runner.DecideCommand(NextEntry(command), Timeout) : Runner.RunCommand(NextEntry(command));
 
     public (object? Reply, string? WhyNot) Ask(object query) =>
         Runner.RunQuery(

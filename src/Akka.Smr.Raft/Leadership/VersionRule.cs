@@ -36,8 +36,10 @@ internal static class VersionRule
     public static bool Allows(EntryKind kind, RaftState state, Followers followers)
     {
         var version = EntryCodec.VersionOf(kind);
-        return version == 1 || CommonVersion(state, followers) >= version
-            || (version == EntryCodec.WorldVersion && IsSupportedByLiveMembers(version, state, followers));
+
+        // Decisions follow a DecisionsOn entry, which an older member cannot pass. Such a member must not stop the others.
+        return version == 1 || kind == EntryKind.Decision || kind == EntryKind.DecisionPart || CommonVersion(state, followers) >= version
+            || ((version == EntryCodec.WorldVersion || kind == EntryKind.DecisionsOn) && IsSupportedByLiveMembers(version, state, followers));
     }
 
     /// <summary>

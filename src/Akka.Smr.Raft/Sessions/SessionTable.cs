@@ -101,9 +101,7 @@ public sealed partial class SessionTable
     public SessionVerdict Judge(in SessionCommand command, LogIndex index, long clusterTimeTicks, out ReadOnlyMemory<byte> reply)
     {
         reply = default;
-        if (command.Sequence <= 0 || command.LowWater < 0 || command.LowWater >= command.Sequence)
-            return SessionVerdict.Invalid;
-        if ((command.SessionId == 0) == command.Name.IsEmpty || command.Name.Length > _options.MaxNameBytes)
+        if (!IsWellFormed(command))
             return SessionVerdict.Invalid;
 
         var node = Find(command);
@@ -130,6 +128,16 @@ public sealed partial class SessionTable
             return command.Sequence <= session.LowWater ? SessionVerdict.Stale : LookUp(session, command.Sequence, out reply);
         var isNew = command.SessionId == 0 && command.Sequence == 1 && !_expiredNames.Contains(Convert.ToHexString(command.Name.Span));
         return isNew ? null : SessionVerdict.Expired;
+    }
+
+    /// <summary>True if <see cref="Judge"/> would return <see cref="SessionVerdict.Execute"/> now. Does not change the table.</summary>
+    public bool WouldExecute(in SessionCommand command)
+    {
+        if (!IsWellFormed(command) || Recall(command, out _) is not null)
+            return false;
+        return Find(command)?.Value is { } session
+            ? command.Sequence - Math.Max(session.LowWater, command.LowWater) <= _options.WindowCommands
+            : _byActivity.Count < _options.MaxSessions;
     }
 
     /// <summary>
@@ -169,6 +177,10 @@ public sealed partial class SessionTable
             table.Add(session);
         return table;
     }
+
+    private bool IsWellFormed(in SessionCommand command) =>
+        command.Sequence > 0 && command.LowWater >= 0 && command.LowWater < command.Sequence
+        && (command.SessionId == 0) != command.Name.IsEmpty && command.Name.Length <= _options.MaxNameBytes;
 
     private static SessionVerdict? LookUp(Session session, long sequence, out ReadOnlyMemory<byte> reply)
     {

@@ -19,6 +19,14 @@ internal sealed partial class GroupProxy
         _description.UpdateFormatVersion(batch.PayloadFormat);
         var now = Now;
 
+        foreach (var id in batch.Deferred)
+        {
+            if (_inflight.Defer(id) is not { IsAbandoned: false } waiting)
+                continue;
+            waiting.Deadline = now + ReplyTimeoutOf(waiting.Queue);
+            waiting.Queue.OnReply();
+        }
+
         // Refusals affect routing once per batch, after all its replies have been processed.
         var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
         foreach (var reply in batch.Replies)

@@ -48,7 +48,7 @@ internal sealed partial class GroupProxy
     private void Send(RequestQueue queue, TimeSpan now)
     {
         while (now >= queue.PausedUntil && queue.HasWork
-            && _routing.TargetOf(queue, now) is { } target && queue.InflightBatches.Count < _routing.MaxInflightBatches(target))
+            && _routing.TargetOf(queue, now) is { } target && queue.ActiveBatches < _routing.MaxInflightBatches(target))
         {
             if (_routing.Replicas.At(target) is not { } replica)
             {

@@ -8,6 +8,9 @@ internal sealed class SendAttempt(long id, PendingRequest request, InflightBatch
     public PendingRequest Request { get; } = request;
 
     public InflightBatch Batch { get; } = batch;
+
+    /// <summary>True if the leader has announced that the reply waits for an asynchronous handler.</summary>
+    public bool IsDeferred { get; set; }
 }
 
 /// <summary>
@@ -28,6 +31,9 @@ internal sealed class InflightBatch(RequestQueue queue, string target)
 
     /// <summary>The number of unanswered attempts.</summary>
     public int Unanswered { get; set; }
+
+    /// <summary>The number of unanswered attempts that are deferred. A batch with no others does not hold back further batches.</summary>
+    public int Deferred { get; set; }
 
     /// <summary>True once the batch has timed out. Late replies are still accepted, but its requests are retried elsewhere.</summary>
     public bool IsAbandoned { get; set; }

@@ -35,7 +35,7 @@ internal sealed class InflightTable
         if (!_open.Remove(id, out var attempt))
             return null;
         attempt.Request.Attempts.Remove(attempt);
-        Close(attempt.Batch);
+        Close(attempt);
         return attempt;
     }
 
@@ -45,7 +45,7 @@ internal sealed class InflightTable
         foreach (var attempt in request.Attempts)
         {
             _open.Remove(attempt.Id);
-            Close(attempt.Batch);
+            Close(attempt);
         }
 
         request.Attempts.Clear();
@@ -58,8 +58,22 @@ internal sealed class InflightTable
         batch.Queue.InflightBatches.Remove(batch);
     }
 
-    private static void Close(InflightBatch batch)
+    /// <summary>Marks an attempt as deferred and returns its batch. Returns null if the attempt is already answered.</summary>
+    public InflightBatch? Defer(long id)
     {
+        if (!_open.TryGetValue(id, out var attempt))
+            return null;
+        if (!attempt.IsDeferred)
+            attempt.Batch.Deferred++;
+        attempt.IsDeferred = true;
+        return attempt.Batch;
+    }
+
+    private static void Close(SendAttempt attempt)
+    {
+        var batch = attempt.Batch;
+        if (attempt.IsDeferred)
+            batch.Deferred--;
         if (--batch.Unanswered == 0)
             batch.Queue.InflightBatches.Remove(batch);
     }

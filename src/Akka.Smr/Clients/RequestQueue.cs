@@ -18,6 +18,9 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// <summary>The batches in flight.</summary>
     public List<InflightBatch> InflightBatches { get; } = [];
 
+    /// <summary>The number of batches in flight that count towards <c>max-inflight-batches</c>.</summary>
+    public int ActiveBatches => InflightBatches.Count(static batch => batch.Unanswered > batch.Deferred);
+
     /// <summary>Nothing is sent before this time.</summary>
     public TimeSpan PausedUntil { get; private set; }
 

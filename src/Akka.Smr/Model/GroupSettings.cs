@@ -76,6 +76,17 @@ public sealed record GroupSettings
     /// <summary>The time for which a proxy retries a request before it reports failure.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(4);
 
+    /// <summary>
+    /// The time after which an aggregate's asynchronous command handler is cancelled and its command fails. It must be less than
+    /// <see cref="RequestTimeout"/>. Zero means three quarters of that.
+    /// </summary>
+    public TimeSpan CommandAsyncTimeout { get; init; }
+
+    internal TimeSpan EffectiveCommandAsyncTimeout => CommandAsyncTimeout > TimeSpan.Zero ? CommandAsyncTimeout : RequestTimeout * 0.75;
+
+    /// <summary>True if the group's leader is to switch it to decisions, unless it has switched already.</summary>
+    internal bool WantsDecisions { get; init; }
+
     /// <summary>The time for which a proxy waits for any response from a replica before it tries another replica.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 

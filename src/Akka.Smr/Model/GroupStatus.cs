@@ -89,6 +89,21 @@ public sealed record GroupStatus
     /// it has. False if the member's version does not report it.
     /// </summary>
     public bool IsCountingEvents { get; init; }
+
+    /// <summary>True if the group is a shard whose leader runs the command handlers and replicates their decisions.</summary>
+    public bool ReplicatesDecisions { get; init; }
+
+    /// <summary>
+    /// For a shard: the reason why this member may still run the command handlers of past commands again, so that a deployment must not
+    /// change them. Null if there is none.
+    /// </summary>
+    public string? HandlerChangeWarning { get; init; }
+
+    /// <summary>
+    /// For the leader of a shard: describes a timer or an effect's result that the deployed code cannot run, and that stays pending. Null
+    /// if there is none.
+    /// </summary>
+    public string? ScheduledWorkFault { get; init; }
 }
 
 /// <summary>A member in a group's current configuration.</summary>

@@ -87,6 +87,9 @@ internal sealed class RunningGroup
     public void UpdateMembers(IReadOnlyList<MemberAddress> members) =>
         _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
 
+    /// <summary>Asks this node's replica to switch its group to decisions.</summary>
+    public void RequestDecisions() => _replica?.Tell(new RequestDecisions(), ActorRefs.NoSender);
+
     /// <summary>Throws if the group was already started here in a way that conflicts with this request.</summary>
     public void ThrowIfConflicting(GroupSettings settings, Props? stateMachine)
     {

@@ -141,6 +141,9 @@ public sealed class Smr : IExtension
     /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
     internal void UpdateMembers(GroupSettings settings) => Running(settings.Name).UpdateMembers(settings.Members);
 
+    /// <inheritdoc cref="RunningGroup.RequestDecisions" />
+    internal void RequestDecisions(string group) => Running(group).RequestDecisions();
+
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
 

@@ -280,6 +280,10 @@ internal sealed partial class ReplicaActor : UntypedActor
             case UpdateMemberAddresses list:
                 _host.Peers.UpdateStaticList(list.Members);
                 break;
+            case RequestDecisions:
+                _host.WantsDecisions = true;
+                Self.Tell(ReplicaSignals.CheckDecisionSwitch.Instance);
+                break;
             case DeactivateReplica:
                 Deactivate();
                 break;

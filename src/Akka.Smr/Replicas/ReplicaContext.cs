@@ -24,6 +24,7 @@ internal sealed class ReplicaContext
         _events = system.EventStream;
         Context = context;
         Settings = settings;
+        WantsDecisions = settings.WantsDecisions;
         Me = context.Self;
         Log = context.GetLogger();
         Timers = new ActorTimers(context);
@@ -69,6 +70,9 @@ internal sealed class ReplicaContext
 
     /// <summary>Whether the state machine may rely on checkpoints. Cleared once its code has thrown while restoring one.</summary>
     public bool TrustsCheckpoints { get; set; } = true;
+
+    /// <inheritdoc cref="GroupSettings.WantsDecisions" />
+    public bool WantsDecisions { get; set; }
 
     /// <summary>The number of incarnations that have failed since entries were last applied.</summary>
     public int FaultsInARow { get; set; }

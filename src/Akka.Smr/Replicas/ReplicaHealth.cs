@@ -20,6 +20,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>The reason why this replica's last snapshot failed; null once there is a newer snapshot.</summary>
     public string? SnapshotFault { get; set; }
 
+    /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
+    public string? BlockedWork { get; set; }
+
     /// <summary>The number of published events that must be fetched from other replicas.</summary>
     public long MissingEvents { get; set; }
 

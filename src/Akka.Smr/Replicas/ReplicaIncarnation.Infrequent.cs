@@ -29,9 +29,13 @@ internal sealed partial class ReplicaIncarnation
                 Feed.Trim();
                 break;
             case GetStatus:
-                var status = StatusReports.Of(Core,
-                    Host.Settings) with
-                { StateMachineVersion = Versions.ActiveVersion, IsCountingEvents = Feed.IsCounting };
+                var status = StatusReports.Of(Core, Host.Settings) with
+                {
+                    StateMachineVersion = Versions.ActiveVersion,
+                    IsCountingEvents = Feed.IsCounting,
+                    ReplicatesDecisions = Requests.Switch.IsOn,
+                    HandlerChangeWarning = Requests.Switch.Warning,
+                };
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
             case DescribeGroup request when IsOurs(request.Group):
@@ -83,6 +87,12 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case ReplicaSignals.ContinueRestore:
                 Restoring.ProposeNextPart();
+                break;
+            case ReplicaSignals.CheckDecisionSwitch:
+                Requests.Switch.Check();
+                break;
+            case ReplicaSignals.RestartStuckMachine restart:
+                StuckHandlers.Restart(restart.Description);
                 break;
             case ReplicaSignals.CheckVersions:
                 Versions.CheckForUpgrade();

@@ -5,6 +5,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Watchdog;
 using Akka.Smr.Storage.Journal;
@@ -116,6 +117,9 @@ internal sealed partial class ReplicaIncarnation
             case CommandBatch batch:
                 Requests.OnBatch(batch);
                 break;
+            case CommandsDecided decided when IsFrom(Machine):
+                Requests.Decisions.OnDecided(decided);
+                break;
             case QueryBatch batch:
                 Requests.Queries.OnBatch(batch);
                 break;
@@ -184,6 +188,7 @@ internal sealed partial class ReplicaIncarnation
                 var hasChanged = started.Version != Versions.ActiveVersion || started.AwaitsBackup
                     || started.IndexGap != Requests.Queries.IndexGap;
                 _handled = started.Handled;
+                Requests.Switch.CanDecide = started.CanDecide;
                 Requests.Queries.IndexGap = started.IndexGap;
                 if (!started.AwaitsBackup)
                     Restoring.Finish();
@@ -204,6 +209,9 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case BackupAwaited awaited when IsFrom(Machine):
                 Restoring.OnProgress(awaited);
+                break;
+            case ScheduledWorkBlocked blocked when IsFrom(Machine) && Requests.Decisions.IsActive:
+                Host.Health.BlockedWork = blocked.Reason;
                 break;
             case ScheduledWorkChanged update when IsFrom(Machine):
                 ScheduledWork.OnUpdate(update);

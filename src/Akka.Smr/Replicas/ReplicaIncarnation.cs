@@ -82,8 +82,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         MemberChanges = new MemberChanges(this, AdminRequests, Membership);
         Quiescence = new QuiescenceHandler(this);
         Digests = new DigestExchange(this);
-        StuckHandlers = new StuckHandlerMonitor(this);
-        ScheduledWork = new ScheduledWorkDriver(this, Machine);
+        StuckHandlers = new StuckHandlerMonitor(this, Requests.Switch);
+        ScheduledWork = new ScheduledWorkDriver(this, Machine, Requests.Switch);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
         Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries);
@@ -190,6 +190,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         HasEnded = true;
         Quiescence.Stop();
         ScheduledWork.Stop();
+        Host.Health.BlockedWork = null;
         Requests.FailPending();
         HistoricalQueries.RefuseAll();
         AdminRequests.FailPending();
@@ -244,12 +245,14 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             case EffectKind.LeaderReady:
                 MemberChanges.CorrectAddressesLater();
                 MemberChanges.AgreeOnSessionsLater();
+                Requests.Switch.OnLeaderReady();
                 ScheduledWork.TakeOver();
                 Versions.CheckForUpgrade();
                 Restoring.ProposeNextPart();
                 Feed.TrimLater();
                 break;
             case EffectKind.LeadershipLost:
+                Requests.Switch.OnLeadershipLost();
                 ScheduledWork.Stop();
                 break;
             case EffectKind.Halt:

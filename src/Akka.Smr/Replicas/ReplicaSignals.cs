@@ -20,6 +20,15 @@ internal static class ReplicaSignals
         public static Flush Instance { get; } = new();
     }
 
+    /// <summary>Take the next step of the switch to decisions.</summary>
+    public sealed record CheckDecisionSwitch : ILocalMessage
+    {
+        public static CheckDecisionSwitch Instance { get; } = new();
+    }
+
+    /// <summary>End the incarnation, whose leadership was handed over because of the described handler.</summary>
+    public sealed record RestartStuckMachine(string Description) : ILocalMessage;
+
     /// <summary>Check whether the journal write in flight is taking too long.</summary>
     public sealed record CheckJournalStall : ILocalMessage
     {

@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Effects;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas;
@@ -14,7 +15,7 @@ namespace Akka.Smr.Replicas;
 /// sends pending messages. All replicas hold the scheduled work, but only the leader acts on it, and only after its state machine has
 /// applied all earlier entries.
 /// </summary>
-internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActorRef machine)
+internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActorRef machine, DecisionSwitch decisions)
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private ReadOnlyMemory<long> _due;
@@ -101,11 +102,13 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
             return;
         var now = incarnation.Core.ClusterTimeAt(_host.Now).Ticks;
         var due = 0;
-        while (due < _due.Length && _due.Span[due] <= now)
+
+        // With decisions, the state machine fires the timers itself. Only the checkpoints of the time are left to do here.
+        while (!decisions.IsOn && due < _due.Length && _due.Span[due] <= now)
             due++;
 
         // Schedule the next check: for the first timer that is not due yet, and for proposals that may have been lost.
-        var wait = due < _due.Length ? CappedDelay(_due.Span[due] - now) : ProposalTimeout;
+        var wait = decisions.IsOn ? CappedDelay(long.MaxValue) : due < _due.Length ? CappedDelay(_due.Span[due] - now) : ProposalTimeout;
         if (due > 0 && ProposalTimeout < wait)
             wait = ProposalTimeout;
         var needsCheckpoint = due == 0 && TakeCheckpoint(now);

@@ -51,6 +51,7 @@ internal static class StatusReports
             Fault = health.Detail ?? health.StuckHandler,
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             SnapshotFault = health.SnapshotFault,
+            ScheduledWorkFault = health.BlockedWork,
             MissingEvents = health.MissingEvents,
         });
 

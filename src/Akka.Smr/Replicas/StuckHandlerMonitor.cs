@@ -1,4 +1,8 @@
 using Akka.Event;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Replicas;
@@ -7,29 +11,35 @@ namespace Akka.Smr.Replicas;
 /// Handles the watchdog's reports about the state machine and its copy for historical queries. The replica is unhealthy while a handler is
 /// stuck, but it keeps voting and storing entries. If a new state machine would not run that handler again, the incarnation is ended.
 /// </summary>
-internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation)
+internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation, DecisionSwitch decisions)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly ReplicaContext _host = incarnation.Host;
     private Incident? _live;
     private Incident? _historical;
+    private bool _isHandingOver;
 
     /// <summary>Handles a report about the state machine.</summary>
     public void OnStuck(HandlerStuck stuck)
     {
         if (stuck.IsReadOnly && stuck.Duration >= _host.Settings.StuckHandlerTimeout)
         {
-            incarnation.End(
-                ReplicaFault.HandlerStuck,
-                $"{stuck.Describe()}. The replica restarts with a new state machine, and nothing is lost. "
-                + "The handler keeps its thread until it returns or the process ends. Fix the handler.");
+            Restart(stuck.Describe());
             return;
         }
 
+        if (stuck.Token is PendingCommand command && stuck.Duration >= _host.Settings.StuckHandlerTimeout && !_isHandingOver)
+            HandOver(command, stuck);
         _live = Report(_live, stuck, $"This replica applies no entries and answers no queries until it returns. {RemedyFor(stuck)}");
         UpdateHealth();
     }
+
+    /// <summary>Ends the incarnation, and abandons its state machine.</summary>
+    public void Restart(string stuck) => incarnation.End(
+        ReplicaFault.HandlerStuck,
+        $"{stuck}. The replica restarts with a new state machine, and nothing is lost. "
+        + "The handler keeps its thread until it returns or the process ends. Fix the handler.");
 
     /// <summary>Handles a report about the copy that runs a historical query.</summary>
     public void OnHistoricalStuck(HandlerStuck stuck)
@@ -55,11 +65,23 @@ internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation)
         UpdateHealth();
     }
 
+    /// <summary>Fails the stuck command and transfers leadership. The restart waits until that has had time to complete.</summary>
+    private void HandOver(PendingCommand command, HandlerStuck stuck)
+    {
+        _isHandingOver = true;
+        var restart = new ReplicaSignals.RestartStuckMachine(stuck.Describe());
+        _host.Timers.StartSingleTimer(this, restart, _host.Settings.Raft.ElectionTimeoutMin);
+        decisions.FailStuck(command, $"{stuck.Describe()}. The command was abandoned, and had no effect; see stuck-handler-timeout.");
+        if (incarnation.Role == RoleKind.Leader)
+            incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), MemberId.None));
+    }
+
     private string RemedyFor(HandlerStuck stuck) => stuck switch
     {
         { IsReadOnly: true } => FormattableString.Invariant(
             $"It restarts after stuck-handler-timeout, {_host.Settings.StuckHandlerTimeout.TotalSeconds:0.#} s. Fix the handler."),
-        { Kind: HandlerKind.Decision } => "The command is not in the log. Fix the handler.",
+        { Kind: HandlerKind.Decision } => FormattableString.Invariant(
+            $"The command fails after stuck-handler-timeout, {_host.Settings.StuckHandlerTimeout.TotalSeconds:0.#} s. Fix the handler."),
         _ => "A restart would run the same code again, so if it never returns, only corrected code helps: deploy it to all members.",
     };
 

@@ -25,10 +25,16 @@ public sealed class ApplyContext
         Outside,
         Query,
         Command,
+        AsyncCommand,
     }
 
     /// <summary>The log index of the command, starting at 1. In a query, the index of the last applied entry.</summary>
-    public long Index => Active._at.Index.Value + Shift.Index;
+    /// <exception cref="InvalidOperationException">In an asynchronous command handler, whose command has no index yet.</exception>
+    public long Index => Active._phase != Phase.AsyncCommand
+        ? _at.Index.Value + Shift.Index
+        : throw new InvalidOperationException(
+            "An asynchronous command handler has no Apply.Index, because its decision gets a log index only when the handler has returned. "
+            + "Read Apply.Index in the event handler or in the function that is passed to Reply.");
 
     /// <summary>The term in which the command was logged; in a query, the last applied entry's.</summary>
     public long Term => Active._at.Term.Value;
@@ -49,22 +55,14 @@ public sealed class ApplyContext
     /// The active version of the state machine; see <see cref="StateMachineVersionAttribute"/>. A class that implements several versions
     /// checks this property where their behaviour differs.
     /// </summary>
-    public int Version
-    {
-        get
-        {
-            _ = Active;
-            return field;
-        }
-        internal set;
-    } = 1;
+    public int Version => Active.ActiveVersion;
 
     /// <summary>Random numbers seeded from the command's log entry. Throws <see cref="InvalidOperationException"/> in a query.</summary>
     public ReplicatedRandom Random
     {
         get
         {
-            if (Active._phase != Phase.Command)
+            if (Active._phase == Phase.Query)
                 throw new InvalidOperationException(
                     "A query cannot generate random values. Generate them in a command, and keep them in the state.");
             return _random ??= new ReplicatedRandom(_at.Index.Value, _at.Term.Value, _hash);
@@ -84,6 +82,9 @@ public sealed class ApplyContext
     /// group continue from the index and time that it had there.
     /// </summary>
     internal (long Index, long Ticks) Shift { get; set; }
+
+    /// <summary>The value of <see cref="Version"/>, also outside of handlers.</summary>
+    internal int ActiveVersion { get; set; } = 1;
 
     private ApplyContext Active => _phase != Phase.Outside
         ? this
@@ -111,6 +112,19 @@ public sealed class ApplyContext
         _random = null;
         CommandEntered?.Invoke(entry, Version);
     }
+
+    /// <summary>Enters a command that the leader decides, or whose decision is applied.</summary>
+    internal void EnterDecision(EntryId at, long clusterTimeTicks, long utcTicks, ulong seed) =>
+        (_phase, _at, _clusterTimeTicks, _utcTicks, _hash, _random) = (Phase.Command, at, clusterTimeTicks, utcTicks, seed, null);
+
+    internal void EnterAsyncDecision(Term term, long clusterTimeTicks, long utcTicks, ulong seed)
+    {
+        EnterDecision(new EntryId(LogIndex.Zero, term), clusterTimeTicks, utcTicks, seed);
+        _phase = Phase.AsyncCommand;
+    }
+
+    /// <summary>Gives the event handlers of a decision their own random numbers, because other replicas run no command handler.</summary>
+    internal void BeginEvents() => (_hash, _random) = (~_hash, null);
 
     internal void EnterQuery(in Position position)
     {

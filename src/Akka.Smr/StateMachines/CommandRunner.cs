@@ -75,6 +75,13 @@ internal sealed class CommandRunner(
         }
     }
 
+    /// <summary>Deserializes a command. Throws <see cref="UnknownCommandException"/> if this version cannot run it.</summary>
+    public object ReadVetted(ReadOnlyMemory<byte> payload)
+    {
+        _reader.ReadVetted(payload, out var command);
+        return command;
+    }
+
     /// <summary>Returns the redirect outcome for a command that belongs to another group, or null if it belongs to this group.</summary>
     public Outcome? Redirect(ReadOnlyMemory<byte> payload, EntryId at) =>
         definition.Redirect?.Invoke(payload) is { } reply ? new Outcome(ReplyKind.Done, at, Encode(reply, payload)) : null;
@@ -129,7 +136,7 @@ internal sealed class CommandRunner(
     }
 
     // User code can override Exception.Message, so it may be null despite its declared type.
-    private static string MessageOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
+    public static string MessageOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
     /// <summary>Clears the results of the last command, because the current entry has not run a user command.</summary>
     public void ClearLastCommand() => (NeedsRollback, IsDone, Unbuilt) = (false, false, null);
@@ -163,7 +170,7 @@ internal sealed class CommandRunner(
     private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true, bool isChecked = false) =>
         UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.ReplyFormatOf(request, isChecked), limitDepth);
 
-    private static object? ThrowIfTask(object? reply) => reply is Task
+    public static object? ThrowIfTask(object? reply) => reply is Task
         ? throw new InvalidOperationException(
             "A handler returned a task. Handlers must be synchronous. Do asynchronous work in the caller or in an effect.")
         : reply;

@@ -11,7 +11,7 @@ namespace Akka.Smr.StateMachines;
 /// Applies log entries of all kinds in order. It checks the session table before a command, and records the outcome in the session and the
 /// digest afterwards. A command's failure is an outcome; an exception from this class means that this replica cannot continue.
 /// </summary>
-internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
+internal sealed partial class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
 {
     /// <summary>The position of the last applied entry.</summary>
     public Position Position { get; private set; }
@@ -34,9 +34,6 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     /// <summary>The command that the last entry ran, in the form needed to replay it after a rollback.</summary>
     public DoneCommand Done => new(Body, ScheduledWork.TimerAnswers);
-
-    /// <summary>True if the log holds decisions instead of commands. Entries that are applied meanwhile need no receipt.</summary>
-    public bool ReplicatesDecisions { get; set; }
 
     /// <summary>The last index for which an operator has accepted results that differ from the recorded ones.</summary>
     public LogIndex AcceptedUpTo { get; set; }
@@ -64,7 +61,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         Position = position;
     }
 
-    /// <summary>Applies the next entry. Its command may already be deserialized.</summary>
+    /// <summary>Applies the next entry. Its command may already be deserialized, or its decision staged.</summary>
     public Outcome Run(Entry entry, object? read = null)
     {
         if (entry.Index != Position.At.Index.Next)
@@ -110,7 +107,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (kind == EntryKind.SessionCommand || kind == EntryKind.VettedSessionCommand)
             return RunInSession(entry, read);
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
-            return Run(entry, entry.Payload, read);
+            return RunWithoutSession(entry, read);
+        if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn)
+            return RunDecisionEntry(entry, read);
         if (kind == EntryKind.TimeDue)
             return FireTimer(entry);
         if (kind == EntryKind.EffectAnswer)
@@ -130,9 +129,14 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             : CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, $"This version does not support entries of kind {entry.Kind}.");
     }
 
+    private Outcome RunWithoutSession(Entry entry, object? read) => IsUndecided(entry.Payload)
+        ? versions.Current.Commands.Redirect(entry.Payload, entry.Id) ?? Void(entry)
+        : Run(entry, entry.Payload, read);
+
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
     {
         Body = body;
+        RecordHandlerRun(entry, body);
         return versions.Current.Commands.Command(entry, body, read);
     }
 
@@ -159,6 +163,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (!EffectResult.TryDecode(entry.Payload, out var answer))
             return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
 
+        if (Decisions.IsOn && ScheduledWork.IsPending(answer.EffectId))
+            return Void(entry);
+
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return ScheduledWork.CompleteEffect(answer) is { } command
             ? Run(entry, command, command.Length == answer.Command.Length ? read : null)
@@ -172,7 +179,11 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
         // Two leaders may both have proposed the same version change.
         if (version > versions.ActiveVersion)
+        {
             versions.Switch(version);
+            InvalidateDecisions();
+        }
+
         return NoOp(entry);
     }
 
@@ -199,6 +210,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
             return OutcomeWithoutRunning(verdict, recorded, entry.Id);
+        if (redirect is null && IsUndecided(command.Body))
+            return Void(entry);
+
         var outcome = redirect ?? Run(entry, command.Body, read);
         if (versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
             return outcome;

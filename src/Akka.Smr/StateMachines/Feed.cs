@@ -36,13 +36,15 @@ internal sealed class Feed
 
     public void Enter(Entry entry) => (_utcTicks, _nowTicks) = (entry.UtcTicks, entry.ClusterTimeTicks);
 
-    public void Publish(byte[] payload)
+    public void Publish(byte[] payload) => _published.Add(CheckSize(payload));
+
+    public static byte[] CheckSize(byte[] payload)
     {
         if (payload.Length > EventBytes.MaxPayloadBytes)
             throw new InvalidOperationException(
                 $"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MaxPayloadBytes}. "
                 + $"Publish a reference to the data instead.");
-        _published.Add(payload);
+        return payload;
     }
 
     /// <summary>Executes a feed command and returns its reply.</summary>

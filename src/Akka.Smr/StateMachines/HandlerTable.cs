@@ -52,13 +52,16 @@ internal sealed class HandlerTable
         _declared.Add(handler);
     }
 
+    /// <summary>Like <see cref="Find"/>, but slower and thread-safe.</summary>
+    public Handler? Search(Type concrete) => _declared.Find(handler => handler.Type.IsAssignableFrom(concrete));
+
     /// <summary>The handler of messages of this type, or null.</summary>
     public Handler? Find(Type concrete)
     {
         if (_byConcreteType.TryGetValue(concrete, out var known))
             return known;
 
-        var found = _declared.Find(handler => handler.Type.IsAssignableFrom(concrete));
+        var found = Search(concrete);
         if (found is not null && _byConcreteType.Count < MaxCachedTypes)
             _byConcreteType.Add(concrete, found);
         return found;

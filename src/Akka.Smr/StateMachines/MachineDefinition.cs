@@ -1,4 +1,5 @@
 using System.Buffers;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
@@ -51,6 +52,9 @@ internal sealed class MachineDefinition
     /// The runner of this state machine, for one whose sessions and effects move with its parts; null until it has started.
     /// </summary>
     public EntryRunner? Runner { get; set; }
+
+    /// <summary>Set by a state machine that can replicate decisions instead of commands.</summary>
+    public ICommandDecider? Decider { get; set; }
 
     public void Add(Handler handler)
     {

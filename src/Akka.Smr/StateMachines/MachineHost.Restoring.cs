@@ -115,7 +115,8 @@ internal sealed partial class MachineHost
     {
         ReportVersion();
         var at = _entries.Position.At.Index;
-        _replica.Tell(new EntriesApplied(at, default, default) { Feed = _entries.ScheduledWork.Feed.TakeUpdate() }, _self);
+        var feed = _entries.ScheduledWork.Feed.TakeUpdate();
+        _replica.Tell(new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress }, _self);
         RunWaiting();
     }
 

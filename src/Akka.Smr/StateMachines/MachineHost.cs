@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
@@ -20,6 +21,7 @@ internal sealed partial class MachineHost
 {
     private readonly StateMachineVersions _versions;
     private readonly GroupSettings _settings;
+    private readonly IActorContext _actor;
     private readonly IActorRef _self;
     private readonly IActorRef _replica;
     private readonly ILoggingAdapter _log;
@@ -32,6 +34,7 @@ internal sealed partial class MachineHost
     {
         _versions = versions;
         _settings = start.Settings;
+        _actor = actor;
         _self = actor.Self;
         _replica = actor.Parent;
         _log = log;
@@ -59,6 +62,7 @@ internal sealed partial class MachineHost
                 Reader = machine?.NewReader(),
                 Version = _versions.ActiveVersion,
                 Newest = _versions.Newest.Definition.Version,
+                CanDecide = _versions.Newest.Decisions is not null,
                 AwaitsBackup = awaitsBackup,
                 IndexGap = _indexGap,
             },
@@ -95,6 +99,9 @@ internal sealed partial class MachineHost
             case ApplyEntries apply:
                 using (SmrTracing.StartApply(_settings.Name, apply.Entries.Span[0].Index.Value, apply.Entries.Length))
                     Continue(new Batch(apply));
+                return true;
+            case IPipelineMessage deciding:
+                OnPipelineMessage(deciding);
                 return true;
             case RunQueries queries:
                 Run(queries);
@@ -138,9 +145,11 @@ internal sealed partial class MachineHost
         while (batch.Next < entries.Length)
         {
             var entry = entries[batch.Next];
-            var outcome = _entries.Run(entry, batch.DecodedCommand);
+            var outcome = _entries.Run(entry, entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand);
+            _pipeline?.OnApplied(entry, batch.Waiter, outcome);
+            var isOwnTimer = batch.Waiter < 0;
             batch.Complete(outcome);
-            if (outcome.Kind == ReplyKind.Failed && entry.Kind.Unchecked == EntryKind.TimeDue)
+            if (outcome.Kind == ReplyKind.Failed && (entry.Kind.Unchecked == EntryKind.TimeDue || isOwnTimer))
                 _log.Warning(
                     "The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}",
                     _settings.Name,
@@ -165,8 +174,11 @@ internal sealed partial class MachineHost
             batch.Applied(_entries.Position.At.Index) with
             {
                 ScheduledWork = _entries.ScheduledWork.TakeUpdate(),
-                Feed = _entries.ScheduledWork.Feed.TakeUpdate()
-            }, _self);
+                Feed = _entries.ScheduledWork.Feed.TakeUpdate(),
+                Decisions = _entries.DecisionProgress,
+            },
+            _self);
+        _pipeline?.Run();
     }
 
     /// <summary>
@@ -231,6 +243,7 @@ internal sealed partial class MachineHost
     private void Fail(Exception cause)
     {
         _mode = new MachineMode.Failed();
+        StopPipeline();
         AbandonTaking("The state machine has failed.");
         _waiting.Clear();
         _interrupted = null;
@@ -250,6 +263,9 @@ internal sealed partial class MachineHost
 
         /// <summary>The command of the next entry, if the replica has already deserialized it.</summary>
         public object? DecodedCommand => Next < request.DecodedCommands.Length ? request.DecodedCommands.Span[Next] : null;
+
+        /// <summary>The waiter of the next entry; zero for none.</summary>
+        public long Waiter => Next < request.Waiters.Length ? request.Waiters.Span[Next] : 0;
 
         public void Complete(in Outcome outcome)
         {

@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
@@ -36,6 +37,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
 
     /// <summary>The changes to the event feed; null if there are none.</summary>
     public FeedUpdated? Feed { get; init; }
+
+    /// <summary>The progress of the switch to decisions.</summary>
+    public DecisionProgress Decisions { get; init; }
 }
 
 /// <summary>
@@ -109,6 +113,9 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
 
     /// <summary>The newest version that this code can run.</summary>
     public int Newest { get; init; } = 1;
+
+    /// <summary>True if the state machine supports decisions.</summary>
+    public bool CanDecide { get; init; }
 
     /// <summary>True if the group has yet to be restored from a backup.</summary>
     public bool AwaitsBackup { get; init; }

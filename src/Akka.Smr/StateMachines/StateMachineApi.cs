@@ -4,8 +4,10 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -23,6 +25,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>The group's client sessions. Available once the state machine has started.</summary>
     public SessionTable Sessions => _definition.Runner!.Sessions;
+
+    /// <summary>The active version of the state machine.</summary>
+    public int ActiveVersion => _definition.Runner?.ActiveVersion ?? machine.Apply.ActiveVersion;
+
+    /// <summary>Observes how long the user's code runs.</summary>
+    public HandlerWatch Watch => _definition.Watch;
 
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.Last;
@@ -76,6 +84,27 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <inheritdoc cref="MachineDefinition.Redirect" />
     public void DeclareRedirect(Func<ReadOnlyMemory<byte>, object?> redirect) => _definition.Redirect = redirect;
+
+    /// <summary>Declares that the state machine can replicate decisions.</summary>
+    public void DeclareDecider(ICommandDecider decider) => _definition.Decider = decider;
+
+    /// <summary>Voids the decisions that were made before the current command, because it changes what they relied on.</summary>
+    public void InvalidateDecisions() => _definition.Runner?.InvalidateDecisions();
+
+    /// <summary>Creates the exception for a logged message that this version of the user's code cannot apply. It stops the replica.</summary>
+    public static Exception Unsupported(string message, Exception? cause = null) => new UnknownCommandException(message, cause);
+
+    /// <summary>Returns a serialized event, or throws if it is too large for the feed.</summary>
+    public static byte[] CheckEventSize(byte[] payload) => Feed.CheckSize(payload);
+
+    /// <summary>Creates the exception for an event, timer message or effect that cannot be read back.</summary>
+    public static Exception Unreadable(string purpose, Type type, string error) => ScheduledWork.Unreadable(purpose, type, error);
+
+    /// <summary>Sends a message once the current command is committed, if this replica is the leader.</summary>
+    public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
+
+    /// <summary>Publishes a serialized event.</summary>
+    public void ImportEvent(byte[] payload) => ScheduledWork.Feed.Publish(payload);
 
     /// <summary>Starts or replaces a timer. An interval of zero means that it fires once.</summary>
     public void StartTimer(string key, object command, TimeSpan delay, TimeSpan interval) =>

@@ -63,7 +63,11 @@ public abstract partial class StateMachineBase
     }
 
     /// <summary>Sealed.</summary>
-    public sealed override void AroundPostStop() => base.AroundPostStop();
+    public sealed override void AroundPostStop()
+    {
+        _host?.StopPipeline();
+        base.AroundPostStop();
+    }
 
     /// <summary>Sealed.</summary>
     public sealed override void AroundPreRestart(Exception cause, object message) => base.AroundPreRestart(cause, message);

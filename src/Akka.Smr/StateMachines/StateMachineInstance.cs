@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -22,6 +23,7 @@ internal sealed class StateMachineInstance
             "The state machine declares no Snapshot in its constructor. Declare one: the log cannot be compacted without it.");
         Codec = new StateCodec(serialization, Declared.PartType);
         Commands = new CommandRunner(Definition, machine.Apply, serialization, failureClassifier);
+        Decisions = Definition.Decider is null ? null : new DecisionRunner(Definition, machine.Apply, serialization);
         try
         {
             _initial = Checkpoint.Take(Declared, Codec, LogIndex.Zero, long.MaxValue)!;
@@ -43,6 +45,9 @@ internal sealed class StateMachineInstance
     public StateCodec Codec { get; }
 
     public CommandRunner Commands { get; }
+
+    /// <summary>Null if the state machine does not support decisions.</summary>
+    public DecisionRunner? Decisions { get; }
 
     /// <summary>Creates the reader with which the replica actor validates commands.</summary>
     public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _failureClassifier);

@@ -98,7 +98,7 @@ internal sealed class StateMachineVersions
         if (CurrentOrNull is not { } current)
             return;
         ScheduledWork.Handlers = current.Definition.Handlers;
-        current.Machine.Apply.Version = ActiveVersion;
+        current.Machine.Apply.ActiveVersion = ActiveVersion;
     }
 
     private int? IndexOf(int version)

@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
@@ -53,6 +54,41 @@ internal sealed class UnreplicatedMachine
     public (object? Reply, string? WhyNot) RunCommand(Entry entry) =>
         Decode(Versions.Current.Commands.Command(entry, entry.Payload, read: null));
 
+    /// <summary>
+    /// Decides the command in an entry as a leader does, and applies the decision as a follower does. Blocks while an asynchronous handler
+    /// runs.
+    /// </summary>
+    /// <exception cref="ResultMismatchException">An event handler is not deterministic.</exception>
+    /// <exception cref="TimeoutException">An asynchronous handler did not complete in time.</exception>
+    public (object? Reply, string? WhyNot) DecideCommand(Entry entry, TimeSpan timeout)
+    {
+        var (runner, reader) = (Versions.Current.Decisions!, Versions.Current.NewReader());
+        if (reader.Read(entry.Payload, isQuery: false, out var command, out var invalid) is null)
+            return (null, invalid);
+        object prepared;
+        try
+        {
+            prepared = runner.Decider.Prepare(command, speculation: null);
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        {
+            return (null, CommandRunner.MessageOf(thrown));
+        }
+
+        var head = new LoggedDecision
+        {
+            At = entry.Id,
+            ClusterTimeTicks = entry.ClusterTimeTicks,
+            UtcTicks = entry.UtcTicks,
+            Seed = entry.Hash,
+            Change = runner.Decider.ChangeOfFailure(command),
+        };
+        var started = runner.Decider.IsAsync(command) ? RunToCompletion(() => runner.Start(command, prepared, head, default), timeout) : null;
+        var (decision, _) = runner.Decide(command, prepared, started, head, UserPayload.FormatOf(entry.Payload));
+        runner.Commit(entry, runner.Stage(LoggedDecision.Decode(decision.Encode()), verifies: true));
+        return Decode(decision.Outcome);
+    }
+
     /// <summary>Runs a query as of an entry and its times.</summary>
     public (object? Reply, string? WhyNot) RunQuery(ReadOnlyMemory<byte> query, EntryId at, long clusterTimeTicks, long utcTicks) =>
         Decode(Versions.Current.Commands.Query(query, new Position(at, clusterTimeTicks, utcTicks)));
@@ -86,6 +122,24 @@ internal sealed class UnreplicatedMachine
 
         _lastTakenEvent = ScheduledWork.Feed.State.Last;
         return events;
+    }
+
+    private static IAsyncDecision RunToCompletion(Func<IAsyncDecision> start, TimeSpan timeout)
+    {
+        // Continuations must not be posted to the context of the thread that is about to block.
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        try
+        {
+            var started = start();
+            return Task.WaitAny([started.Completion], timeout) == 0
+                ? started
+                : throw new TimeoutException($"An asynchronous command handler did not complete within {timeout.TotalSeconds} s.");
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
     }
 
     private object? Decode(ReadOnlyMemory<byte> payload) => UserPayload.Decode(_serialization, payload);

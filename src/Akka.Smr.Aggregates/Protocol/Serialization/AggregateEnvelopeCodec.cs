@@ -98,7 +98,8 @@ internal readonly struct AggregateEnvelopeCodec
         return [.. payload.Span, .. writer.ToArray()];
     }
 
-    private static ReadOnlyMemory<byte> Find(ReadOnlyMemory<byte> payload, int field)
+    /// <summary>Returns a field of a payload of the aggregate serializer; empty if there is none.</summary>
+    public static ReadOnlyMemory<byte> Find(ReadOnlyMemory<byte> payload, int field)
     {
         var head = UserPayload.HeadOf(payload.Span);
         if (head.Length <= sizeof(int) || BinaryPrimitives.ReadInt32LittleEndian(head[1..]) != AggregateSerializer.Id)

@@ -27,7 +27,8 @@ internal static class EventCodec
 
     public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization)
     {
-        var body = UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second);
+        var body = (@event.Event as SerializedEvent)?.Body
+            ?? UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second);
         var writer = new ProtoWriter(ExpectedHeaderBytes + body.Length);
         writer.String(1, @event.AggregateId);
         writer.Int64(2, @event.Sequence);
@@ -93,6 +94,9 @@ internal static class EventCodec
         };
     }
 
+    /// <summary>Returns the user's event inside a published one, without deserializing it.</summary>
+    public static ReadOnlyMemory<byte> BodyOf(ReadOnlyMemory<byte> published) => AggregateEnvelopeCodec.Find(published, 3);
+
     /// <summary>Converts an event to its current type.</summary>
     public static object Upcast(object @event)
     {
@@ -129,3 +133,6 @@ internal static class EventCodec
         return position;
     }
 }
+
+/// <summary>Stands for a user's event that is already serialized.</summary>
+internal sealed record SerializedEvent(byte[] Body);

@@ -26,6 +26,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["sent-off-1"] = typeof(ReplicaRemoved),
         ["disowned-1"] = typeof(ReplicaLost),
         ["hold-1"] = typeof(PauseMoves),
+        ["decisions-1"] = typeof(EnableDecisions),
         ["dismiss-1"] = typeof(DismissNode),
         ["move-1"] = typeof(MoveMember),
         ["enlist-1"] = typeof(NodeHeartbeat),

@@ -47,6 +47,7 @@ internal static class GroupSettingsParser
         Read = reader.Choice<ReadConsistency>("read"),
         Lease = ReadLease(reader.Section("lease")),
         RequestTimeout = reader.Time("request-timeout"),
+        CommandAsyncTimeout = reader.Time("command-async-timeout"),
         RetryInterval = reader.Time("retry-interval"),
         MaxInflightBatches = reader.Count("max-inflight-batches"),
         MaxBatchRequests = reader.Count("max-batch-requests"),

@@ -108,6 +108,10 @@ internal static class GroupSettingsValidator
             settings.RetryInterval >= Millisecond && settings.RetryInterval < settings.RequestTimeout, "retry-interval",
             settings.RetryInterval,
             $"it must be at least 1 ms and below request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}");
+        errors.Require(
+            settings.CommandAsyncTimeout >= TimeSpan.Zero && settings.CommandAsyncTimeout < settings.RequestTimeout,
+            "command-async-timeout", settings.CommandAsyncTimeout,
+            $"it must be 0 or below request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}");
         errors.Between("max-inflight-batches", settings.MaxInflightBatches, 1, 16);
         errors.Between("max-batch-requests", settings.MaxBatchRequests, 1, 65_536);
         errors.Between("max-batch-bytes", settings.MaxBatchBytes, KiB, GiB);

@@ -79,6 +79,9 @@ internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, Refus
 /// <param name="RetryAfter">For rejections: the suggested delay before a retry; zero to retry immediately.</param>
 internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, string? LeaderName, TimeSpan RetryAfter) : ISmrMessage
 {
+    /// <summary>The ids of commands that wait for an asynchronous handler on the leader. Their replies follow later.</summary>
+    public IReadOnlyList<long> Deferred { get; init; } = [];
+
     /// <summary>A description of the replica's fault; null if there is none.</summary>
     public string? Fault { get; init; }
 

@@ -35,6 +35,7 @@ internal static class AdministrationCodec
             MissingEvents = status.MissingEvents,
             IsCountingEvents = status.IsCountingEvents,
             IsAsleep = status.IsAsleep,
+            ReplicatesDecisions = status.ReplicatesDecisions,
         };
         if (status.Leader is { } leader)
             message.Leader = leader;
@@ -42,6 +43,10 @@ internal static class AdministrationCodec
             message.Fault = fault;
         if (status.SnapshotFault is { } snapshotFault)
             message.SnapshotFault = snapshotFault;
+        if (status.HandlerChangeWarning is { } warning)
+            message.HandlerChangeWarning = warning;
+        if (status.ScheduledWorkFault is { } blocked)
+            message.ScheduledWorkFault = blocked;
         return message.ToByteArray();
     }
 
@@ -74,6 +79,9 @@ internal static class AdministrationCodec
             MissingEvents = message.MissingEvents,
             IsCountingEvents = message.IsCountingEvents,
             IsAsleep = message.IsAsleep,
+            ReplicatesDecisions = message.ReplicatesDecisions,
+            HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
+            ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
         });
     }
 

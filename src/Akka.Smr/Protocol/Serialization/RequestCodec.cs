@@ -98,6 +98,8 @@ internal static class RequestCodec
         writer.Int64(4, batch.RetryAfter.Ticks);
         writer.String(5, batch.Fault, keepEmpty: true);
         writer.Int64(6, NumberOf(batch.PayloadFormat));
+        foreach (var request in batch.Deferred)
+            writer.Present(7, (ulong)request);
         return writer.ToArray();
     }
 
@@ -107,6 +109,7 @@ internal static class RequestCodec
         string? leader = null;
         string? leaderName = null;
         var retryAfter = 0L;
+        List<long>? deferred = null;
         string? fault = null;
         var format = PayloadFormatVersion.First;
         for (var reader = new ProtoReader(bytes); reader.Next();)
@@ -131,10 +134,18 @@ internal static class RequestCodec
                 case 6:
                     format = FormatOf(reader.Small(int.MaxValue));
                     break;
+                case 7:
+                    (deferred ??= []).Add(reader.Int64());
+                    break;
             }
         }
 
-        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter)) { Fault = fault, PayloadFormat = format };
+        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter))
+        {
+            Fault = fault,
+            PayloadFormat = format,
+            Deferred = deferred ?? (IReadOnlyList<long>)[],
+        };
     }
 
     // An absent field means the first format. A format from a newer version maps to the newest format that this version writes.

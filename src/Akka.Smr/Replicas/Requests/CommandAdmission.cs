@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Requests;
@@ -17,6 +18,9 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class CommandAdmission
 {
+    /// <summary>Follows the reason why a member cannot run a command.</summary>
+    public const string UpgradeAdvice = " Send it again when all members run a version that handles it.";
+
     private readonly IReplicaIncarnation _incarnation;
     private readonly VersionNegotiator _versions;
     private readonly ReplicaContext _host;
@@ -85,7 +89,7 @@ internal sealed class CommandAdmission
         }
 
         // A state machine that has not started yet triggers another attempt when it has.
-        if (_reader is not { } reader || _versions.IsChanging)
+        if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined)
             return;
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
@@ -104,8 +108,33 @@ internal sealed class CommandAdmission
     /// <summary>Schedules another attempt after an event that pending commands may have been waiting for.</summary>
     public void ProposeAgain()
     {
-        if (_proposals.Count > 0)
+        if (_proposals.Count > 0 || _requests.Decisions.HasResults)
             _requests.FlushLater();
+    }
+
+    /// <summary>Checks that all members can apply the messages in a decision. Returns false while a member's answer is awaited.</summary>
+    public bool TryCheck(IReadOnlyList<RequiredMessage> messages, out string? objection)
+    {
+        objection = null;
+        for (var i = 0; i < messages.Count && objection is null; i++)
+        {
+            var signature = _supportTable.SignatureOf(messages[i].Type, messages[i].Payload.Span);
+            if (signature.IsSettled)
+                continue;
+            var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
+            if (_toAsk.Count > 0)
+                Ask(signature, messages[i].Payload);
+            if (!isReady)
+            {
+                ScheduleRetry();
+                return false;
+            }
+
+            objection = signature.Objection;
+            signature.IsSettled = objection is null;
+        }
+
+        return true;
     }
 
     /// <summary>Records that a command has entered the log.</summary>
@@ -174,32 +203,43 @@ internal sealed class CommandAdmission
     {
         var isVetted = _incarnation.Core.CommonVersion >= EntryCodec.VettedVersion;
         var isChecked = _incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion;
+        var toDecide = _requests.Decisions.IsActive ? new List<(Proposal, object?)>(_candidates.Count) : null;
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
             if ((candidate.Objection ?? candidate.Signature?.Objection) is { } objection)
             {
-                var advice = candidate.IsTypeForbidden ? "" : " Send it again when all members run a version that handles it.";
+                var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;
                 _requests.Decline(candidate.Proposal, objection + advice, isPremature: !candidate.IsTypeForbidden);
                 continue;
             }
 
-            if (candidate.IsOutOfMemory)
+            if (candidate.IsOutOfMemory || (toDecide is not null && _requests.Decisions.IsFull))
             {
                 _requests.Refuse(candidate.Proposal.Waiter, RefusalReason.Overloaded);
                 continue;
             }
 
-            if (candidate is { Command: { } command, Signature: { } signature })
-            {
-                _decodedCommands.Propose(candidate.Proposal.Waiter, command);
+            if (candidate.Signature is { } signature)
                 signature.IsSettled |= isVetted;
+            var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
+            if (isChecked)
+                proposal = proposal with { Kind = proposal.Kind.Checked };
+
+            // The core refuses an oversized command.
+            if (toDecide is not null && proposal.Payload.Length <= _host.Settings.Raft.MaxCommandBytes)
+            {
+                toDecide.Add((proposal, candidate.Command));
+                continue;
             }
 
-            var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
-            _proposals.Add(isChecked ? proposal with { Kind = proposal.Kind.Checked } : proposal);
+            if (candidate.Command is { } command)
+                _decodedCommands.Propose(proposal.Waiter, command);
+            _proposals.Add(proposal);
         }
 
+        if (toDecide is { Count: > 0 })
+            _requests.Decisions.Submit([.. toDecide]);
         _candidates.Clear();
     }
 

@@ -31,12 +31,18 @@ internal sealed class CommandHandler
         _replies = incarnation.Host.Replies;
         Queries = new QueryHandler(incarnation, this, machine);
         Admission = new CommandAdmission(incarnation, this, versions);
+        Decisions = new DecisionProposer(incarnation, this, machine, waiters);
+        Switch = new DecisionSwitch(incarnation, this, Decisions);
     }
 
     /// <summary>The admission check through which commands reach the core.</summary>
     public CommandAdmission Admission { get; }
 
     public QueryHandler Queries { get; }
+
+    public DecisionProposer Decisions { get; }
+
+    public DecisionSwitch Switch { get; }
 
     public void OnBatch(CommandBatch batch)
     {
@@ -67,6 +73,7 @@ internal sealed class CommandHandler
     public void Flush()
     {
         _isFlushing = false;
+        Decisions.Propose();
         Admission.Propose();
         Queries.Flush();
         _incarnation.SendAnswers();
@@ -86,11 +93,18 @@ internal sealed class CommandHandler
     /// <summary>Replies with the outcomes of the entries that the state machine has applied.</summary>
     public void OnApplied(EntriesApplied applied)
     {
+        Switch.OnApplied(applied.Decisions);
         var waiters = applied.Waiters.Span;
         for (var i = 0; i < waiters.Length; i++)
         {
-            if (waiters[i] != 0 && _waiters.TryTake(waiters[i], out var waiter))
-                _replies.Add(waiter, applied.Outcomes.Span[i]);
+            var outcome = applied.Outcomes.Span[i];
+            var isVoid = outcome.Kind == ReplyKind.Refused;
+            if (waiters[i] == 0 || Decisions.OnOutcome(waiters[i], isVoid))
+                continue;
+            if (isVoid)
+                Refuse(waiters[i], RefusalReason.NotLeader);
+            else if (_waiters.TryTake(waiters[i], out var waiter))
+                _replies.Add(waiter, outcome);
         }
     }
 
@@ -111,7 +125,11 @@ internal sealed class CommandHandler
                 break;
             case EffectKind.Refused:
                 foreach (var proposal in effect.Proposals.Span)
+                {
+                    Decisions.OnRefused(proposal.Waiter);
                     Refuse(proposal.Waiter, effect.Reason);
+                }
+
                 break;
             case EffectKind.Lost:
                 if (_waiters.TryTake(effect.Waiter, out var lost))
@@ -144,7 +162,7 @@ internal sealed class CommandHandler
     {
         if (!_waiters.TryTake(proposal.Waiter, out var waiter))
             return;
-        if (proposal.Kind == EntryKind.SessionCommand)
+        if (proposal.Kind == EntryKind.SessionCommand || proposal.Kind.Unchecked == EntryKind.VettedSessionCommand)
         {
             Queries.LookUpOutcome(waiter, proposal.Payload, refusal, isPremature);
             return;

@@ -20,6 +20,9 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     /// <summary>Adds a reply for a proxy.</summary>
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
+    /// <summary>Adds a request of a proxy to <see cref="ReplyBatch.Deferred"/>.</summary>
+    public void Defer(IActorRef proxy, long request) => PageOf(proxy).Deferred.Add(request);
+
     /// <summary>Sends all replies, in the order in which each proxy got its first one.</summary>
     public void SendAll(
         IActorRef self,
@@ -33,12 +36,22 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
         for (var i = 0; i < _used; i++)
         {
             var page = _pages[i];
-            Send(page, self, header);
+            if (page.Deferred.Count > 0)
+                SendDeferred(page, self, header);
+            if (page.Replies.Count > 0)
+                Send(page, self, header);
             page.Proxy = ActorRefs.Nobody;
             page.Replies = [];
         }
 
         _used = 0;
+    }
+
+    private void SendDeferred(ProxyReplies page, IActorRef self, in BatchHeader header)
+    {
+        foreach (var requests in page.Deferred.Chunk(Math.Max(1, maxBatchBytes / ReplyOverheadBytes)))
+            batcher.Tell(page.Proxy, header.ToBatch([]) with { Deferred = requests }, self);
+        page.Deferred.Clear();
     }
 
     private void Send(ProxyReplies page, IActorRef self, in BatchHeader header)
@@ -91,5 +104,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
         public IActorRef Proxy { get; set; } = ActorRefs.Nobody;
 
         public List<Reply> Replies { get; set; } = [];
+
+        public List<long> Deferred { get; } = [];
     }
 }

@@ -44,6 +44,9 @@ internal sealed class ReplySender(ReplicaContext host)
         Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsUnsupportedByMember = isPremature });
     }
 
+    /// <summary>Notifies a proxy that its command waits for an asynchronous handler, and that the reply follows later.</summary>
+    public void Defer(Waiter waiter) => _replies.Defer(waiter.Proxy, waiter.Request);
+
     /// <summary>Refuses a request that was certainly not executed.</summary>
     public void Refuse(Waiter waiter, RefusalReason reason)
     {

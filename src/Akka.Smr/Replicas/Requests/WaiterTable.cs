@@ -42,6 +42,17 @@ internal sealed class WaiterTable
             entry = entry with { IsAdmitted = true };
     }
 
+    /// <summary>Records that the command's entry was void, so that the command is no longer in the log.</summary>
+    public void Withdraw(long number)
+    {
+        if (_entries.TryGetValue(number, out var entry))
+            _entries[number] = entry with { IsAdmitted = false };
+    }
+
+    public bool IsAdmitted(long number) => _entries.TryGetValue(number, out var entry) && entry.IsAdmitted;
+
+    public Waiter? Find(long number) => _entries.TryGetValue(number, out var entry) ? entry.Waiter : null;
+
     /// <summary>Removes the waiter of a command that was refused, applied or lost.</summary>
     public bool TryTake(long number, out Waiter waiter)
     {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
@@ -11,4 +12,5 @@ internal sealed record PendingEffect(WorkId Id, ReadOnlyMemory<byte> Message);
 /// <param name="Target">The recipient, if it was given as an actor ref.</param>
 /// <param name="Path">The recipient's path otherwise.</param>
 /// <param name="Message">The message.</param>
+[ExtensionApi]
 internal sealed record PendingTell(IActorRef? Target, string? Path, object Message);

@@ -45,8 +45,10 @@ internal sealed partial class ScheduledWork
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
             return bytes;
         var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();
-        throw new InvalidOperationException(
-            $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Give the type a single public constructor, "
-            + "mark one with [JsonConstructor], or bind a serializer that can read it.");
+        throw Unreadable(purpose, type, error);
     }
+
+    public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(
+        $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Give the type a single public constructor, "
+        + "mark one with [JsonConstructor], or bind a serializer that can read it.");
 }

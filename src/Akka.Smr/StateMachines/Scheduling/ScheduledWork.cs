@@ -74,7 +74,7 @@ internal sealed partial class ScheduledWork
     public bool HasPendingWork => _timers.Count > 0 || _effects.Count > 0;
 
     /// <summary>True if there is nothing to store in a snapshot.</summary>
-    public bool IsEmpty => !HasPendingWork && !_isSuspended && Feed.State.IsUntouched;
+    public bool IsEmpty => !HasPendingWork && !_isSuspended && Feed.State.IsUntouched && !Decisions.IsOn;
 
     /// <summary>
     /// The results of the last command's <see cref="IsTimerActive"/> calls, to be returned again in a replay; null if it made none.
@@ -147,12 +147,12 @@ internal sealed partial class ScheduledWork
     /// <summary>Clears the last command's results before the next entry.</summary>
     public void ClearLastCommand() => (Changes, _answers) = (default, null);
 
-    /// <summary>Fires and returns the first timer that is due; null if there is none.</summary>
+    /// <summary>Fires and returns the first timer that is due; null if there is none, or if timers fire through decisions.</summary>
     public PendingTimer? TakeDue(long nowTicks, bool isChecked)
     {
         _elapsed++;
         _hasUpdate = true;
-        return _isSuspended ? null : _timers.TakeDue(nowTicks, saturate: isChecked);
+        return _isSuspended || Decisions.IsOn ? null : _timers.TakeDue(nowTicks, saturate: isChecked);
     }
 
     /// <summary>
@@ -266,6 +266,8 @@ internal sealed partial class ScheduledWork
 
     public void Save(IBufferWriter<byte> destination)
     {
+        if (Decisions.IsOn)
+            ScheduledWorkCodec.WriteDecisions(destination, Decisions.Save());
         if (!Feed.State.IsUntouched)
             ScheduledWorkCodec.WriteFeed(destination, Feed.State);
         ScheduledWorkCodec.Write(_isSuspended, _timers, _effects.Values, destination);
@@ -278,6 +280,7 @@ internal sealed partial class ScheduledWork
         _effects.Clear();
         _isSuspended = false;
         ClearUpdate();
+        Decisions.Load(ScheduledWorkCodec.ReadDecisions(ref saved));
         Feed.Load(ScheduledWorkCodec.ReadFeed(ref saved) ?? FeedState.Empty);
         if (!saved.IsEmpty)
             _isSuspended = ScheduledWorkCodec.Read(saved, _timers, _effects);

@@ -17,6 +17,24 @@ internal static class ScheduledWorkCodec
     // The first byte of the optional feed section, which precedes the rest.
     private const byte FeedTag = 2;
 
+    // The first byte of the optional section for decisions, which precedes the feed section.
+    private const byte DecisionsTag = 3;
+
+    public static void WriteDecisions(IBufferWriter<byte> destination, ReadOnlySpan<byte> saved)
+    {
+        destination.Write([DecisionsTag]);
+        Write(destination, saved);
+    }
+
+    /// <summary>Reads the leading section for decisions and advances past it. Returns nothing if there is none.</summary>
+    public static ReadOnlyMemory<byte> ReadDecisions(ref ReadOnlyMemory<byte> source)
+    {
+        if (source.IsEmpty || source.Span[0] != DecisionsTag)
+            return default;
+        source = source[1..];
+        return ReadBytes(ref source);
+    }
+
     public static void WriteFeed(IBufferWriter<byte> destination, FeedState feed)
     {
         destination.Write([FeedTag]);

@@ -1,0 +1,103 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>
+/// Serializes the events, timers and effects of a command into its <see cref="AggregateChange"/>. Each is read back first, so that a message
+/// that is unreadable or loses content fails the command instead of entering the log.
+/// </summary>
+internal sealed class ChangeWriter(
+    AggregateChange change, Akka.Serialization.Serialization serialization, SliceOffsets offsets, AggregateDefinition definition,
+    StateMachineApi shard)
+{
+    public AggregateChange Change => change;
+
+    /// <inheritdoc cref="DecisionDraft.Required" />
+    public List<RequiredMessage> Required { get; } = new(1);
+
+    /// <summary>Returns an event's bytes, and the event as every replica reads it from them.</summary>
+    public (byte[] Body, object Event) RoundTrip(object @event)
+    {
+        definition.HandlingOf(@event);
+        var body = Encode(@event);
+        return (body, ReadBack(@event, body, "event"));
+    }
+
+    public void Publish(long sequence, (byte[] Body, object Event) read, DateTimeOffset at, bool isLast)
+    {
+        var published = StateMachineApi.CheckEventSize(Encode(
+            new AggregateEvent(change.Id, sequence, new SerializedEvent(read.Body))
+            {
+                At = at,
+                Tags = definition.TagsOf(read.Event),
+                IsLast = isLast,
+                Follows = offsets.PreviousFeedOffsets,
+            }));
+        change.Events.Add(published);
+        if (Required is not [.., var last] || last.Type != read.Event.GetType())
+            Required.Add(new RequiredMessage(read.Event.GetType(), published));
+    }
+
+    public void AddWork(RecordingTurn turn)
+    {
+        foreach (var (key, message, delay, interval) in turn.Timers ?? [])
+        {
+            byte[] command = [];
+            if (message is not null)
+            {
+                var timer = new AggregateTimer(change.Id, message, key, interval > TimeSpan.Zero);
+                command = Encode(timer);
+                if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
+                    throw new InvalidOperationException(
+                        $"The timer message {message.GetType()} is deserialized as {read}, which has no command handler.");
+                Required.Add(new RequiredMessage(message.GetType(), command));
+            }
+
+            change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
+        }
+
+        foreach (var message in turn.Effects ?? [])
+        {
+            var effect = new AggregateEffect(change.Id, message, turn.Metadata.CreatedAtIndex);
+            change.Effects.Add(Encode(effect));
+            ReadBack(effect, change.Effects[^1], "effect");
+        }
+    }
+
+    public byte[] EncodeState(object state)
+    {
+        var bytes = Encode(state);
+        ReadBack(state, bytes, "imported state");
+        return bytes;
+    }
+
+    private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
+
+    private byte[] Encode(object message) => UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+
+    /// <summary>Returns the user's message in the bytes, or throws if it is not the one that was written.</summary>
+    private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)
+    {
+        var original = Unwrap(written)!;
+        object read;
+        try
+        {
+            read = Unwrap(UserPayload.Decode(serialization, bytes)) ?? throw new InvalidDataException("its serializer returns null");
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            throw StateMachineApi.Unreadable(purpose, original.GetType(), thrown.GetBaseException().Message);
+        }
+
+        return read.GetType() == original.GetType() && StateComparison.Find(original, read) is { } loss && shard is not null
+            ? throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}")
+            : read;
+    }
+}

@@ -1,0 +1,36 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>
+/// The turn of a query, or of a logged command. Timers and effects go straight into the shard's scheduled work, which undoes them if the
+/// command fails.
+/// </summary>
+internal sealed class DirectTurn(string id, AggregateMetadata metadata, ApplyContext apply, StateMachineApi shard)
+    : AggregateTurn(id, metadata, apply)
+{
+    public override bool IsTimerActive(string key) => shard.IsTimerActive(TimerName(Id, key));
+
+    public override void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
+    {
+        shard.StartTimer(TimerName(Id, key), new AggregateTimer(Id, message, key, interval > TimeSpan.Zero), delay, interval);
+        Metadata = Metadata.With(key);
+    }
+
+    public override void CancelTimer(string key)
+    {
+        shard.CancelTimer(TimerName(Id, key));
+        Metadata = Metadata.Without(key);
+    }
+
+    public override void StartEffect(object message)
+    {
+        shard.StartEffect(new AggregateEffect(Id, message, Metadata.CreatedAtIndex));
+        Metadata = Metadata with { PendingEffects = Metadata.PendingEffects + 1 };
+    }
+
+    public override void Tell(PendingTell tell) => shard.Tell(tell);
+}

@@ -1,0 +1,139 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <content>Applies logged decisions. Only event handlers run, and the timers and effects that they request are those in the decision.</content>
+internal sealed partial class ShardDecider
+{
+    private const string EventHandlerRemedy =
+        "Event handlers must be deterministic, and one that computes another state than before needs a new [StateMachineVersion].";
+
+    private int ActiveVersion => shard.ActiveVersion;
+
+    public object Stage(ReadOnlyMemory<byte> change, bool verifies)
+    {
+        var decided = AggregateChange.Decode(change);
+        if (decided.IsEmpty)
+            return new Staged(decided, null, 0);
+
+        var events = decided.Events.ConvertAll(ReadEvent);
+        var offsets = slices.OffsetsOf(Slices.Of(decided.Id));
+        apply.Shift = (offsets.Index, offsets.Ticks);
+        aggregate.AggregateContext.Enter(new AggregateTurn(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers });
+        shard.Watch.Enter(events.Count > 0 ? events[0] : decided);
+        try
+        {
+            var before = store.Find(decided.Id);
+            var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
+            if (verifies && decided.Sequence > 0 && FingerprintOf(state) is var own && own.Shape == decided.Fingerprint.Shape
+                && own.Value != decided.Fingerprint.Value)
+                throw new ResultMismatchException($"{Describe(decided, events)} gives another state here than on the leader. {EventHandlerRemedy}");
+            return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
+        }
+        catch (Exception thrown) when (thrown is not ResultMismatchException && !StateMachineApi.IsNonDeterministic(thrown))
+        {
+            throw new ResultMismatchException(
+                $"{Describe(decided, events)} succeeded on the leader, but throws here: {thrown.Message} {EventHandlerRemedy}", thrown);
+        }
+        finally
+        {
+            shard.Watch.Exit();
+            aggregate.AggregateContext.Exit();
+        }
+    }
+
+    public void Commit(object staged)
+    {
+        var (change, after, lastImported) = (Staged)staged;
+        Applied++;
+        foreach (var tell in ((Staged)staged).Tells ?? [])
+            shard.Tell(tell);
+        if (change.IsEmpty)
+            return;
+
+        foreach (var published in change.Events)
+            shard.ImportEvent(published);
+        foreach (var timer in change.Timers)
+        {
+            var name = AggregateTurn.TimerName(change.Id, timer.Key);
+            if (timer.Command.IsEmpty)
+                shard.CancelTimer(name);
+            else
+                shard.ImportTimer(name, timer.Command, timer.DelayTicks, timer.IntervalTicks);
+        }
+
+        foreach (var effect in change.Effects)
+            shard.ImportEffect(effect);
+        if (after is null)
+            store.Remove(change.Id);
+        else
+            store.Put(change.Id, after);
+        if (change.IsEnd && lastImported > 0)
+            store.EndedImports.Add(new EndedImport(change.Id, lastImported));
+    }
+
+    private static string Describe(AggregateChange change, List<object> events) =>
+        $"Applying {string.Join(", ", events.Select(static one => one.GetType().Name).Distinct().DefaultIfEmpty("a decision"))} "
+        + $"to the aggregate \"{change.Id}\"";
+
+    private (uint Shape, uint Value) FingerprintOf(object? state) => Fingerprint.Of(state, _definition.StateType);
+
+    /// <summary>Returns a private copy of the state to which a change's events apply.</summary>
+    private object? StartOfEvents(AggregateChange change, AggregateRecord? record)
+    {
+        try
+        {
+            return change.ImportedState.IsEmpty ? PrivateState(record) : _states.Decode(change.ImportedState);
+        }
+        catch (UnreadablePartException unreadable)
+        {
+            throw new UnreadableStateException(unreadable);
+        }
+    }
+
+    private object? RunEventHandlers(object? state, IEnumerable<object> events)
+    {
+        apply.BeginEvents();
+        aggregate.State = state;
+        foreach (var @event in events)
+            _definition.HandlingOf(@event).Apply(@event);
+        return aggregate.State;
+    }
+
+    /// <summary>Deserializes a logged event. An event of a type that has no handler any more is converted, as it is for readers.</summary>
+    private object ReadEvent(byte[] published)
+    {
+        object @event;
+        try
+        {
+            @event = UserPayload.Decode(serialization, EventCodec.BodyOf(published))!;
+            while (@event is IFormerEvent former && !_definition.IsEvent(@event.GetType()))
+                @event = former.Today();
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            throw StateMachineApi.Unsupported($"Its event cannot be deserialized: {thrown.Message}", thrown);
+        }
+
+        return @event is not null && _definition.IsEvent(@event.GetType())
+            ? @event
+            : throw StateMachineApi.Unsupported($"Its event {@event?.GetType()} has no handler.");
+    }
+
+    /// <summary>A change with its result.</summary>
+    /// <param name="Change">The change.</param>
+    /// <param name="After">The aggregate's record afterwards; null if it does not exist.</param>
+    /// <param name="LastImported">The last imported event of the aggregate before the change.</param>
+    private sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
+    {
+        /// <summary>The messages to send. They exist only on the leader that made the decision.</summary>
+        public List<PendingTell>? Tells { get; init; }
+    }
+}

@@ -1,0 +1,207 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>
+/// Decides the commands of a shard's aggregates on the leader. Each handler gets a private copy of any mutable state, so neither the applied
+/// state nor an earlier speculation ever changes.
+/// </summary>
+internal sealed partial class ShardDecider(
+    AggregateBase aggregate, StateMachineApi shard, ApplyContext apply, AggregateStore store, HandoverParticipant slices,
+    Akka.Serialization.Serialization serialization) : ICommandDecider
+{
+    private readonly AggregateDefinition _definition = aggregate.Definition;
+    private readonly StateCodec _states = new(serialization, aggregate.Definition.StateType);
+
+    /// <summary>The number of decisions that were applied.</summary>
+    public long Applied { get; private set; }
+
+    public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
+
+    public CommandTarget? TargetOf(object command) => command switch
+    {
+        AggregateEnvelope envelope => new CommandTarget(envelope.Id, Slices.Of(envelope.Id)),
+        EffectGivenUp { Message: AggregateEffect effect } => new CommandTarget(effect.Id, Slices.Of(effect.Id)),
+        GetSliceOwner lookup => new CommandTarget(null, lookup.Slice),
+        _ => null,
+    };
+
+    public object Prepare(object command, object? speculation)
+    {
+        var change = NewChange(command);
+        var before = speculation is Prepared known ? known.After : store.Find(change.Id);
+        var isForEnded = change.AnswersEffect && before?.Metadata.CreatedAtIndex != CreatorOf(command);
+        return new Prepared(before, isForEnded ? before : change.ApplyTo(before, before?.State)) { IsForEnded = isForEnded };
+    }
+
+    public bool IsAsync(object command) => HandlerOf(MessageOf(command)) is AsyncHandler;
+
+    public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken)
+    {
+        var (id, message, record) = (TargetOf(command)!.Value.Entity!, MessageOf(command), ((Prepared)prepared).After);
+        var slice = Slices.Of(id);
+        var offsets = slices.OffsetsOf(slice);
+        context.Shift = (offsets.Index, offsets.Ticks);
+        var turn = new RecordingTurn(id, record?.Metadata ?? default, context);
+        var state = PrivateState(record);
+        var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
+            ? Task.FromResult<IDecision?>(null)
+            : aggregate.AggregateContext.Run(turn, () => ((AsyncHandler)HandlerOf(message)!).Start(state, message, cancellationToken));
+        return new StartedHandler(this, decision, turn, state, () => slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets));
+    }
+
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    {
+        refusal = "";
+        var (change, message, (before, record)) = (NewChange(command), MessageOf(command), (Prepared)prepared);
+        if (((Prepared)prepared).IsForEnded)
+            return new DecisionDraft([], Reply: null, prepared);
+
+        var offsets = slices.OffsetsOf(Slices.Of(change.Id));
+        apply.Shift = (offsets.Index, offsets.Ticks);
+        var metadata = record?.Metadata ?? new AggregateMetadata(before?.Metadata.CreatedAtIndex ?? apply.Index, 0, null);
+        change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
+        var writer = new ChangeWriter(change, serialization, offsets, _definition, shard);
+        if (ImportBatch.Of(message) is { } import)
+            return DecideImport(writer, import, record, out refusal);
+        if (record is { Metadata.IsImporting: true })
+        {
+            refusal = ImportBatch.StillImporting(change.Id);
+            return null;
+        }
+
+        var turn = new RecordingTurn(change.Id, metadata, apply);
+        aggregate.AggregateContext.Enter(turn);
+        try
+        {
+            var decision = RunHandler(message, record, turn, (StartedHandler?)started);
+            refusal = decision.Refusal ?? "";
+            return decision.Refusal is null ? Complete(writer, decision, (Prepared)prepared, turn) : null;
+        }
+        finally
+        {
+            aggregate.AggregateContext.Exit();
+        }
+    }
+
+    public byte[] ChangeOfFailure(object command) => command is AggregateCommand ? [] : NewChange(command).Encode();
+
+    /// <summary>Creates the change of a command that only consumes its timer or effect.</summary>
+    private static AggregateChange NewChange(object command) => command switch
+    {
+        AggregateTimer timer => new AggregateChange(timer.Id) { FiredTimer = timer.IsPeriodic ? null : timer.Key },
+        AggregateEffectResult result => new AggregateChange(result.Id) { AnswersEffect = true },
+        EffectGivenUp { Message: AggregateEffect effect } => new AggregateChange(effect.Id) { AnswersEffect = true },
+        _ => new AggregateChange(((AggregateEnvelope)command).Id),
+    };
+
+    private static object MessageOf(object command) => command is EffectGivenUp { Message: AggregateEffect effect } givenUp
+        ? givenUp with { Message = effect.Message }
+        : ((AggregateEnvelope)command).Message;
+
+    private static long CreatorOf(object result) =>
+        result is EffectGivenUp { Message: AggregateEffect effect } ? effect.CreatedAtIndex : ((AggregateEffectResult)result).CreatedAtIndex;
+
+    private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
+
+    private object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
+
+    private object? PrivateState(AggregateRecord? record) => StateCopy.Of(StateOf(record));
+
+    private IDecision RunHandler(object message, AggregateRecord? record, RecordingTurn turn, StartedHandler? started)
+    {
+        var state = started is null ? aggregate.State = PrivateState(record) : started.State;
+        if (started is not null)
+            turn.Continue(started.Turn);
+        var decision = (started is null ? HandlerOf(message)!.Run(message) as IDecision : started.Decision.GetAwaiter().GetResult())
+            ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
+        if (!ReferenceEquals(state, StateOf(record)) && FingerprintOf(state) != FingerprintOf(StateOf(record)))
+            throw new InvalidOperationException(
+                $"The handler of {message.GetType().Name} has changed its {_definition.StateType.Name}. Only event handlers may change the "
+                + "state, because other replicas run no command handler. Persist an event for the change.");
+        return decision;
+    }
+
+    private DecisionDraft Complete(ChangeWriter writer, IDecision decision, Prepared prepared, RecordingTurn turn)
+    {
+        var (change, record) = (writer.Change, prepared.After);
+        var state = StateOf(record);
+        if (decision.Events.Count > 0)
+        {
+            var events = decision.Events.Select(writer.RoundTrip).ToList();
+            turn.Answers = [];
+            state = RunEventHandlers(PrivateState(record), events.Select(static read => read.Event));
+            (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
+            (change.Sequence, change.IsEnd, change.Fingerprint) = (record?.Sequence ?? 0, decision.IsEnd, FingerprintOf(state));
+            for (var i = 0; i < events.Count; i++)
+                writer.Publish(++change.Sequence, events[i], apply.UtcNow, isLast: decision.IsEnd && i == events.Count - 1);
+        }
+
+        var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
+        if (decision.IsEnd)
+            turn.CancelAllTimers();
+        writer.AddWork(turn);
+        return Draft(writer, reply, prepared.Before, state, turn);
+    }
+
+    private DecisionDraft? DecideImport(ChangeWriter writer, ImportEvents import, AggregateRecord? record, out string refusal)
+    {
+        var change = writer.Change;
+        var batch = ImportBatch.For(change.Id, import, record, aggregate);
+        refusal = batch.Refusal ?? "";
+        if (batch.Refusal is not null)
+            return null;
+        if (!batch.IsStored)
+            return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
+
+        if (batch.Snapshot is { } snapshot)
+            change.ImportedState = writer.EncodeState(snapshot);
+        var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
+        aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
+        try
+        {
+            var state = RunEventHandlers(StartOfEvents(change, record), events.Select(static imported => imported.Read.Event));
+            foreach (var (sequence, at, read) in events)
+                writer.Publish(sequence, read, at, isLast: false);
+            (change.Sequence, change.Fingerprint) = (batch.Sequence, FingerprintOf(state));
+            change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
+            return Draft(writer, batch.Sequence, record, state, turn: null);
+        }
+        finally
+        {
+            aggregate.AggregateContext.Exit();
+        }
+    }
+
+    private static DecisionDraft Draft(ChangeWriter writer, object? reply, AggregateRecord? before, object? state, RecordingTurn? turn)
+    {
+        var after = writer.Change.ApplyTo(before, state);
+        return new DecisionDraft(writer.Change.Encode(), reply, new Prepared(before, after))
+        {
+            Staged = new Staged(writer.Change, after, before?.Metadata.LastImported ?? 0) { Tells = turn?.Tells },
+            Required = writer.Required,
+        };
+    }
+
+    /// <summary>A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.</summary>
+    private sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
+    {
+        /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
+        public bool IsForEnded { get; init; }
+    }
+
+    private sealed record StartedHandler(ShardDecider Owner, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
+        : IAsyncDecision
+    {
+        public Task Completion => Decision;
+
+        // No other command of the aggregate is decided meanwhile, so only a handover or a new version can change its state.
+        public bool IsCurrent => Turn.Apply.ActiveVersion == Owner.ActiveVersion && IsServed();
+    }
+}

@@ -1,0 +1,125 @@
+using Akka.Event;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.Replicas.Requests;
+
+/// <summary>
+/// Tracks whether a group replicates commands or decisions, and logs the switch on request. The leader admits no command while it does not
+/// know which of the two applies at the end of its log.
+/// </summary>
+internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHandler requests, DecisionProposer proposer)
+{
+    private readonly ReplicaContext _host = incarnation.Host;
+    private DecisionProgress _progress;
+    private bool _isReady;
+    private bool _isProposed;
+    private bool _hasWarned;
+    private TimeSpan _readySince;
+
+    /// <summary>True if the state machine supports decisions.</summary>
+    public bool CanDecide { get; set; }
+
+    /// <summary>See <see cref="DecisionState.SwitchedAt"/>.</summary>
+    public LogIndex SwitchedAt => _progress.SwitchedAt;
+
+    public bool IsOn => SwitchedAt > LogIndex.Zero;
+
+    /// <summary>True if the leader must hold back commands. A requested switch waits briefly for the members' first responses.</summary>
+    public bool IsUndetermined => CanDecide && !proposer.IsActive
+        && (!_isReady || _isProposed || IsOn || (_host.WantsDecisions && _host.Clock < _readySince + (2 * ElectionTimeout) && !HasOlderMember));
+
+    /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
+    public string? Warning =>
+        !CanDecide ? null
+        : !IsOn ? "Command handlers must not change: this shard replicates commands, and runs their handlers again at every restart. "
+            + "Switch the region with RegionClient.ReplicateDecisions."
+        : NeedsSnapshot ? $"Command handlers must not change until this member has a snapshot after index {_progress.LastCommandAt}."
+        : null;
+
+    private bool NeedsSnapshot => IsOn && incarnation.Core.SnapshotId.Index < _progress.LastCommandAt;
+
+    private TimeSpan ElectionTimeout => _host.Settings.Raft.ElectionTimeoutMin;
+
+    private bool HasOlderMember => incarnation.Core.Configuration is { } configuration && configuration.Members.ToArray().Any(
+        member => member.Identity != incarnation.Self && incarnation.Core.VersionReadBy(member.Identity) is > 0 and < EntryCodec.DecisionVersion);
+
+    /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
+    public void OnApplied(in DecisionProgress progress)
+    {
+        var wasOn = IsOn;
+        _progress = progress;
+        if (IsOn && !wasOn)
+            CheckLater(TimeSpan.Zero);
+    }
+
+    public void OnLeaderReady()
+    {
+        (_isReady, _readySince) = (true, _host.Clock);
+        if (CanDecide)
+            CheckLater(TimeSpan.Zero);
+    }
+
+    public void OnLeadershipLost()
+    {
+        (_isReady, _isProposed) = (false, false);
+        proposer.Stop();
+    }
+
+    /// <summary>Fails the command whose handler is stuck, and admits no further command in this term.</summary>
+    public void FailStuck(PendingCommand stuck, string reason)
+    {
+        _isReady = false;
+        proposer.FailStuck(stuck, reason);
+    }
+
+    /// <summary>Takes the next step of the switch, if there is one.</summary>
+    public void Check()
+    {
+        if (_isReady && IsOn && !proposer.IsActive)
+            proposer.Start();
+        if (_isReady && CanDecide && !IsOn && !_isProposed && _host.WantsDecisions)
+            Propose();
+        if (NeedsSnapshot)
+        {
+            _hasWarned = true;
+            incarnation.Step(Input.SnapshotWanted());
+            CheckLater(ElectionTimeout);
+        }
+        else if (IsOn && _hasWarned)
+        {
+            _hasWarned = false;
+            _host.Log.Info(
+                "Group {0}: member {1} replicates decisions and no longer runs earlier command handlers.",
+                _host.Settings.Name, _host.Settings.NodeName);
+        }
+
+        requests.Admission.ProposeAgain();
+    }
+
+    private void Propose()
+    {
+        var before = incarnation.Core.LastEntry;
+        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.DecisionsOn, default) }));
+        _isProposed = _isReady && incarnation.Core.LastEntry != before;
+        if (_isProposed)
+            return;
+        CheckLater(IsUndetermined ? _host.Settings.Raft.HeartbeatInterval / 4 : ElectionTimeout);
+        if (!HasOlderMember || _hasWarned)
+            return;
+        _hasWarned = true;
+        _host.Log.Warning(
+            "Group {0} cannot switch to decisions until all its members are upgraded. Until then, command handlers must not change.",
+            _host.Settings.Name);
+    }
+
+    private void CheckLater(TimeSpan delay)
+    {
+        var check = ReplicaSignals.CheckDecisionSwitch.Instance;
+        if (delay == TimeSpan.Zero)
+            _host.Me.Tell(check, _host.Me);
+        else
+            _host.Timers.StartSingleTimer(check, check, delay);
+    }
+}

@@ -1,0 +1,86 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.StateMachines.Decisions;
+
+/// <summary>
+/// Implemented by a state machine that can replicate decisions instead of commands. The leader decides a command on speculative state and
+/// logs the result. Every replica applies that result without running the command's handler.
+/// </summary>
+/// <remarks>
+/// A speculation is the state of one entity after the decisions that are not applied yet. It is opaque to the caller, and null stands for
+/// the applied state. Only <see cref="Commit"/> changes the applied state.
+/// </remarks>
+[ExtensionApi]
+internal interface ICommandDecider
+{
+    /// <summary>Returns true if a serialized command must be decided. The result does not depend on the user's code.</summary>
+    bool MustDecide(ReadOnlyMemory<byte> command);
+
+    /// <summary>Returns what a command addresses; null if it is logged as it is.</summary>
+    CommandTarget? TargetOf(object command);
+
+    /// <summary>
+    /// Returns the speculation on which a command is decided. It is also the speculation after the command if the command fails.
+    /// </summary>
+    object Prepare(object command, object? speculation);
+
+    /// <summary>Returns true if a command's handler is asynchronous.</summary>
+    bool IsAsync(object command);
+
+    /// <summary>Starts an asynchronous handler.</summary>
+    IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken);
+
+    /// <summary>Decides a command, or completes the decision of an asynchronous handler. Returns null and a reason if it is refused.</summary>
+    DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal);
+
+    /// <summary>Returns the change that a failed command makes. It is thread-safe and runs no user code.</summary>
+    byte[] ChangeOfFailure(object command);
+
+    /// <summary>Computes the result of a change without changing the applied state.</summary>
+    /// <param name="change">See <see cref="DecisionDraft.Change"/>.</param>
+    /// <param name="verifies">False if an operator has accepted results that differ from the leader's.</param>
+    /// <exception cref="ResultMismatchException">The result differs from the leader's.</exception>
+    object Stage(ReadOnlyMemory<byte> change, bool verifies);
+
+    /// <summary>Applies the result of <see cref="Stage"/>, or the <see cref="DecisionDraft.Staged"/> of this replica's own decision.</summary>
+    void Commit(object staged);
+}
+
+/// <summary>The addressee of a command.</summary>
+/// <param name="Entity">
+/// The entity, whose commands are decided in order. Null for a command that is logged as it is, after all earlier commands of the partition.
+/// </param>
+/// <param name="Partition">The part of the state to which the entity belongs.</param>
+[ExtensionApi]
+internal readonly record struct CommandTarget(string? Entity, int Partition);
+
+/// <summary>An asynchronous handler that has started.</summary>
+[ExtensionApi]
+internal interface IAsyncDecision
+{
+    /// <summary>Completes when the handler has returned.</summary>
+    Task Completion { get; }
+
+    /// <summary>False if the state that the handler saw may have changed, so that the handler must run again.</summary>
+    bool IsCurrent { get; }
+}
+
+/// <summary>The result of deciding a command.</summary>
+/// <param name="Change">The serialized change to the state.</param>
+/// <param name="Reply">The reply to the caller.</param>
+/// <param name="Speculation">The speculation after the change.</param>
+[ExtensionApi]
+internal sealed record DecisionDraft(byte[] Change, object? Reply, object Speculation)
+{
+    /// <summary>The result that <see cref="ICommandDecider.Stage"/> would compute, with whatever only the leader needs; null for none.</summary>
+    public object? Staged { get; init; }
+
+    /// <summary>The messages in the change that every member must be able to read and handle.</summary>
+    public IReadOnlyList<RequiredMessage> Required { get; init; } = [];
+}
+
+/// <summary>A message inside a decision, serialized so that a member can check it like a command.</summary>
+/// <param name="Type">The type of the user's message.</param>
+/// <param name="Payload">The message as a <see cref="Protocol.Serialization.UserPayload"/>.</param>
+[ExtensionApi]
+internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> Payload);

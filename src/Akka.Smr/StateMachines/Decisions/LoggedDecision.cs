@@ -1,0 +1,146 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.StateMachines.Decisions;
+
+/// <summary>
+/// A decision as it is logged, in protocol buffers:
+/// <code>
+/// message Decision {
+///   uint64 index = 1;             // the only log position at which it is valid
+///   uint64 term = 2;
+///   uint64 base = 3;              // the leader's applied index when it decided
+///   uint64 cluster_ticks = 4;     // the times that its handlers saw
+///   fixed64 utc_ticks = 5;
+///   fixed64 seed = 6;
+///   bytes session = 7;            // a session command without its body
+///   string timer = 8;             // the key of the timer that fired
+///   uint64 effect_index = 9;      // the effect whose result this is
+///   uint32 effect_ordinal = 10;
+///   bool has_failed = 11;
+///   bytes reply = 12;             // a UserPayload, or the reason for the failure in UTF-8
+///   bytes change = 13;            // defined by the state machine
+/// }
+/// </code>
+/// </summary>
+internal readonly record struct LoggedDecision
+{
+    private const int ExpectedHeaderBytes = 96;
+
+    public EntryId At { get; init; }
+
+    public LogIndex Base { get; init; }
+
+    public long ClusterTimeTicks { get; init; }
+
+    public long UtcTicks { get; init; }
+
+    public ulong Seed { get; init; }
+
+    public DecisionOrigin Origin { get; init; }
+
+    public bool HasFailed { get; init; }
+
+    public ReadOnlyMemory<byte> Reply { get; init; }
+
+    public ReadOnlyMemory<byte> Change { get; init; }
+
+    /// <summary>The outcome for the caller and the session.</summary>
+    public Outcome Outcome => new(HasFailed ? ReplyKind.Failed : ReplyKind.Done, At, Reply);
+
+    /// <summary>Returns this decision as a failure.</summary>
+    public LoggedDecision Failed(string reason) =>
+        this with { HasFailed = true, Reply = CommandRunner.TextOutcome(ReplyKind.Failed, At, reason).Payload };
+
+    public byte[] Encode()
+    {
+        var writer = new ProtoWriter(ExpectedHeaderBytes + Origin.Session.Length + Reply.Length + Change.Length);
+        writer.Int64(1, At.Index.Value);
+        writer.Int64(2, At.Term.Value);
+        writer.Int64(3, Base.Value);
+        writer.Int64(4, ClusterTimeTicks);
+        writer.Fixed64(5, UtcTicks);
+        writer.Fixed64(6, Seed);
+        writer.Bytes(7, Origin.Session.Span);
+        writer.String(8, Origin.Timer);
+        writer.Int64(9, Origin.Effect?.Index ?? 0);
+        writer.Int64(10, Origin.Effect?.Ordinal ?? 0);
+        writer.Bool(11, HasFailed);
+        writer.Bytes(12, Reply.Span);
+        writer.Bytes(13, Change.Span);
+        return writer.ToArray();
+    }
+
+    public static LoggedDecision Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var (index, term, applied, clusterTicks, utcTicks, seed) = (0L, 0L, 0L, 0L, 0L, 0UL);
+        var (timer, effect, hasFailed) = ((string?)null, default(WorkId), false);
+        ReadOnlyMemory<byte> session = default, reply = default, change = default;
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    index = reader.Count();
+                    break;
+                case 2:
+                    term = reader.Count();
+                    break;
+                case 3:
+                    applied = reader.Count();
+                    break;
+                case 4:
+                    clusterTicks = reader.Int64();
+                    break;
+                case 5:
+                    utcTicks = (long)reader.Fixed64();
+                    break;
+                case 6:
+                    seed = reader.Fixed64();
+                    break;
+                case 7:
+                    session = reader.Bytes();
+                    break;
+                case 8:
+                    timer = reader.String();
+                    break;
+                case 9:
+                    effect = effect with { Index = reader.Count() };
+                    break;
+                case 10:
+                    effect = effect with { Ordinal = reader.Small(int.MaxValue) };
+                    break;
+                case 11:
+                    hasFailed = reader.Bool();
+                    break;
+                case 12:
+                    reply = reader.Bytes();
+                    break;
+                case 13:
+                    change = reader.Bytes();
+                    break;
+            }
+        }
+
+        return new LoggedDecision
+        {
+            At = new EntryId(new LogIndex(index), new Term(term)),
+            Base = new LogIndex(applied),
+            ClusterTimeTicks = clusterTicks,
+            UtcTicks = utcTicks,
+            Seed = seed,
+            Origin = new DecisionOrigin(session, timer, effect.Index > 0 ? effect : null),
+            HasFailed = hasFailed,
+            Reply = reply,
+            Change = change,
+        };
+    }
+}
+
+/// <summary>The source of a decided command, which is consumed when the decision is applied. At most one member is set.</summary>
+/// <param name="Session">The encoded session command without its body.</param>
+/// <param name="Timer">The key of the timer.</param>
+/// <param name="Effect">The effect of which the command is the result.</param>
+internal readonly record struct DecisionOrigin(ReadOnlyMemory<byte> Session = default, string? Timer = null, WorkId? Effect = null);
