@@ -11,6 +11,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Xunit;
 
@@ -72,6 +73,16 @@ internal sealed class LoggedShard
     public object? Recall(string id, object command, string session, long sequence) =>
         _runner.LookUpOutcome(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
 
+    /// <summary>Decides a command on the applied state, for the position after some other entries.</summary>
+    public LoggedDecision Decide(string id, object message, int skipped = 0)
+    {
+        var (runner, command, applied) = (Inner.Copy.Decisions!, new AggregateCommand(id, message), _runner.Position.At.Index);
+        var head = new LoggedDecision { At = new EntryId(new LogIndex(applied.Value + 1 + skipped), new Term(1)), Base = applied };
+        return runner.Decide(command, runner.Decider.Prepare(command, null), null, head, PayloadFormatVersion.Second).Decision;
+    }
+
+    public object? Apply(LoggedDecision decision) => Apply(EntryKind.Decision, DecisionParts.Split(decision.Encode(), 1)[0]);
+
     public long OpenSession()
     {
         Apply(EntryKind.OpenSession, []);
@@ -118,7 +129,7 @@ internal sealed class LoggedShard
         return (inner, runner);
     }
 
-    private object? Apply(EntryKind kind, byte[] payload) =>
+    public object? Apply(EntryKind kind, byte[] payload) =>
         Read(_runner.Run(new Entry(new EntryId(_runner.Position.At.Index.Next, new Term(1)), kind, Time.Ticks, 0, payload)));
 
     private object? Read(in Outcome outcome) => outcome.Kind switch

@@ -12,6 +12,7 @@ public sealed class ManualTests(OneSystem one)
 
     [Theory]
     [InlineData("Order.cs")]
+    [InlineData("Loan.cs")]
     [InlineData("Seat.cs")]
     [InlineData("SeatTests.cs")]
     [InlineData("Tills.cs")]
@@ -32,5 +33,16 @@ public sealed class ManualTests(OneSystem one)
         Assert.Equal(7m, shard.Run(new AggregateCommand("a", new Sell(2))).Reply);
     }
 
+    [Theory]
+    [InlineData(599, "score too low")]
+    [InlineData(600, null)]
+    public void Loan_awaits_the_score_before_it_decides(int score, string? refusal) =>
+        Assert.Equal(refusal, Testing.AggregateTest.Of(Actor.Props.Create(() => new Loan(new Bureau(score)))).When(new Borrow(5)).Refusal);
+
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+
+    private sealed class Bureau(int score) : ICreditBureau
+    {
+        public Task<int> ScoreOf(string customer, CancellationToken cancellationToken) => Task.Run(() => score, cancellationToken);
+    }
 }

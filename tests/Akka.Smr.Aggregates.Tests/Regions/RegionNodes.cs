@@ -26,6 +26,8 @@ internal sealed class RegionNodes : IAsyncDisposable
     public RegionNodes(int initialNodes, int later = 0, string more = "") =>
         (_initialNodes, _ports, _more) = (initialNodes, FreePorts.Take(initialNodes + later), more);
 
+    public Props Aggregate { get; init; } = Props.Create<Ledger>();
+
     public IActorRef this[string node] => _refs[node];
 
     public ActorSystem System(string node) => _systems[node];
@@ -41,7 +43,7 @@ internal sealed class RegionNodes : IAsyncDisposable
     public IActorRef Start(string node, string zone = "")
     {
         var system = _systems[node] = ActorSystem.Create("shop", ConfigurationOf(node, zone));
-        return _refs[node] = Smr.Get(system).StartAggregates(Region, Props.Create<Ledger>());
+        return _refs[node] = Smr.Get(system).StartAggregates(Region, Aggregate);
     }
 
     public IActorRef StartProxy(string node)

@@ -41,6 +41,9 @@ internal sealed class SimulatedRegion
     /// <summary>The aggregate for nodes that are started from now on.</summary>
     public Props Aggregate { get; set; } = Props.Create<Ledger>();
 
+    /// <inheritdoc cref="RegionSettings.BootstrapsWithCommands" />
+    public bool BootstrapsWithCommands { get; init; }
+
     /// <summary>The effect handler. Null selects a handler that replies after three seconds.</summary>
     public Props? Effects { get; init; }
 
@@ -56,8 +59,9 @@ internal sealed class SimulatedRegion
         if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
             Akka.Cluster.Cluster.Get(system).Join(
                 Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
+        var settings = RegionSettings.Create(Name, system.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
         _refs[node] = Smr.Get(system).StartAggregates(
-            Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
+            settings, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
         Action<object> onQuarantined = _ => _quarantined.Enqueue((node, system));
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));

@@ -102,7 +102,10 @@ internal static class HazardCatalogue
         ("86", "a reader's position is silently moved"),
         ("87", "a plugin's defaults change other plugins of the application"),
         ("88", "a holder's key is deleted, or ordinary keys count as waiters"),
+        ("89", "a replay with changed code rewrites acknowledged history, and nodes that restart together agree on it"),
         ("90", "bytes that are produced again differ after a harmless change of a type"),
+        ("91", "state loses content in its serializer, or many aggregates share one mutable object"),
+        ("92", "a refusal or reply that rests on speculative state is sent before that state is committed"),
         ("93", "one handler that never returns takes the threads of all groups, and its retry hangs each new leader"),
     ];
 }
