@@ -8,6 +8,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
 {
     ["aggregates"] = AggregatesBenchmark.Run,
     ["all"] = AllBenchmarks.Run,
+    ["builds"] = BuildsBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["groups"] = GroupsBenchmark.Run,
     ["growth"] = GrowthBenchmark.Run,

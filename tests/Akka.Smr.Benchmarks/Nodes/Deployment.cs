@@ -29,7 +29,11 @@ internal sealed class Deployment : IDisposable
         Start(NodeKind.Group, parentFolder, nodes, settings);
 
     /// <summary>Starts nodes of any kind and waits until they serve.</summary>
-    public static async Task<Deployment> Start(NodeKind kind, string parentFolder, int nodes, params string[] settings)
+    public static Task<Deployment> Start(NodeKind kind, string parentFolder, int nodes, params string[] settings) =>
+        Start(build: null, kind, parentFolder, nodes, settings);
+
+    /// <summary>Starts nodes from the given <see cref="NodeOptions.Build"/> and waits until they serve.</summary>
+    public static async Task<Deployment> Start(string? build, NodeKind kind, string parentFolder, int nodes, string[] settings)
     {
         var ports = FreePorts.Take(nodes);
         var names = Enumerable.Range(1, nodes).Select(i => string.Create(CultureInfo.InvariantCulture, $"n{i}")).ToArray();
@@ -38,7 +42,11 @@ internal sealed class Deployment : IDisposable
         try
         {
             foreach (var (name, port) in names.Zip(ports))
-                deployment._nodes.Add(NodeProcess.Start(deployment.OptionsOf(name, port, joins: false), deployment._processes));
+            {
+                var options = deployment.OptionsOf(name, port, joins: false) with { Build = build };
+                deployment._nodes.Add(NodeProcess.Start(options, deployment._processes));
+            }
+
             await deployment.WaitForLeader();
             return deployment;
         }

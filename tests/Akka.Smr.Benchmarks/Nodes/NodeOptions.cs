@@ -24,6 +24,9 @@ internal sealed record NodeOptions(
         ? int.Parse(line.AsSpan(ShardsAre.Length), CultureInfo.InvariantCulture)
         : 1;
 
+    /// <summary>The benchmark assembly of another build, which runs the node; null for this build.</summary>
+    public string? Build { get; init; }
+
     /// <summary>The actor system's address.</summary>
     public string Address => AddressAt(Port);
 

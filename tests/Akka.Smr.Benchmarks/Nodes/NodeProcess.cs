@@ -47,6 +47,8 @@ internal sealed class NodeProcess : IDisposable
         Directory.CreateDirectory(options.Folder);
         var program = Environment.ProcessPath!;
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
+        if (options.Build is { } build)
+            (program, dll) = ("dotnet", [build]);
         var start = new ProcessStartInfo(
             program, [.. dll, Program, .. options.ToArguments()])
         { RedirectStandardInput = true, RedirectStandardOutput = true };

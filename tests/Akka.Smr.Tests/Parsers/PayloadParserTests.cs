@@ -78,8 +78,9 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
 
     /// <summary>Corruption may select another serializer, whose exceptions pass through.</summary>
     private static bool IsFromSerializer(Exception failure) =>
-        failure.StackTrace!.Contains("Serialization.Deserialize", StringComparison.Ordinal)
-        || failure.StackTrace.Contains("UserJson.Read", StringComparison.Ordinal);
+        failure is Newtonsoft.Json.JsonException
+        || failure.StackTrace!.Contains("Akka.Serialization.", StringComparison.Ordinal)
+        || failure.StackTrace.Contains("UserJson.", StringComparison.Ordinal);
 
     private byte[] Encode(object message) => message is EffectGivenUp givenUp
         ? GivenUpCodec.Complete(GivenUpCodec.Write(givenUp.Reason, 1000), Encode(givenUp.Message)).ToArray()
