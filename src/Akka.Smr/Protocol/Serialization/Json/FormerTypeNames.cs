@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Reflection;
 using System.Reflection.Metadata;
 
@@ -21,6 +22,7 @@ internal static class FormerTypeNames
 {
     private const string GlobalPrefix = "global::";
 
+    private static readonly SearchValues<char> NotInNames = SearchValues.Create("[]<>*& :");
     private static readonly TypeNameParseOptions Parsing = new() { MaxNodes = 256 };
 
     /// <summary>Returns the declared names of a type definition, starting with the one to write. Empty if it has none.</summary>
@@ -71,7 +73,7 @@ internal static class FormerTypeNames
         var parts = (declared ?? "").Split(',', StringSplitOptions.TrimEntries);
         var isGlobal = parts[0].StartsWith(GlobalPrefix, StringComparison.Ordinal);
         var name = isGlobal ? parts[0][GlobalPrefix.Length..] : parts[0];
-        if (parts is not ([_] or [_, { Length: > 0 }]) || name.Length == 0 || name.AsSpan().ContainsAny("[]<>*& :"))
+        if (parts is not ([_] or [_, { Length: > 0 }]) || name.Length == 0 || name.AsSpan().ContainsAny(NotInNames))
         {
             throw new NameDeclarationException(
                 $"[FormerName(\"{declared}\")] on {definition} is not a type name. Write \"Namespace.Name\" or "
