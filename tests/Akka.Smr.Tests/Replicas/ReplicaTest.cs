@@ -67,6 +67,8 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         JournalRestartInterval = TimeSpan.FromMilliseconds(50),
         JournalStallTimeout = TimeSpan.FromSeconds(30),
         JournalWriteTimeout = TimeSpan.FromSeconds(60),
+        StuckHandlerReportAfter = TimeSpan.FromSeconds(60),
+        StuckHandlerTimeout = TimeSpan.FromSeconds(60),
         Raft = new RaftOptions
         {
             HeartbeatInterval = TimeSpan.FromMilliseconds(30),
