@@ -114,6 +114,21 @@ public readonly struct Input
     public static Input SnapshotSendEnded(MemberId to, TransferId transfer, bool succeeded) =>
         new(InputKind.SnapshotSendEnded, to.Value, transfer, flag: succeeded ? (byte)1 : (byte)0);
 
+    /// <summary>
+    /// The state machine has contradicted a result in the log. The replica gives up leadership. It still votes and stores entries, but
+    /// applies none, takes no snapshot and does not campaign until it installs a snapshot. Ignored while an installation is pending.
+    /// </summary>
+    public static Input Diverged() => new(InputKind.Diverged);
+
+    /// <summary>Makes a diverged replica request the leader's snapshot and install it, even if its own log is complete.</summary>
+    public static Input ReplacementWanted() => new(InputKind.ReplacementWanted);
+
+    /// <summary>The requested snapshot cannot be completed until later entries are applied. Until then a full log accepts them.</summary>
+    public static Input SnapshotAwaitsEntries() => new(InputKind.SnapshotAwaitsEntries);
+
+    /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
+    public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
+
     /// <summary>Passes on an observation of the host about a peer.</summary>
     public static Input PeerHint(MemberId member, PeerHintKind kind) => new(InputKind.PeerHint, member.Value, flag: (byte)kind);
 

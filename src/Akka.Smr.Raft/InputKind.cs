@@ -61,4 +61,16 @@ public enum InputKind : byte
 
     /// <summary>The host has found that the data of a local snapshot is corrupt or missing.</summary>
     SnapshotDamaged,
+
+    /// <summary>The state machine has contradicted a result in the log, and has stopped.</summary>
+    Diverged,
+
+    /// <summary>The host wants the leader's snapshot in place of its diverged state.</summary>
+    ReplacementWanted,
+
+    /// <summary>The requested snapshot cannot be completed until later entries are applied.</summary>
+    SnapshotAwaitsEntries,
+
+    /// <summary>A snapshot shows that the group has used an entry version.</summary>
+    VersionUsed,
 }

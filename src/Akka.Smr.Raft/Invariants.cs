@@ -40,6 +40,7 @@ internal sealed class Invariants
         Require((role is Leader) == (state.Leader == state.Self), "a replica names itself as leader exactly when it has the leader role");
         Require(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "a candidate or leader has voted for itself");
         Require(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness never campaigns or leads");
+        Require(role is Follower || !state.IsDiverged, "a diverged member never campaigns or leads");
 
         _term = state.Term;
         _vote = state.Hard.Vote;

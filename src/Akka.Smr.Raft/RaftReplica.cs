@@ -160,7 +160,8 @@ public sealed partial class RaftReplica
                 Become(_role!.OnPeerHint(new MemberId(input.Number), (PeerHintKind)input.Flag));
                 break;
             default:
-                throw new InvalidOperationException($"Input {input.Kind} has no handler.");
+                DispatchResultInput(input);
+                break;
         }
     }
 

@@ -43,6 +43,7 @@ internal sealed partial class RaftState
         writer.Write(PinnedAt?.Value ?? -1);
         writer.Write(Installing?.Value ?? -1);
         writer.Write(IsCompactionDeferred ? 1 : 0);
+        writer.Write(EncodeDivergence());
         writer.Write(Configurations.LatestIndex.Value);
         writer.Write(Incarnation);
         writer.Write(ReadContexts);

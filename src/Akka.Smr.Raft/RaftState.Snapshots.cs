@@ -60,7 +60,7 @@ internal sealed partial class RaftState
     public void IssueApplies(Func<LogIndex, int, ReadOnlyMemory<long>>? dequeueWaiters = null)
     {
         var limit = LogIndex.Min(Commit, Storage.Durable);
-        if (limit <= ApplyIssued || ApplyIssued < Log.Base.Index)
+        if (limit <= ApplyIssued || ApplyIssued < Log.Base.Index || IsDiverged)
             return;
         if (Kind == MemberKind.Witness)
         {
@@ -105,6 +105,8 @@ internal sealed partial class RaftState
     public void ConsiderSnapshot()
     {
         if (TakingSnapshot is not null || !(HasUnsavedEntries || IsSnapshotCorrupt) || IsSnapshotBackingOff)
+            return;
+        if (IsDiverged)
             return;
         if (!IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries
             && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
@@ -201,8 +203,9 @@ internal sealed partial class RaftState
         Snapshot = meta;
         IsSnapshotCorrupt = false;
         SnapshotFailures = 0;
-        if (meta.Id.Index > ApplyIssued)
+        if (meta.Id.Index > ApplyIssued || meta.Transfer == _replacement)
         {
+            EndDivergence();
             ApplyIssued = meta.Id.Index;
             if (Kind == MemberKind.Witness)
                 Applied = meta.Id.Index;

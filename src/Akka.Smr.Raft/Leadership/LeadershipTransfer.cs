@@ -107,7 +107,7 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     }
 
     private static bool MayLead(Progress member) =>
-        !member.IsSelf && member.Member.IsIncomingVoter && !member.Member.IsWitness;
+        !member.IsSelf && member.Member.IsIncomingVoter && !member.Member.IsWitness && !member.IsDiverged;
 
     private Progress? Choose(MemberId to)
     {

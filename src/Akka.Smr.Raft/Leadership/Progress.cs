@@ -89,6 +89,15 @@ internal sealed class Progress
     /// <summary>The time at which the member had received all chunks of the snapshot, or null while they are being sent.</summary>
     public TimeSpan? TransferSentAt { get; set; }
 
+    /// <summary>True if the member has reported that its state machine has diverged.</summary>
+    public bool IsDiverged { get; set; }
+
+    /// <summary>The snapshot that is sent, alongside the log, to replace the member's diverged state; null for none.</summary>
+    public SnapshotMeta? Replacement { get; set; }
+
+    /// <summary>The time at which the sending of <see cref="Replacement"/> ended, or null while it lasts.</summary>
+    public TimeSpan? ReplacementSentAt { get; set; }
+
     public Inflights Window { get; private set; }
 
     /// <summary>The catch-up state of a learner (§4.2.1).</summary>
@@ -197,7 +206,7 @@ internal sealed class Progress
         writer.BeginRecord(Identity);
         writer.Write(
             (long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0)
-                + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0));
+                + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0) + (IsDiverged ? 128 : 0) + (Replacement is null ? 0 : 256));
         writer.Write(Session);
         writer.Write(Match.Value);
         writer.Write(Next.Value);

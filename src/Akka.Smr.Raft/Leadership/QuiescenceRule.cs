@@ -42,5 +42,6 @@ internal static class QuiescenceRule
         follower.MayQuiesce
         && follower.AckedRound == round
         && follower.Transfer is null
+        && !follower.IsDiverged
         && IsCaughtUp(state, follower);
 }

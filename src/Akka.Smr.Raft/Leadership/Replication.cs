@@ -28,6 +28,7 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     public void OnHeartbeatResponse(Progress follower, HeartbeatResponse message)
     {
+        StateReplacement.OnHeartbeatResponse(state, follower, message);
         if (message.Round == follower.MarkedRound)
         {
             follower.MarkedRound = 0;
@@ -75,6 +76,8 @@ internal sealed class Replication(RaftState state, Followers followers)
     {
         foreach (var follower in followers.All)
         {
+            if (follower.Identity.Member == to)
+                StateReplacement.OnSendEnded(state, follower, transfer);
             if (follower.Identity.Member != to || follower.Transfer?.Transfer != transfer)
                 continue;
             if (succeeded)
@@ -98,6 +101,8 @@ internal sealed class Replication(RaftState state, Followers followers)
     {
         foreach (var follower in followers.All)
         {
+            if (follower.Replacement is not null && state.Now.Monotonic - follower.ContactAt >= state.Options.SnapshotTransferTimeout)
+                StateReplacement.Cancel(state, follower);
             if (follower.State != ProgressState.Snapshot)
                 continue;
             if (state.Now.Monotonic - follower.ContactAt >= state.Options.SnapshotTransferTimeout)
@@ -122,6 +127,7 @@ internal sealed class Replication(RaftState state, Followers followers)
     /// <summary>Cancels the snapshot transfer to a follower, because leadership has ended or the member was removed.</summary>
     public void Stop(Progress follower)
     {
+        StateReplacement.Cancel(state, follower);
         if (follower.Transfer is { } transfer && !follower.Member.IsWitness)
             state.Effects.Add(Effect.CancelSnapshot(follower.Identity, transfer.Transfer));
     }
@@ -276,6 +282,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         // A witness needs no snapshot data. Other followers wait until the corrupt snapshot has been replaced.
         if (state.IsSnapshotCorrupt && !follower.Member.IsWitness)
             return;
+        StateReplacement.Cancel(state, follower);
         follower.BecomeSnapshot(snapshot);
         PinLog();
         state.Send(follower.Identity, new InstallSnapshot(follower.Session, snapshot));

@@ -35,6 +35,9 @@ internal static class VersionRule
 
     public static bool Allows(EntryKind kind, RaftState state, Followers followers)
     {
+        // Members wait for receipts once the log has one, so a newly added member of an older version must not hold them up.
+        if (kind == EntryKind.Receipt && state.VersionSeen >= EntryCodec.DecisionVersion)
+            return true;
         var version = EntryCodec.VersionOf(kind);
 
         // Decisions follow a DecisionsOn entry, which an older member cannot pass. Such a member must not stop the others.

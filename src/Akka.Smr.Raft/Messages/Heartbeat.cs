@@ -45,6 +45,12 @@ public sealed record HeartbeatResponse(long Session, long Round, LogIndex Verifi
     /// <summary>True if the follower can do without heartbeats while the group is idle.</summary>
     public bool MaySleep { get; init; }
 
+    /// <summary>True if the follower's state machine has diverged; see <see cref="Input.Diverged"/>.</summary>
+    public bool IsDiverged { get; init; }
+
+    /// <summary>The lowest index of a snapshot with which the follower asks to replace its diverged state; zero for none.</summary>
+    public LogIndex WantedSnapshot { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => $"HeartbeatOk(s{Session} r{Round}, verified {Verified})";
 }

@@ -201,6 +201,8 @@ internal sealed class Follower : Role
             {
                 MayWait = message.MayWait,
                 MaySleep = State.Options.SleepAfter > TimeSpan.Zero,
+                IsDiverged = State.IsDiverged,
+                WantedSnapshot = State.WantedSnapshot,
             });
         }
 
@@ -295,9 +297,10 @@ internal sealed class Follower : Role
 
     /// <summary>
     /// True if the log exceeds its size limit and a snapshot can free space. The follower then accepts no entries and does not respond to
-    /// appends, because any response would make the leader send a full window of entries, only to be refused again.
+    /// appends, because any response would make the leader send a full window of entries, only to be refused again. A snapshot
+    /// that needs later entries lifts the limit, or it would never free anything.
     /// </summary>
-    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasUnsavedEntries;
+    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasUnsavedEntries && !State.SnapshotAwaitsEntries;
 
     /// <summary>The highest index that may be acknowledged: verified against this leader, and durable (§10.2.1).</summary>
     private LogIndex Acknowledgeable => LogIndex.Min(Verified, State.Storage.Durable);

@@ -315,6 +315,8 @@ internal sealed partial class Leader : Role
             return RefusalReason.Invalid;
         if (proposal.Payload.Length > State.Options.MaxCommandBytes)
             return RefusalReason.TooLarge;
+        if (proposal.Kind == EntryKind.Receipt)
+            return RefusalReason.None; // Snapshots wait for receipts, so a full log must accept them.
 
         var bytes = EntryCodec.HeaderBytes + proposal.Payload.Length;
         if (State.Log.Last.Index.Value - State.Commit.Value >= State.Options.MaxUncommittedEntries

@@ -17,7 +17,7 @@ internal static class SnapshotInstallation
     /// <summary>Handles an offer from the leader of the current term.</summary>
     public static OfferResult OnOffer(RaftState state, Identity from, SnapshotMeta meta)
     {
-        if (IsCovered(state, meta))
+        if (IsCovered(state, meta) && !state.IsReplacement(meta))
         {
             CancelStaging(state, meta);
             return OfferResult.Covered;
@@ -45,6 +45,9 @@ internal static class SnapshotInstallation
     /// <summary>Installs a locally durable snapshot unless the log already covers it. Returns true if the log was replaced.</summary>
     public static bool TryInstall(RaftState state, SnapshotMeta meta)
     {
+        // A replacement that is ahead of the durable log is offered again later.
+        if (state.IsReplacement(meta) && IsCovered(state, meta) && meta.Id.Index <= state.Storage.Durable)
+            state.Replace(meta);
         if (IsCovered(state, meta))
             return false;
         state.InstallSnapshot(meta);

@@ -18,5 +18,5 @@ internal sealed record AdministrationRequest(ISmrMessage Message, RequestComplet
     public bool IsReadOnly => Message is GetStatus or GetDigest or GetLog or ReadBackup;
 
     /// <summary>True if only the leader can execute the request.</summary>
-    public bool IsForLeader => !IsReadOnly && Message is not DemandSnapshot;
+    public bool IsForLeader => !IsReadOnly && Message is not (DemandSnapshot or ReplaceState or AcceptResults);
 }

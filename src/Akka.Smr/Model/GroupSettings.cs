@@ -203,7 +203,9 @@ public sealed record GroupSettings
     /// <summary>Random delay, at most this, between losing the leader's connection and considering an election.</summary>
     public TimeSpan FaultHintJitter { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Replicas compare digests of their states whenever the applied index is a multiple of this. Zero: never.</summary>
+    /// <summary>
+    /// While a group has no receipts, replicas compare digests whenever the applied index is a multiple of this. Zero disables both checks.
+    /// </summary>
     public long DigestIntervalEntries { get; init; } = 10_000;
 
     /// <summary>The interval at which a replica with empty storage sends its bootstrap hello to the listed members.</summary>

@@ -149,7 +149,8 @@ public enum ReplicaFault : byte
     InvariantBroken = 7,
 
     /// <summary>
-    /// The replica's state differs from that of the other replicas at the same index: the state machine is not deterministic.
+    /// The replica has computed another result than the leader or the other replicas: its code has changed without a new state machine
+    /// version, or is not deterministic.
     /// </summary>
     Diverged = 8,
 

@@ -26,6 +26,9 @@ public sealed record SmrSettings
     /// </summary>
     public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>The maximum time for which a stopping node waits for its replicas to take snapshots. Zero disables them.</summary>
+    public TimeSpan StopSnapshotTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>
     /// If no Akka cluster has formed after this time, the leader's node starts one and the other nodes join it. Zero disables this.
     /// </summary>
@@ -70,6 +73,7 @@ public sealed record SmrSettings
             RandomSeed = reader.Text("random-seed"),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
+            StopSnapshotTimeout = reader.Time("stop-snapshot-timeout"),
             FormClusterAfter = reader.Time("form-cluster-after"),
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),

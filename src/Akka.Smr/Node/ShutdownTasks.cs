@@ -3,14 +3,15 @@ using Akka.Actor;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Registers the plugin's CoordinatedShutdown tasks. Leadership is transferred before the node leaves its cluster, and the groups' actors
-/// stop while their dependencies are still running.
+/// Registers the plugin's CoordinatedShutdown tasks. Leadership is transferred and snapshots are taken before the node leaves its cluster,
+/// and the groups' actors stop while their dependencies are still running.
 /// </summary>
 internal static class ShutdownTasks
 {
     public static void Register(ExtendedActorSystem system, IActorRef guardian)
     {
         AskIn(CoordinatedShutdown.PhaseBeforeClusterShutdown, "smr-hand-over", system, guardian, TransferLeaderships.Instance);
+        AskIn(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "smr-snapshot", system, guardian, TakeFinalSnapshots.Instance);
         AskIn(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "smr-stop-groups", system, guardian, StopGroups.Instance);
     }
 

@@ -85,6 +85,13 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             case HandOverTimedOut:
                 EndHandOver();
                 break;
+            case TakeFinalSnapshots when settings.StopSnapshotTimeout == TimeSpan.Zero || _groups.Count == 0:
+                Sender.Tell(Done.Instance);
+                break;
+            case TakeFinalSnapshots:
+                var replicas = _groups.Values.Select(group => group.Replica).OfType<IActorRef>().ToArray();
+                Context.ActorOnSameDispatcher(FinalSnapshots.Props(replicas, settings.StopSnapshotTimeout, Sender));
+                break;
             case StopGroups:
                 _waiting.Add(Sender);
                 Stop();

@@ -49,9 +49,10 @@ public sealed record SmrSnapshotFailed(string Group, long Index, string Reason) 
 public sealed record SmrMembershipChanged(string Group, IReadOnlyList<GroupMember> Members) : SmrEvent(Group);
 
 /// <summary>
-/// Two replicas' digests differ at the same applied index: the state machine is not deterministic, or memory or storage is corrupt.
+/// A replica's result contradicts the leader's receipt or the other replicas' digests: the state machine has changed or is not
+/// deterministic, or memory or storage is corrupt.
 /// </summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Index">The applied index at which they differ.</param>
-/// <param name="Member">The name of the member that differs from the majority, as far as that can be determined.</param>
+/// <param name="Member">The name of the member that differs from the receipt or the majority, as far as that can be determined.</param>
 public sealed record SmrDiverged(string Group, long Index, string Member) : SmrEvent(Group);

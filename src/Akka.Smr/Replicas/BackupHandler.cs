@@ -5,6 +5,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Snapshots;
@@ -12,7 +13,8 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Serves backups of the group, part by part, from this replica's snapshot and log. The group keeps running meanwhile.</summary>
-internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries)
+internal sealed class BackupHandler(
+    IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries, ConfirmationGate confirmations)
 {
     private const int MaxEntriesPerPart = 4096;
 
@@ -35,9 +37,9 @@ internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef s
     }
 
     /// <summary>
-    /// Starts the backup once it covers every command that was acknowledged before the request, even if this replica lags.
+    /// Starts the backup once it covers every command that was acknowledged before the request, and their receipts.
     /// </summary>
-    private void StartWhenCurrent(IActorRef requester) => queries.WhenCurrent(index =>
+    private void StartWhenCurrent(IActorRef requester) => queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index =>
     {
         if (index is { } last)
             Start(requester, last);
@@ -46,7 +48,7 @@ internal sealed class BackupHandler(IReplicaIncarnation incarnation, IActorRef s
                 new AdministrationDone(
                     false, false, "There is no leader to confirm that this replica is up to date.", null)
                 { IsRetryable = true }, _host.Me);
-    });
+    }));
 
     /// <summary>
     /// Backs up the whole stored log. The commit index is not stored and reaches followers late, so acknowledged commands may follow it.

@@ -140,7 +140,10 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _host.Health.Report(fault, detail);
         ReleaseIncarnation();
-        if (isPermanent || fault is not (ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck))
+        var restarts = _host.RestartsOnRequest
+            || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck;
+        _host.RestartsOnRequest = false;
+        if (isPermanent || !restarts)
         {
             Become(Stopped);
             return;
@@ -225,7 +228,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 // The group may still have a leader on another node.
                 Sender.Tell(new AdministrationDone(false, false, UnavailableReason(state), null) { IsRetryable = true }, Self);
                 break;
-            case DemandSnapshot or GetDigest or GetLog or ReadBackup:
+            case DemandSnapshot or GetDigest or GetLog or ReadBackup or ReplaceState or AcceptResults or TakeFinalSnapshot:
                 Sender.Tell(new AdministrationDone(false, false, UnavailableReason(state), null), Self);
                 break;
             case DescribeGroup request when request.Group == _settings.Name:

@@ -74,6 +74,12 @@ internal sealed class ReplicaContext
     /// <inheritdoc cref="GroupSettings.WantsDecisions" />
     public bool WantsDecisions { get; set; }
 
+    /// <summary>The acceptance of changed results that is not in effect yet; null if there is none.</summary>
+    public Receipts.Acceptance? Acceptance { get; set; }
+
+    /// <summary>True if the incarnation is ending only so that the next one replays the log, whatever its fault.</summary>
+    public bool RestartsOnRequest { get; set; }
+
     /// <summary>The number of incarnations that have failed since entries were last applied.</summary>
     public int FaultsInARow { get; set; }
 

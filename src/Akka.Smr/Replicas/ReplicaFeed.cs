@@ -40,6 +40,11 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     // Reads that are answered when the state machine has applied a read index, in the order of those indexes.
     private readonly Queue<(LogIndex Index, ServeEvents Reader)> _checks = [];
 
+    // Updates that wait for a receipt, each with the applied indexes before and after it.
+    private readonly Queue<(LogIndex After, LogIndex UpTo, FeedUpdated Update)> _unconfirmed = [];
+    private LogIndex _reportedUpTo;
+    private LogIndex _lastUpdateAt;
+
     /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
     public bool IsCounting => _uncounted > 0 || (!incarnation.IsWitness && _appliedUpTo < incarnation.Core.SnapshotId.Index);
 
@@ -52,12 +57,17 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>Handles the state machine's report of whether it awaits a backup.</summary>
     public void OnMachineStarted(MachineStarted started) => _reportedAwaitsBackup = started.AwaitsBackup;
 
-    /// <summary>Handles the state machine's progress and its changes to the feed.</summary>
-    public void OnUpdate(EntriesApplied applied)
+    /// <summary>Handles the state machine's progress. Its changes to the feed are stored and served only once they are confirmed.</summary>
+    public void OnUpdate(EntriesApplied applied, LogIndex confirmed)
     {
-        (_appliedUpTo, _awaitsBackup) = (applied.UpTo, _reportedAwaitsBackup);
+        if (applied.IsRestored)
+            _unconfirmed.Clear();
         if (applied.Feed is { } update)
-            OnUpdate(update);
+            _unconfirmed.Enqueue((_reportedUpTo, _lastUpdateAt = applied.UpTo, update));
+        while (_unconfirmed.TryPeek(out var next) && next.UpTo <= confirmed)
+            OnUpdate(_unconfirmed.Dequeue().Update);
+        _reportedUpTo = applied.UpTo;
+        (_appliedUpTo, _awaitsBackup) = (_unconfirmed.TryPeek(out var held) ? held.After : applied.UpTo, _reportedAwaitsBackup);
         FinishChecks();
     }
 
@@ -81,6 +91,8 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         var reader = new ServeEvents(request, _host.Sender, incarnation.Leader is not null && incarnation.OwnGroup != default);
         if (incarnation.IsWitness)
             RefuseRead(reader);
+        else if (AwaitsReceipt(reader))
+            Check(reader, _lastUpdateAt);
         else if (ErrorReplyFor(request) is null)
             Actor.Tell(reader, _host.Me);
         else if (reader.IsFollowing && _checks.Count < MaxPendingChecks)
@@ -88,6 +100,11 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         else
             RefuseRead(reader);
     }
+
+    /// <summary>True if a reader near the end of the feed would miss events that are applied, and whose receipt is about to come.</summary>
+    private bool AwaitsReceipt(ServeEvents reader) =>
+        _unconfirmed.Count > 0 && reader.IsFollowing && _checks.Count < MaxPendingChecks && ErrorReplyFor(reader.Request) is null
+        && (reader.Request.After == ReadEvents.FromOldest ? _state.Closed.IsEmpty : reader.Request.After >= _state.Open.First - 1);
 
     /// <summary>
     /// Returns the error reply for a request, or null. This replica may lag, so the error is final only after it has applied everything

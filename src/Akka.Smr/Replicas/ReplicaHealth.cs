@@ -39,9 +39,32 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         host.Publish(new SmrReplicaFaulted(host.Settings.Name, fault, detail));
     }
 
-    /// <summary>Clears the fault.</summary>
+    /// <summary>A description of the divergence that keeps this replica out of service; null if there is none.</summary>
+    public string? Divergence { get; private set; }
+
+    /// <summary>Records a divergence. It outlasts other faults that come and go.</summary>
+    public void ReportDivergence(string detail) => Report(ReplicaFault.Diverged, Divergence = detail);
+
+    /// <summary>Lets the next recovery clear the divergence.</summary>
+    public void ForgetDivergence() => Divergence = null;
+
+    /// <summary>Clears the divergence.</summary>
+    public void EndDivergence()
+    {
+        ForgetDivergence();
+        if (Fault == ReplicaFault.Diverged)
+            Recover();
+    }
+
+    /// <summary>Clears the fault, except for a divergence.</summary>
     public void Recover()
     {
+        if (Divergence is { } divergence)
+        {
+            Report(ReplicaFault.Diverged, divergence);
+            return;
+        }
+
         if (Fault == ReplicaFault.None)
             return;
         (Fault, Detail) = (ReplicaFault.None, null);

@@ -119,7 +119,8 @@ internal sealed partial class ReplicaIncarnation
                 Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                _unhandled(message);
+                if (!TryHandleReceiptMessage(message))
+                    _unhandled(message);
                 break;
         }
     }

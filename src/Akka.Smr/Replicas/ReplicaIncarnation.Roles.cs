@@ -58,12 +58,14 @@ internal sealed partial class ReplicaIncarnation
                 MemberChanges.OnHello(hello);
                 break;
             case TransferLeadership transfer:
+                ReceiptWriter.LogNow();
                 AdminRequests.Transfer(transfer);
                 break;
             case ResumeScheduledWork:
                 ScheduledWork.Resume(Host.Sender);
                 break;
             case PrepareToLeave:
+                ReceiptWriter.LogNow();
                 AdminRequests.TransferBeforeShutdown();
                 break;
             case DisassociatedEvent lost:
@@ -103,6 +105,8 @@ internal sealed partial class ReplicaIncarnation
     /// <summary>Handles the messages that are common to all roles, the most frequent first.</summary>
     private void OnCommonMessage(object message)
     {
+        if (Host.Health.Divergence is not null && Divergence.TryRefuse(message))
+            return;
         switch (message)
         {
             case Envelope envelope:
@@ -152,7 +156,7 @@ internal sealed partial class ReplicaIncarnation
         switch (message)
         {
             case SnapshotStored stored when IsFrom(Store):
-                Feed.SnapshotStored(stored.Snapshot);
+                Confirmations.OnSnapshotStored(stored.Snapshot);
                 break;
             case ChunksStored stored when Feed.IsFrom(Host.Sender):
                 Feed.ChunksStored(stored);
@@ -271,17 +275,21 @@ internal sealed partial class ReplicaIncarnation
     {
         Requests.OnApplied(applied);
         Host.FaultsInARow = 0;
+        ReceiptWriter.Record(applied);
         Step(Input.Applied(applied.UpTo));
         if (applied.ScheduledWork is { } update && !HasEnded)
             ScheduledWork.OnUpdate(update);
         if (!HasEnded)
-            Feed.OnUpdate(applied);
+            OnResults(applied);
     }
 
     private void OnMachineFailed(MachineFailed failed)
     {
         switch (failed.Cause)
         {
+            case ResultMismatchException:
+                Divergence.OnMismatch(failed);
+                break;
             case CorruptSnapshotException corruption:
                 End(ReplicaFault.StorageDamaged, corruption.Message);
                 break;

@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
@@ -69,7 +70,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         {
             Machine = host.Context.Watch(
                 host.Context.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ReplicaActor.MachineName}-{number}"));
-            Machine.Tell(new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
+            var start = new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
+            Machine.Tell(start with { PendingAcceptance = host.Acceptance?.Id }, host.Me);
         }
 
         Versions = new VersionNegotiator(this);
@@ -86,9 +88,15 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         ScheduledWork = new ScheduledWorkDriver(this, Machine, Requests.Switch);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
-        Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries);
         HistoricalQueries = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries);
         Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);
+        ReceiptWriter = new ReceiptWriter(this);
+        ReceiptScanner = new ReceiptScanner(this, Machine);
+        Confirmations = new ConfirmationGate(this, Feed, Snapshots);
+        Divergence = new DivergenceHandler(this, Requests, Confirmations, Membership);
+        Accepting = new AcceptanceDriver(this, ReceiptWriter);
+        FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
+        Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries, Confirmations);
     }
 
     public ReplicaContext Host { get; }
@@ -160,10 +168,14 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Become(RoleKind.Follower);
         Step(Input.StartedWithOthers());
         Membership.CheckAfterRecovery();
+        if (!HasEnded)
+            Accepting.Check();
     }
 
     public void Step(in Input input)
     {
+        if (input.Kind == InputKind.Proposed)
+            ReceiptWriter.StartBefore(input.Proposals.Span);
         if (HasEnded)
             return;
         foreach (ref readonly var effect in Core.Step(input, Host.Now))
@@ -193,6 +205,9 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Host.Health.BlockedWork = null;
         Requests.FailPending();
         HistoricalQueries.RefuseAll();
+        Divergence.Stop();
+        Accepting.Stop();
+        FinalSnapshot.Stop();
         AdminRequests.FailPending();
         MemberChanges.FailPendingAdditions("The replica has stopped.", tryAgain: false);
         Snapshots.ReplyToRequesters(new AdministrationDone(false, false, "The replica has stopped.", null));
@@ -225,6 +240,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 Writer.Write(effect.Record);
                 break;
             case EffectKind.Apply:
+                ReceiptScanner.ScanFrom(effect.Entries.Span[0].Index);
                 Requests.Apply(effect.Entries, effect.Waiters);
                 break;
             case EffectKind.Admitted or EffectKind.Refused or EffectKind.Lost or EffectKind.ReadReady or EffectKind.ReadFailed:
@@ -243,6 +259,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 Membership.OnConfigurationChanged(effect.Configuration, effect.Index);
                 break;
             case EffectKind.LeaderReady:
+                ReceiptWriter.SetReady(true);
                 MemberChanges.CorrectAddressesLater();
                 MemberChanges.AgreeOnSessionsLater();
                 Requests.Switch.OnLeaderReady();
@@ -252,6 +269,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 Feed.TrimLater();
                 break;
             case EffectKind.LeadershipLost:
+                ReceiptWriter.SetReady(false);
                 Requests.Switch.OnLeadershipLost();
                 ScheduledWork.Stop();
                 break;

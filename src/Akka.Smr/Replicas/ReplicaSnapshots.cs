@@ -24,7 +24,7 @@ internal sealed class ReplicaSnapshots(
     QueryHandler queries)
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly List<IActorRef> _requesters = [];
+    private readonly List<(IActorRef Requester, LogIndex Index)> _requesters = [];
 
     // The snapshot that the journal refers to.
     private SnapshotMeta? _durable = latest;
@@ -36,6 +36,9 @@ internal sealed class ReplicaSnapshots(
 
     /// <summary>The snapshots from which historical states can be rebuilt.</summary>
     public KeptSnapshots Kept { get; } = new(incarnation.Host.Settings, latest);
+
+    /// <summary>True if a request for a snapshot has not been answered yet.</summary>
+    public bool HasRequesters => _requesters.Count > 0;
 
     /// <summary>Executes a snapshot effect of the core.</summary>
     public void Execute(in Effect effect)
@@ -99,15 +102,18 @@ internal sealed class ReplicaSnapshots(
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>
-    public void OnSnapshotRequested()
+    public void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex);
+
+    /// <summary>Takes a snapshot, and replies once a durable one covers this index.</summary>
+    public void TakeFor(IActorRef requester, LogIndex index)
     {
-        if (incarnation.Core.AppliedIndex <= incarnation.Core.SnapshotId.Index)
+        if (index <= incarnation.Core.SnapshotId.Index)
         {
-            _host.Sender.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
             return;
         }
 
-        _requesters.Add(_host.Sender);
+        _requesters.Add((requester, index));
         incarnation.Step(Input.SnapshotWanted());
     }
 
@@ -159,12 +165,14 @@ internal sealed class ReplicaSnapshots(
             _taking = default;
         }
 
-        ReplyToRequesters(new AdministrationDone(true, false, "", null));
+        foreach (var (requester, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        _requesters.RemoveAll(waiting => waiting.Index <= snapshot.Id.Index);
     }
 
     public void ReplyToRequesters(AdministrationDone answer)
     {
-        foreach (var requester in _requesters)
+        foreach (var (requester, _) in _requesters)
             requester.Tell(answer, _host.Me);
         _requesters.Clear();
     }

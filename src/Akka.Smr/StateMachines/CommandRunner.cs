@@ -106,6 +106,12 @@ internal sealed class CommandRunner(
         }
     }
 
+    /// <summary>Returns the type name of a serialized command, or of the command inside an envelope, for an error message.</summary>
+    public string NameOf(ReadOnlyMemory<byte> payload) =>
+        _reader.Read(payload, isQuery: false, out var command, out _) is null
+            ? UserPayload.Describe(payload)
+            : (command is ICommandEnvelope envelope ? envelope.Message : command).GetType().ToString();
+
     /// <summary>Runs a query against the current state.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
     {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Security.Cryptography;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
@@ -29,6 +30,7 @@ internal sealed class DigestChain
     // groups may apply few entries.
     private byte[] _buffer = new byte[DigestBytes];
     private int _length = DigestBytes;
+    private uint _resultHash;
 
     /// <summary>The bytes that a snapshot must store to resume the chain.</summary>
     public ReadOnlySpan<byte> Saved => _buffer.AsSpan(0, _length);
@@ -65,11 +67,22 @@ internal sealed class DigestChain
         record[24] = (byte)kind;
         BinaryPrimitives.WriteInt32LittleEndian(record[25..], length);
         hash.CopyTo(record[RecordBytes..]);
+        _resultHash = Crc32C(_resultHash, record[24..(RecordBytes + hash.Length)]);
         _length += RecordBytes + hash.Length;
         if (_length < DigestBytes + BlockBytes)
             return;
         Digest().CopyTo(_buffer, 0);
         _length = DigestBytes;
+    }
+
+    /// <summary>
+    /// Returns the CRC-32C of the outcomes that were appended since the last call. Receipts store it, so it must never change either.
+    /// </summary>
+    public uint TakeResultHash()
+    {
+        var hash = _resultHash;
+        _resultHash = 0;
+        return hash;
     }
 
     /// <summary>Returns the digest as of the last appended entry.</summary>
@@ -90,6 +103,16 @@ internal sealed class DigestChain
     {
         _buffer.AsSpan(0, DigestBytes).Clear();
         _length = DigestBytes;
+    }
+
+    private static uint Crc32C(uint previous, ReadOnlySpan<byte> bytes)
+    {
+        var crc = ~previous;
+        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+        foreach (var one in bytes)
+            crc = BitOperations.Crc32C(crc, one);
+        return ~crc;
     }
 
     private void Reserve(int bytes)

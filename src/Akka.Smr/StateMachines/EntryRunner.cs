@@ -19,7 +19,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     public SessionTable Sessions { get; private set; } = new(proposed);
 
     /// <summary>The group that the entries belong to.</summary>
-    public GroupId Group { get; init; }
+    public GroupId Group { get; set; }
 
     public DigestChain Chain { get; } = new();
 
@@ -35,11 +35,11 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     /// <summary>The command that the last entry ran, in the form needed to replay it after a rollback.</summary>
     public DoneCommand Done => new(Body, ScheduledWork.TimerAnswers);
 
-    /// <summary>The last index for which an operator has accepted results that differ from the recorded ones.</summary>
-    public LogIndex AcceptedUpTo { get; set; }
+    /// <summary>Compares the results with the leader's receipts.</summary>
+    public ResultLedger Results { get; } = new(command => versions.Current.Commands.NameOf(command));
 
-    /// <summary>True if the result of this entry is not to be compared with the recorded one, because an operator has accepted it.</summary>
-    public bool AcceptsResultsAt(LogIndex index) => index <= AcceptedUpTo;
+    /// <summary>True if this entry's result is not compared with the recorded one, because an operator has accepted it.</summary>
+    public bool AcceptsResultsAt(LogIndex index) => Results.PendingAcceptance is not null && index > Position.At.Index;
 
     /// <summary>Resumes from a snapshot.</summary>
     public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> scheduledWork)
@@ -56,6 +56,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     public void Reset(Position position, SessionOptions? agreed)
     {
         Chain.Reset();
+        Results.Reset(expectsReceipts: false);
         ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);
         Position = position;
@@ -71,6 +72,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
 
         versions.CurrentOrNull?.Commands.ClearLastCommand();
         ScheduledWork.ClearLastCommand();
+        Body = default;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         var outcome = Dispatch(entry, read);
 
@@ -85,6 +87,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             outcome = unbuilt.Discard(entry, Chain);
         if (!ScheduledWork.Changes.IsEmpty)
             Chain.AppendScheduledWork(entry, ScheduledWork.Changes.Span);
+
+        // The last part of a backup has run the backup's commands, which its own receipts cover.
+        Results.Record(entry.Index, Chain.TakeResultHash(), ReplicatesDecisions || entry.Kind == EntryKind.RestorePart ? default : Body);
         Position = new Position(entry.Id, entry.ClusterTimeTicks, entry.UtcTicks);
         return outcome;
     }
@@ -118,6 +123,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             return ApplyBackupPart(entry);
         if (entry.Kind == EntryKind.MachineVersion)
             return ChangeVersion(entry);
+        if (entry.Kind == EntryKind.Receipt)
+            return ApplyReceipt(entry);
         if (entry.Kind == EntryKind.OpenSession)
             return Open(entry);
         if (entry.Kind == EntryKind.CloseSession)
@@ -184,6 +191,12 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             InvalidateDecisions();
         }
 
+        return NoOp(entry);
+    }
+
+    private Outcome ApplyReceipt(Entry entry)
+    {
+        Results.Apply(entry);
         return NoOp(entry);
     }
 

@@ -80,11 +80,18 @@ internal sealed partial class MachineHost
 
         LoadBackupSnapshot(backup);
         BeginRollbackLog(TakeRollbackBase(backup.Header.Snapshot.Id.Index));
-        foreach (var old in backup.Entries)
+        _entries.Results.ReplayBackup(backup.Entries, () =>
         {
-            if (old.Index.Value <= last)
+            // A recorded result may depend on the id of the group that computed it.
+            var own = _entries.Group;
+            foreach (var old in backup.Entries.TakeWhile(old => old.Index.Value <= last))
+            {
+                _entries.Group = _entries.Results.ExpectsReceipts ? backup.Header.Snapshot.Group : own;
                 RunRestored(old);
-        }
+            }
+
+            _entries.Group = own;
+        });
 
         // This group's own session limits apply. Timers and effects stay suspended until an operator resumes them.
         if (_agreedSessions is { } agreed)
@@ -113,6 +120,7 @@ internal sealed partial class MachineHost
         var restorer = new SnapshotRestorer(snapshot, ActorRefs.Nobody, _versions, _settings);
         restorer.Apply(new SnapshotRead(snapshot.Id, 0, backup.State, IsLast: true));
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
+        _entries.Results.Reset(restorer.Header.ExpectsReceipts);
     }
 
     private void RunRestored(Entry old)

@@ -89,6 +89,7 @@ internal sealed partial class MachineHost
         }
 
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
+        _entries.Results.Reset(restorer.Header.ExpectsReceipts);
         _indexGap = restorer.Header.IndexGap;
         BeginRollbackLog(restorer.Checkpoint);
         if (restorer.Checkpoint is null)
@@ -116,7 +117,8 @@ internal sealed partial class MachineHost
         ReportVersion();
         var at = _entries.Position.At.Index;
         var feed = _entries.ScheduledWork.Feed.TakeUpdate();
-        _replica.Tell(new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress }, _self);
+        var restored = new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress, IsRestored = true };
+        _replica.Tell(WithResults(restored), _self);
         RunWaiting();
     }
 

@@ -41,6 +41,7 @@ internal sealed partial class MachineHost
         _json = UserJson.Of(actor.System.Serialization);
         _entries = new EntryRunner(versions, _settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
         versions.SetRunner(_entries);
+        (_entries.Results.IsEnabled, _entries.Results.PendingAcceptance) = (_settings.DigestIntervalEntries > 0, start.PendingAcceptance);
         _trustsCheckpoints = start.TrustsCheckpoints;
         BeginRollbackLog(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }
@@ -79,7 +80,12 @@ internal sealed partial class MachineHost
 
         try
         {
-            return Handle(message);
+            return (_mode is MachineMode.Diverged && RefuseAsDiverged(message)) || Handle(message);
+        }
+        catch (ResultMismatchException mismatch)
+        {
+            Diverge(mismatch);
+            return true;
         }
         catch (Exception cause)
         {
@@ -102,6 +108,9 @@ internal sealed partial class MachineHost
                 return true;
             case IPipelineMessage deciding:
                 OnPipelineMessage(deciding);
+                return true;
+            case ExpectResults expected:
+                _entries.Results.Expect(expected.Receipts);
                 return true;
             case RunQueries queries:
                 Run(queries);
@@ -155,7 +164,8 @@ internal sealed partial class MachineHost
                     _settings.Name,
                     entry.Id,
                     Encoding.UTF8.GetString(outcome.Payload.Span));
-            if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0)
+            if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0
+                && (!_entries.Results.ExpectsReceipts || _entries.ReplicatesDecisions) && _entries.Results.PendingAcceptance is null)
                 _replica.Tell(new DigestReached(entry.Index, _entries.Chain.Digest()), _self);
             if (entry.Kind == EntryKind.MachineVersion)
                 OnVersionChanged();
@@ -171,7 +181,7 @@ internal sealed partial class MachineHost
         }
 
         _replica.Tell(
-            batch.Applied(_entries.Position.At.Index) with
+            WithResults(batch.Applied(_entries.Position.At.Index)) with
             {
                 ScheduledWork = _entries.ScheduledWork.TakeUpdate(),
                 Feed = _entries.ScheduledWork.Feed.TakeUpdate(),

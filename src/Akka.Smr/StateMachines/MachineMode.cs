@@ -25,6 +25,9 @@ internal abstract record MachineMode
     /// <param name="Received">The parts so far.</param>
     public sealed record AwaitingBackup(MemoryStream Received) : MachineMode;
 
+    /// <summary>A result has contradicted the log. Entries are ignored and requests refused until a snapshot is installed.</summary>
+    public sealed record Diverged : MachineMode;
+
     /// <summary>The state is unusable and all messages are ignored. This mode is final.</summary>
     public sealed record Failed : MachineMode;
 }

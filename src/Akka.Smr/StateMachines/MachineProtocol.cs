@@ -26,6 +26,9 @@ internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantRepl
     public ReadOnlyMemory<long> Waiters { get; init; }
 }
 
+/// <summary>To the state machine: these receipts are in the log, after entries that it has yet to apply.</summary>
+internal sealed record ExpectResults(IReadOnlyList<Receipt> Receipts) : ILocalMessage;
+
 /// <summary>From the state machine: all entries up to an index are applied.</summary>
 /// <param name="UpTo">The last index.</param>
 /// <param name="Waiters">The waiter ids of the corresponding <see cref="ApplyEntries"/>; empty after a snapshot.</param>
@@ -40,6 +43,21 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
 
     /// <summary>The progress of the switch to decisions.</summary>
     public DecisionProgress Decisions { get; init; }
+
+    /// <summary>The index up to which receipts have confirmed the results, or none are needed.</summary>
+    public LogIndex Confirmed { get; init; }
+
+    /// <summary>The result hashes of the last entries up to <see cref="UpTo"/>; empty if none of them needs a receipt.</summary>
+    public ReadOnlyMemory<uint> Hashes { get; init; }
+
+    /// <summary>See <see cref="ResultLedger.ExpectsReceipts"/>.</summary>
+    public bool ExpectsReceipts { get; init; }
+
+    /// <summary>True if the acceptance that the state machine was started with is not applied yet.</summary>
+    public bool IsAccepting { get; init; }
+
+    /// <summary>True if a snapshot has replaced the state.</summary>
+    public bool IsRestored { get; init; }
 }
 
 /// <summary>
@@ -132,6 +150,9 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 
     /// <summary>Whether it may take snapshots and checkpoints of its state, and rely on them.</summary>
     public bool TrustsCheckpoints { get; init; } = true;
+
+    /// <summary>See <see cref="ResultLedger.PendingAcceptance"/>.</summary>
+    public long? PendingAcceptance { get; init; }
 }
 
 /// <summary>From the state machine: progress of the restore from a backup.</summary>

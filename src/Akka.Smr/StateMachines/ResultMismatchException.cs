@@ -1,3 +1,4 @@
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
@@ -7,4 +8,8 @@ namespace Akka.Smr.StateMachines;
 /// an operator replaces its state or accepts the new results.
 /// </summary>
 [ExtensionApi]
-internal sealed class ResultMismatchException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class ResultMismatchException(string message, Exception? cause = null) : Exception(message, cause)
+{
+    /// <summary>The entry whose result differs; null if it is the entry that was being applied.</summary>
+    public LogIndex? Index { get; init; }
+}

@@ -87,7 +87,8 @@ public sealed class SessionTimeTests
         world.RunFor(TimeSpan.FromMinutes(1));
 
         // The store's periodic expiry check adds some entries.
-        Assert.InRange(LastIndex() - before, 17, 30);
+        var log = nodes.Await(Smr.Get(world["n1"].System).Client("coordination").Log(before + 1, LastIndex()));
+        Assert.InRange(log.Count(line => line.Kind != "receipt"), 17, 30);
         Assert.All(sessions, session => Assert.True(session.IsAlive));
 
         long LastIndex() => nodes.Await(Smr.Get(world["n1"].System).Status("coordination")).LastLogIndex;

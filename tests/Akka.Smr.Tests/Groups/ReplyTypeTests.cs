@@ -94,7 +94,9 @@ public sealed class ReplyTypeTests() : Akka.TestKit.Xunit2.TestKit(Storage)
         var index = await waiting;
         while (index < second.Index)
             index = await client.WaitForIndexAfter(index);
-        Assert.Equal(second.Index, index);
+
+        // The receipt for the command may follow it.
+        Assert.InRange(index, second.Index, second.Index + 2);
     }
 
     [Fact]

@@ -96,6 +96,37 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
         Assert.Single(stopped.OfType<Done>());
     }
 
+    [Fact]
+    public void Final_snapshots_of_a_thousand_groups_are_taken_a_few_at_a_time()
+    {
+        var guardian = Sys.ActorOf(SmrGuardian.Props(new SmrSettings { StopSnapshotTimeout = TimeSpan.FromMinutes(5) }));
+        var replicas = CreateTestProbe();
+        for (var i = 0; i < 1000; i++)
+            guardian.Tell(new GroupStarted(new GroupSettings { Name = $"g{i}" }, replicas.Ref, replicas.Ref));
+
+        guardian.Tell(TakeFinalSnapshots.Instance);
+        replicas.ReceiveN(FinalSnapshots.Concurrency, TimeSpan.FromMinutes(1));
+        var taker = replicas.LastSender;
+        replicas.ExpectNoMsg(TimeSpan.FromMilliseconds(50));
+        for (var i = 0; i < 1000; i++)
+            taker.Tell(new AdministrationDone(i % 2 == 0, false, "", null));
+
+        ExpectMsg<Done>(TimeSpan.FromMinutes(1));
+        replicas.ReceiveN(1000 - FinalSnapshots.Concurrency, TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public void Final_snapshots_time_out_if_a_replica_does_not_answer()
+    {
+        var guardian = Sys.ActorOf(SmrGuardian.Props(new SmrSettings { StopSnapshotTimeout = TimeSpan.FromMilliseconds(50) }));
+        Start(guardian, "a", CreateTestProbe());
+        EventFilter.Warning(contains: "1 of 1 replicas have not taken a snapshot").ExpectOne(TimeSpan.FromMinutes(1), () =>
+        {
+            guardian.Tell(TakeFinalSnapshots.Instance);
+            ExpectMsg<Done>();
+        });
+    }
+
     private IActorRef Guardian(TimeSpan handOverTimeout) =>
         Sys.ActorOf(SmrGuardian.Props(new SmrSettings { HandOverTimeout = handOverTimeout }));
 

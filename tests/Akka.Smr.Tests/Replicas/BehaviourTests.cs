@@ -43,8 +43,9 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
     {
         ExpectError("disk on fire");
         var replica = StartSingleMember(SingleMember with { JournalRestartInterval = TimeSpan.FromMinutes(1) });
-        Execute(replica, new Pay(1));
-        var before = Status(replica);
+
+        // The log holds the no-op, the receipt that starts receipts, the command and its receipt.
+        var before = ExecuteFirst(replica, new Pay(1));
         InjectFaults(new JournalFaults { FailWrites = true });
         Send(replica, new Pay(1));
         var resting = AwaitStatus(replica, status => status.Role == "Resting");
@@ -54,7 +55,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
 
         // The status keeps its values from before the fault, except for the leader.
         Assert.Equal((before.Term, before.AppliedIndex, null), (resting.Term, resting.AppliedIndex, resting.Leader));
-        Assert.Equal((2, 2, 1), (resting.CommitIndex, resting.AppliedIndex, resting.FirstLogIndex));
+        Assert.Equal((4, 4, 1), (resting.CommitIndex, resting.AppliedIndex, resting.FirstLogIndex));
         Assert.Equal(("n1", "voter"), (Assert.Single(resting.Members).Name, resting.Members[0].Kind));
     }
 

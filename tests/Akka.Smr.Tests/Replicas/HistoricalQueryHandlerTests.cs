@@ -21,7 +21,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void Any_retained_index_can_be_queried_without_affecting_the_current_state()
     {
-        var replica = StartSingleMember();
+        var replica = StartSingleMember(WithoutReceipts);
         for (var i = 1; i <= 5; i++)
             Execute(replica, new Pay(i));
         foreach (var (index, total) in new[] { (1, 0), (4, 6), (2, 1), (6, 15) })
@@ -37,7 +37,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void Query_by_time_uses_the_last_entry_at_or_before_that_time()
     {
-        var replica = StartSingleMember();
+        var replica = StartSingleMember(WithoutReceipts);
         Execute(replica, new Pay(3));
         var between = Sys.Scheduler.Now;
         AwaitCondition(() => Sys.Scheduler.Now > between, WaitTimeout);
@@ -55,7 +55,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void Query_for_an_unapplied_index_replies_TooOld()
     {
-        var reply = Ask(StartSingleMember(), new StateAt(100));
+        var reply = Ask(StartSingleMember(WithoutReceipts), new StateAt(100));
         Assert.Equal((ReplyKind.TooOld, 1), (reply.Kind, reply.At.Index.Value));
     }
 
@@ -64,7 +64,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [InlineData(2, 1)]
     public void Query_before_the_retained_history_reports_the_first_available_index(int wanted, int first)
     {
-        var replica = StartSingleMember(SingleMember with
+        var replica = StartSingleMember(WithoutReceipts with
         {
             PastEntries = wanted,
             Raft = SingleMember.Raft with { TrailingEntries = 0, SnapshotAfterEntries = 2 },
@@ -92,7 +92,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void One_historical_query_runs_at_a_time_and_does_not_block_commands()
     {
-        var replica = StartSingleMember();
+        var replica = StartSingleMember(WithoutReceipts);
         Fault.Gate.Set();
         Execute(replica, new BlockOnGate());
         Execute(replica, new Pay(3));
@@ -110,7 +110,7 @@ public sealed class HistoricalQueryHandlerTests : ReplicaTest
     [Fact]
     public void Unreadable_snapshot_fails_the_historical_query_but_not_the_replica()
     {
-        var replica = StartSingleMember(SingleMember with { Raft = SingleMember.Raft with { TrailingEntries = 0 } });
+        var replica = StartSingleMember(WithoutReceipts with { Raft = SingleMember.Raft with { TrailingEntries = 0 } });
         Execute(replica, new Pay(3));
         TakeSnapshot(replica);
         InjectFaults(new StoreFaults { LosePieces = true });

@@ -25,7 +25,7 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
     {
         ExpectError(reject ? "rejects record" : "disk on fire");
         var replica = StartSingleMember();
-        Execute(replica, new Pay(5));
+        ExecuteFirst(replica, new Pay(5));
         InjectFaults(new JournalFaults { RejectWrites = reject, FailWrites = !reject, StoreFailedWrites = landed });
 
         var failed = ReplyTo(Send(replica, new Pay(1)));

@@ -48,7 +48,7 @@ public sealed class MultiReplicaTests : ReplicaTest
         for (var i = 1; i <= 5; i++)
             Execute(first, new Pay(1));
         Assert.True(Ask<AdministrationDone>(first, DemandSnapshot.Instance).Succeeded);
-        AwaitStatus(first, status => status.FirstLogIndex == 7);
+        AwaitStatus(first, status => status.SnapshotIndex >= 7 && status.FirstLogIndex > status.SnapshotIndex);
 
         var system = NewSystem("second");
         var second = StartOn(system, Compacting with { NodeName = "n2", Bootstrap = BootstrapMode.Join });
@@ -71,7 +71,7 @@ public sealed class MultiReplicaTests : ReplicaTest
         for (var i = 1; i <= 5; i++)
             Execute(first, new Pay(1));
         Assert.True(Ask<AdministrationDone>(first, DemandSnapshot.Instance).Succeeded);
-        AwaitStatus(first, status => status.FirstLogIndex == 7);
+        AwaitStatus(first, status => status.SnapshotIndex >= 7 && status.FirstLogIndex > status.SnapshotIndex);
         InjectFaults(new StoreFaults { LosePieces = true });
 
         var system = NewSystem("second");

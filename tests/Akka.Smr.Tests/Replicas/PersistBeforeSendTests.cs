@@ -96,7 +96,9 @@ public sealed class PersistBeforeSendTests : PeeredTest
         var proxy = Send(replica, new Pay(3));
         writes.ExpectMsg<JournalReached>();
         var status = Status(replica);
-        Assert.Equal((2, 1), (status.LastLogIndex, status.CommitIndex));
+
+        // An empty receipt precedes the first command.
+        Assert.Equal((3, 1), (status.LastLogIndex, status.CommitIndex));
         Assert.False(proxy.HasMessages);
 
         ReleaseWrites();

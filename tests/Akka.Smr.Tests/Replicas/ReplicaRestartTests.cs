@@ -45,7 +45,7 @@ public sealed class ReplicaRestartTests() : ReplicaTest(Unserialized)
         var writes = HangWrites();
         var admitted = Send(replica, new Pay(1));
         writes.ExpectMsg<JournalReached>();
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
         var reading = CreateTestProbe();
         replica.Tell(new QueryBatch(ReadConsistency.Linearizable, [Query(new GetTotal())]), reading.Ref);
         var leaving = CreateTestProbe();
@@ -87,7 +87,7 @@ public sealed class ReplicaRestartTests() : ReplicaTest(Unserialized)
         ExpectError("Object reference not set");
         AllowError("has an event");
         var replica = StartSingleMember();
-        Execute(replica, new Pay(5));
+        ExecuteFirst(replica, new Pay(5));
         var writes = HangWrites();
         var admitted = Send(replica, new Pay(1));
         writes.ExpectMsg<JournalReached>();

@@ -78,6 +78,9 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         },
     };
 
+    /// <summary>For tests that need consecutive indexes. Receipts would take indexes at times that depend on the clock.</summary>
+    private protected GroupSettings WithoutReceipts => SingleMember with { DigestIntervalEntries = 0 };
+
     private protected string OwnAddress => ((ExtendedActorSystem)Sys).Provider.DefaultAddress.ToString();
 
     private protected TillFault Fault { get; } = new();
@@ -117,6 +120,13 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     private protected void AwaitServing(IActorRef replica) =>
         AwaitStatus(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
+
+    /// <summary>Executes a group's first command, and waits until its receipt is applied, so that no write is outstanding.</summary>
+    private protected GroupStatus ExecuteFirst(IActorRef replica, object command)
+    {
+        var index = Execute(replica, command).At.Index.Value;
+        return AwaitStatus(replica, status => status.AppliedIndex > index);
+    }
 
     /// <summary>Waits until the replica's status satisfies the condition.</summary>
     private protected GroupStatus AwaitStatus(IActorRef replica, Predicate<GroupStatus> condition)

@@ -19,16 +19,16 @@ public sealed class SnapshotTests : ReplicaTest
     public void Requested_snapshot_is_acknowledged_when_durable_and_used_by_the_next_incarnation()
     {
         var replica = StartSingleMember();
-        Execute(replica, new Pay(5));
+        var applied = ExecuteFirst(replica, new Pay(5)).AppliedIndex;
         InjectFaults(new StoreFaults { HangSaves = true });
         var asker = RequestSnapshot(replica);
-        AwaitStatus(replica, status => status.AppliedIndex == 2);
+        AwaitStatus(replica, status => status.AppliedIndex == applied);
         Assert.False(asker.HasMessages);
         InjectFaults(StoreFaults.None);
 
         Assert.True(asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
-        Assert.Equal(2, Event<SmrSnapshotTaken>().Index);
-        Assert.Equal(2, Status(replica).SnapshotIndex);
+        Assert.Equal(applied, Event<SmrSnapshotTaken>().Index);
+        Assert.Equal(applied, Status(replica).SnapshotIndex);
         StopReplica(replica);
         replica = StartSingleMember();
         Assert.Equal(new Total(5), Value<Total>(Read(replica, new GetTotal())));
@@ -48,7 +48,7 @@ public sealed class SnapshotTests : ReplicaTest
     [Fact]
     public void Journal_triggers_a_snapshot_after_many_records()
     {
-        var replica = StartSingleMember(SingleMember with { SnapshotAfterRecords = 20 });
+        var replica = StartSingleMember(WithoutReceipts with { SnapshotAfterRecords = 20 });
         for (var i = 1; i <= 30; i++)
             Assert.Equal(new Total(i), Value<Total>(Execute(replica, new Pay(1))));
 

@@ -60,7 +60,7 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
     [Hazard(55)]
     public void State_machine_that_fails_to_restore_its_state_replays_the_log_and_continues()
     {
-        ExpectError("The state machine could not restore its own state as of 3: never");
+        ExpectError("The state machine could not restore its own state as of");
         var replica = StartWithMachine(SingleMember, Props.Create(() => new FailingRestoreMachine()));
         Execute(replica, new Pay(5));
         Assert.Equal(ReplyKind.Failed, Execute(replica, new Fail()).Kind);

@@ -47,6 +47,7 @@ internal static class Samples
         new Heartbeat(1, 0, At.Index, 4) { Sleep = true, MayWait = true },
         new HeartbeatResponse(1, 2, At.Index, 4, 5),
         new HeartbeatResponse(1, 2, At.Index, 4, 5) { MaySleep = true, MayWait = true },
+        new HeartbeatResponse(1, 2, At.Index, 4, 6) { IsDiverged = true, WantedSnapshot = At.Index },
         new PreVote(At),
         new PreVoteResponse(true),
         new PreVoteResponse(false),
@@ -127,6 +128,8 @@ internal static class Samples
         new ReadBackup(new byte[] { 1, 2 }),
         new BackupPart(new byte[] { 1, 2, 3 }, new byte[] { 4 }, "akka.tcp://bank@n1:4051", 17),
         ResumeScheduledWork.Instance,
+        ReplaceState.Instance,
+        AcceptResults.Instance,
         new CommandSupportResponse(default, default, 0, ""),
         new BootstrapHello(
             "bank", new Member(Ann, MemberRole.Voter | MemberRole.OutgoingVoter, MemberKind.Witness, 3, "n1|here"), true, default),

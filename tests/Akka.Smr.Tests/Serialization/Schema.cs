@@ -15,7 +15,7 @@ internal static class Schema
         var name = message switch
         {
             ChecksummedPayload => nameof(Proto.Sealed),
-            GetStatus or GetDigest or DemandSnapshot or ResumeScheduledWork => nameof(Empty),
+            GetStatus or GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
             _ => message.GetType().Name,
         };

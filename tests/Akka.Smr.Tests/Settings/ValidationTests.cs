@@ -192,6 +192,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [Theory]
     [InlineData("akka.smr.node-name = \"a|b\"", "node-name")]
     [InlineData("akka.smr.hand-over-timeout = 61 s", "hand-over-timeout")]
+    [InlineData("akka.smr.stop-snapshot-timeout = 11 m", "stop-snapshot-timeout")]
     [InlineData("akka.smr.form-cluster-after = 2 h", "form-cluster-after")]
     [InlineData("akka.smr.auto-start = perhaps", "auto-start")]
     public void Node_level_keys_are_validated(string config, string key) =>

@@ -151,7 +151,8 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
         {
             Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), probe.Ref));
             Serve(at, pieces, between);
-            Assert.Equal(new EntriesApplied(at.Index, default, default), probe.ExpectMsg<EntriesApplied>());
+            var restored = new EntriesApplied(at.Index, default, default) { Confirmed = at.Index, IsRestored = true };
+            Assert.Equal(restored, probe.ExpectMsg<EntriesApplied>());
         }
 
         /// <summary>Supplies the snapshot pieces that the state machine requests.</summary>

@@ -10,6 +10,7 @@ internal static class SmrSettingsValidator
             settings.NodeName.Length == 0 || GroupSettingsValidator.IsMemberName(settings.NodeName), "node-name", settings.NodeName,
             GroupSettingsValidator.MemberNameRule);
         errors.Between("hand-over-timeout", settings.HandOverTimeout, TimeSpan.Zero, TimeSpan.FromSeconds(60));
+        errors.Between("stop-snapshot-timeout", settings.StopSnapshotTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(10));
         errors.Between("form-cluster-after", settings.FormClusterAfter, TimeSpan.Zero, TimeSpan.FromHours(1));
         errors.Between("pulse-interval", settings.PulseInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10));
         errors.Require(

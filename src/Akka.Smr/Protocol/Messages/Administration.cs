@@ -37,6 +37,18 @@ internal sealed record DemandSnapshot : ISmrMessage
     public static DemandSnapshot Instance { get; } = new();
 }
 
+/// <summary>Asks a diverged replica to replace its state with the leader's.</summary>
+internal sealed record ReplaceState : ISmrMessage
+{
+    public static ReplaceState Instance { get; } = new();
+}
+
+/// <summary>Asks a diverged replica to make its results those of the group.</summary>
+internal sealed record AcceptResults : ISmrMessage
+{
+    public static AcceptResults Instance { get; } = new();
+}
+
 /// <summary>Asks the leader to change the membership.</summary>
 internal sealed record ChangeMembership(MembershipStep Step, string Name, string Address) : ISmrMessage
 {

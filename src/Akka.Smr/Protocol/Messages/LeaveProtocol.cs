@@ -19,3 +19,11 @@ internal sealed record ReadyToLeave : ILocalMessage
 {
     public static ReadyToLeave Instance { get; } = new();
 }
+
+/// <summary>
+/// Tells a replica that its node is about to stop, so that it saves its state. The reply is <see cref="AdministrationDone"/>.
+/// </summary>
+internal sealed record TakeFinalSnapshot : ILocalMessage
+{
+    public static TakeFinalSnapshot Instance { get; } = new();
+}

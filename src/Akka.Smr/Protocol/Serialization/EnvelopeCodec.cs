@@ -85,6 +85,8 @@ internal static class EnvelopeCodec
                 writer.Int64(5, m.SupportedVersion);
                 writer.Bool(6, m.MaySleep);
                 writer.Bool(7, m.MayWait);
+                writer.Bool(8, m.IsDiverged);
+                writer.Int64(9, m.WantedSnapshot.Value);
                 break;
             case PreVote m:
                 writer.Position(1, m.Last);
@@ -143,6 +145,7 @@ internal static class EnvelopeCodec
         var fifth = 0L;
         var sixth = 0L;
         var seventh = 0L;
+        var (isDiverged, wantedSnapshot) = (false, 0L);
         var position = default(EntryId);
         ReadOnlyMemory<Entry> entries = default;
         Raft.Snapshots.SnapshotMeta? snapshot = null;
@@ -162,6 +165,12 @@ internal static class EnvelopeCodec
                     break;
                 case (BodyField.InstallSnapshotResponse, 2):
                     transfer = reader.Transfer();
+                    break;
+                case (BodyField.HeartbeatResponse, 8):
+                    isDiverged = reader.Int64() != 0;
+                    break;
+                case (BodyField.HeartbeatResponse, 9):
+                    wantedSnapshot = reader.Int64();
                     break;
                 case (_, 1):
                     first = reader.Int64();
@@ -194,7 +203,7 @@ internal static class EnvelopeCodec
             BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth) { Sleep = fifth != 0, MayWait = sixth != 0 },
             BodyField.HeartbeatResponse => new HeartbeatResponse(
                 first, second, Index(third), fourth, SmallNumber(fifth))
-            { MaySleep = sixth != 0, MayWait = seventh != 0 },
+            { MaySleep = sixth != 0, MayWait = seventh != 0, IsDiverged = isDiverged, WantedSnapshot = Index(wantedSnapshot) },
             BodyField.PreVote => new PreVote(position),
             BodyField.PreVoteResponse => new PreVoteResponse(first != 0),
             BodyField.RequestVote => new RequestVote(position, second != 0),

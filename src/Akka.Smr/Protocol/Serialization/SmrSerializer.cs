@@ -59,6 +59,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<LogDescription>("AL1", AdministrationCodec.Write, b => AdministrationCodec.ReadLog(b)),
         Row<TransferLeadership>("AT1", AdministrationCodec.Write, b => AdministrationCodec.ReadTransfer(b)),
         Row<DemandSnapshot>("AN1", _ => [], _ => DemandSnapshot.Instance),
+        Row<ReplaceState>("AV1", _ => [], _ => ReplaceState.Instance),
+        Row<AcceptResults>("AY1", _ => [], _ => AcceptResults.Instance),
         Row<ChangeMembership>("AC1", AdministrationCodec.Write, b => AdministrationCodec.ReadChange(b)),
         Row<ChangeLease>("AE1", AdministrationCodec.Write, b => AdministrationCodec.ReadLease(b)),
         Row<ChangeSessions>("AX1", AdministrationCodec.Write, b => AdministrationCodec.ReadSessions(b)),

@@ -1,10 +1,12 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
@@ -96,8 +98,9 @@ internal sealed class HistoricalQueryHandler(
 
         _requester = requester;
         var entries = incarnation.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
+        var receipts = Receipt.AllIn(incarnation.Core.Read(snapshot.Id.Index.Next, incarnation.Core.LastEntry.Index, int.MaxValue).Span);
         _copy = _host.Context.ActorOnSameDispatcher(
-            HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, query));
+            HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, new ExpectResults(receipts), query));
 
         // Send a keep-alive, because the query may take a while.
         requester.Proxy.Tell(new ReplyBatch([], null, null, TimeSpan.Zero), _host.Me);

@@ -32,14 +32,14 @@ internal sealed class HistoricalStateMachine : UntypedActor
         SnapshotMeta snapshot,
         IActorRef store,
         ReadOnlyMemory<Entry> entries,
+        ExpectResults receipts,
         ReadOnlyMemory<byte> query)
     {
         _stuckHandlerTimeout = settings.StuckHandlerTimeout;
-
-        // Digests are disabled, because the copy has no peers to compare them with.
         var machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
-        machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
+        machine.Tell(new StartMachine(settings) { Group = snapshot.Group });
         machine.Tell(new RestoreSnapshot(snapshot, store));
+        machine.Tell(receipts);
         for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
             machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));
         machine.Tell(new RunQueries(new[] { new PendingQuery(1, query) }));
@@ -49,8 +49,8 @@ internal sealed class HistoricalStateMachine : UntypedActor
     /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
     public static Props Props(
         GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries,
-        ReadOnlyMemory<byte> query) =>
-        Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, query));
+        ExpectResults receipts, ReadOnlyMemory<byte> query) =>
+        Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, receipts, query));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
@@ -63,6 +63,9 @@ internal sealed class HistoricalStateMachine : UntypedActor
         {
             case QueriesRun run:
                 Answer(new HistoricalQueryAnswered(run.Outcomes.Span[0], ""));
+                break;
+            case MachineFailed { Cause: ResultMismatchException } failed:
+                Answer(new HistoricalQueryAnswered(null, $"Entry {failed.At} cannot be replayed. {failed.Cause.Message}"));
                 break;
             case MachineFailed failed:
                 Answer(new HistoricalQueryAnswered(null, failed.Cause.Message));
@@ -80,7 +83,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
                 Answer(new HistoricalQueryAnswered(null, $"Rebuilding the state took more than {PastQuery.QueryTimeout.TotalSeconds} s."));
                 break;
             default:
-                // Ignore progress reports and scheduled work. Only the live state machine has side effects.
+                // Ignore progress reports, digests and scheduled work. Only the live state machine has side effects.
                 break;
         }
     }

@@ -138,15 +138,18 @@ internal sealed class MembershipStatus(
     {
         if (IsLearner && !incarnation.Core.IsAsleep
             && _host.Clock - leaderFailureDetector.LastMessageAt >= _host.Settings.Raft.ElectionTimeoutMax)
-        {
-            foreach (var member in incarnation.Core.Configuration!.Members)
-            {
-                if (member.Identity != incarnation.Self)
-                    _host.Peers.Tell(member.Identity, CreateHello(), _host.Me);
-            }
-        }
-
+            SendHellos();
         ScheduleLeaderContactCheck();
+    }
+
+    /// <summary>Sends a hello to all other members, which wakes a quiesced group.</summary>
+    public void SendHellos()
+    {
+        foreach (var member in incarnation.Core.Configuration is { } configuration ? configuration.Members : [])
+        {
+            if (member.Identity != incarnation.Self)
+                _host.Peers.Tell(member.Identity, CreateHello(), _host.Me);
+        }
     }
 
     /// <summary>Notifies the sender of a vote request if it has been removed.</summary>

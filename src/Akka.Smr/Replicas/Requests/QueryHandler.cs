@@ -215,11 +215,16 @@ internal sealed class QueryHandler
         _incarnation.SendAnswers();
     }
 
-    /// <summary>Refuses all pending queries when the incarnation ends.</summary>
+    /// <summary>Refuses all pending queries when the incarnation ends or the state diverges.</summary>
     public void RefuseAll()
     {
         foreach (var query in _queries.Values)
             _replies.Refuse(query.Waiter, RefusalReason.Halted);
+        _queries.Clear();
+        _awaiting.Clear();
+        foreach (var (_, _, then) in _confirmed)
+            then?.Invoke(null);
+        _confirmed.Clear();
         Progress.RefuseAll();
     }
 

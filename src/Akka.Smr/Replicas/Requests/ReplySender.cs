@@ -114,6 +114,13 @@ internal sealed class ReplySender(ReplicaContext host)
             _proxies.Notify(known, host.Me);
     }
 
+    /// <summary>Raises the payload format version, because a snapshot shows that vetted entries were committed.</summary>
+    public void OnVettedEntriesCompacted()
+    {
+        if (FormatVersion == PayloadFormatVersion.First)
+            FormatVersion = PayloadFormatVersion.Second;
+    }
+
     /// <summary>
     /// Raises the payload format version once a vetted entry is committed. Such an entry proves that all members read it, and a node that
     /// cannot is no longer admitted. Format version 2 was introduced together with vetted entries, so proxies may now write it.
@@ -124,7 +131,7 @@ internal sealed class ReplySender(ReplicaContext host)
             return;
         foreach (var entry in committed)
         {
-            if (entry.Kind.IsVetted)
+            if (entry.Kind.IsVetted || entry.Kind == EntryKind.Decision)
                 FormatVersion = PayloadFormatVersion.Second;
         }
     }

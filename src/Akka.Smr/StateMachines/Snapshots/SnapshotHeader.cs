@@ -16,6 +16,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte Version = 1;
     private const byte ExtendedVersion = 2;
     private const byte ScheduledWorkFlag = 1;
+    private const byte ReceiptsFlag = 4;
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
     // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
@@ -23,6 +24,9 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 
     /// <summary>True if the snapshot has a frame of scheduled work.</summary>
     public bool HasScheduledWork { get; init; }
+
+    /// <summary>See <see cref="ResultLedger.ExpectsReceipts"/>.</summary>
+    public bool ExpectsReceipts { get; init; }
 
     /// <summary>The state machine version that was active.</summary>
     public int MachineVersion { get; init; } = 1;
@@ -32,7 +36,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 
     public byte[] Encode()
     {
-        var isExtended = HasScheduledWork || MachineVersion > 1 || IndexGap != default;
+        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || IndexGap != default;
         var head = FixedBytes + (isExtended ? ExtensionBytes : 0);
         var bytes = new byte[head + Chain.Length];
         bytes[0] = isExtended ? ExtendedVersion : Version;
@@ -43,6 +47,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         if (isExtended)
         {
             bytes[FixedBytes] = HasScheduledWork ? ScheduledWorkFlag : (byte)0;
+            bytes[FixedBytes] |= ExpectsReceipts ? ReceiptsFlag : (byte)0;
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FixedBytes + 1), MachineVersion);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), IndexGap.After);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), IndexGap.UpTo);
@@ -65,11 +70,12 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if (rest[0] > ScheduledWorkFlag)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
         return new SnapshotHeader(position, rest[ExtensionBytes..].ToArray())
         {
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
+            ExpectsReceipts = (rest[0] & ReceiptsFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
             IndexGap = new RestoreIndexGap(
                 BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),

@@ -35,6 +35,7 @@ internal sealed class SnapshotTaker
             runner.Chain.Saved.ToArray())
         {
             HasScheduledWork = !runner.ScheduledWork.IsEmpty,
+            ExpectsReceipts = runner.Results.ExpectsReceipts,
             MachineVersion = versions.ActiveVersion,
             IndexGap = indexGap
         };

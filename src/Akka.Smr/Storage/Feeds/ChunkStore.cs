@@ -11,7 +11,7 @@ namespace Akka.Smr.Storage.Feeds;
 /// which is written before any later chunk.
 /// </summary>
 /// <remarks>
-/// Every attempt to write a chunk writes the same bytes, under its own sequence number. A store may delete a failed write late, which would
+/// Every attempt to write a chunk has its own sequence number, and the highest counts. A store may delete a failed write late, which would
 /// otherwise also delete a later copy.
 /// </remarks>
 /// <param name="store">The snapshot store.</param>
@@ -93,16 +93,33 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Put(FilledChunk filled, Action done) => Enqueue(end =>
     {
         var number = filled.Chunk.Number;
-        if (number < _deletedBelow || (number <= _highest && !_missing.Contains(number)))
+        var attempt = (number << AttemptBits) | (store.Hundredths & AttemptMask);
+        if (number < _deletedBelow)
+            End(null);
+        else if (number > _highest)
+            Save(attempt);
+        else
+            store.LoadHighest(persistenceId, LastNumberOf(number), OnLoaded);
+
+        // The stored copy differs if an operator has accepted changed results. The new copy must then get a higher sequence number.
+        void OnLoaded(StoreOutcome stored)
         {
-            end(null);
-            done();
-            return;
+            if (stored is { Failure: not null, IsCorrupt: false })
+                End(stored.Failure);
+            else if (ChunkOf(stored.Number) != number || stored.Found is not SnapshotPiece piece)
+                Save(attempt);
+            else if (Matches(filled.Chunk, piece.Bytes.Span))
+                OnSaved(null);
+            else
+                Save(Math.Clamp(stored.Number + 1, attempt, LastNumberOf(number)));
         }
 
-        store.Save(persistenceId, (number << AttemptBits) | (store.Hundredths & AttemptMask), new SnapshotPiece(filled.Events), outcome =>
+        void Save(long sequenceNumber) =>
+            store.Save(persistenceId, sequenceNumber, new SnapshotPiece(filled.Events), outcome => OnSaved(outcome.Failure));
+
+        void OnSaved(string? failure)
         {
-            if (outcome.Failure is null)
+            if (failure is null)
             {
                 _highest = Math.Max(_highest, number);
 
@@ -111,10 +128,15 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
                     WriteListLater();
             }
 
-            end(outcome.Failure);
-            if (outcome.Failure is null)
+            End(failure);
+        }
+
+        void End(string? failure)
+        {
+            end(failure);
+            if (failure is null)
                 done();
-        });
+        }
     });
 
     /// <summary>Calls back when all earlier writes have completed.</summary>

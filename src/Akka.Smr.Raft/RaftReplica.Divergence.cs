@@ -1,0 +1,39 @@
+namespace Akka.Smr.Raft;
+
+/// <summary>The inputs of a host that compares its results with those in the log.</summary>
+public sealed partial class RaftReplica
+{
+    /// <summary>True from <see cref="Input.Diverged"/> until a snapshot replaces the state.</summary>
+    public bool IsDiverged => _state.IsDiverged;
+
+    private void DispatchResultInput(in Input input)
+    {
+        switch (input.Kind)
+        {
+            case InputKind.Diverged:
+                Diverge();
+                break;
+            case InputKind.ReplacementWanted:
+                _state.RequestReplacement();
+                break;
+            case InputKind.SnapshotAwaitsEntries:
+                _state.OnSnapshotAwaitsEntries();
+                break;
+            case InputKind.VersionUsed:
+                _state.OnVersionUsed((int)input.Number);
+                break;
+            default:
+                throw new InvalidOperationException($"Input {input.Kind} has no handler.");
+        }
+    }
+
+    private void Diverge()
+    {
+        if (!_state.TryDiverge())
+            return;
+
+        // Every role reacts as it does to a stalled storage: it becomes a follower, and a leader hands over first.
+        _role!.OnActivity();
+        Become(_role.OnStorageStalled());
+    }
+}

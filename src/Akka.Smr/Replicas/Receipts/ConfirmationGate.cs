@@ -1,0 +1,92 @@
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Replicas.Receipts;
+
+/// <summary>
+/// Holds back snapshots and backups until receipts have confirmed the results in them. A snapshot's data is already stored by then, but it
+/// replaces nothing until the journal refers to it.
+/// </summary>
+internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaFeed feed, ReplicaSnapshots snapshots)
+{
+    private const int MaxWaiters = 256;
+
+    private readonly List<(LogIndex Index, Action<LogIndex?> Then)> _waiters = [];
+    private SnapshotMeta? _snapshot;
+    private LogIndex _applied;
+    private LogIndex _confirmed;
+
+    /// <summary>True if a stored snapshot is waiting for a receipt.</summary>
+    public bool HoldsSnapshot => _snapshot is not null;
+
+    /// <summary>Handles the state machine's progress.</summary>
+    public void OnApplied(EntriesApplied applied)
+    {
+        if (applied.IsRestored)
+            DropSnapshot("A snapshot is being installed.");
+        _applied = applied.UpTo;
+
+        // Changed results count only once their acceptance is committed.
+        if (!applied.IsAccepting || applied.IsRestored)
+            _confirmed = applied.Confirmed;
+        feed.OnUpdate(applied, _confirmed);
+        if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
+        {
+            _snapshot = null;
+            feed.SnapshotStored(snapshot);
+        }
+
+        while (_waiters.Count > 0 && _waiters[0] is var (index, then) && index <= _confirmed)
+        {
+            _waiters.RemoveAt(0);
+            then(_applied);
+        }
+    }
+
+    /// <summary>Handles a snapshot that the store has completed.</summary>
+    public void OnSnapshotStored(SnapshotMeta snapshot)
+    {
+        if (snapshot.Id.Index <= _confirmed)
+        {
+            feed.SnapshotStored(snapshot);
+            return;
+        }
+
+        _snapshot = snapshot;
+        incarnation.Step(Input.SnapshotAwaitsEntries());
+    }
+
+    /// <summary>
+    /// Calls back with an index up to which the log contains the receipts for all entries up to the given one, or with null if this replica
+    /// cannot tell.
+    /// </summary>
+    public void WhenConfirmed(LogIndex? index, Action<LogIndex?> then)
+    {
+        if (index is not { } last || incarnation.Core.IsDiverged || _waiters.Count >= MaxWaiters)
+            then(null);
+        else if (last <= _confirmed)
+            then(_applied);
+        else
+            _waiters.Add((last, then));
+    }
+
+    /// <summary>Discards everything that is waiting, because the state has diverged.</summary>
+    public void DropAll()
+    {
+        DropSnapshot("The state has diverged from the results in the log.");
+        foreach (var (_, then) in _waiters)
+            then(null);
+        _waiters.Clear();
+    }
+
+    private void DropSnapshot(string reason)
+    {
+        if (_snapshot is not { } snapshot)
+            return;
+        _snapshot = null;
+        snapshots.OnNotStored(new SnapshotNotStored(snapshot.Id, reason));
+    }
+}

@@ -1,0 +1,156 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas.Receipts;
+
+/// <summary>
+/// Keeps a replica out of service after a result has contradicted the log, and carries out an operator's request to replace its state with
+/// the leader's. See <see cref="AcceptanceDriver"/> for the other remedy.
+/// </summary>
+internal sealed class DivergenceHandler(
+    IReplicaIncarnation incarnation, CommandHandler requests, ConfirmationGate gate, MembershipStatus membership)
+{
+    private const string Remedy =
+        "The code has changed without a new state machine version, or is not deterministic. Nothing was overwritten. Restart this node "
+        + "with the previous code, or call ReplaceDivergedState to take the leader's state, or AcceptChangedResults to keep the new "
+        + "results.";
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<IActorRef> _requesters = [];
+    private LogIndex _scanned;
+    private bool _isDiverged;
+
+    /// <summary>Handles the state machine's report of a contradicted result.</summary>
+    public void OnMismatch(MachineFailed failed)
+    {
+        incarnation.Step(Input.Diverged());
+        if (!incarnation.Core.IsDiverged || incarnation.HasEnded)
+            return;
+        (_isDiverged, _scanned) = (true, incarnation.Core.AppliedIndex);
+        _host.Health.ReportDivergence($"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {Remedy}");
+        _host.Publish(new SmrDiverged(_host.Settings.Name, failed.At.Value, _host.Settings.NodeName));
+        gate.DropAll();
+        requests.FailPending();
+        incarnation.SendAnswers();
+        Check();
+    }
+
+    /// <summary>Handles the state machine's progress. After a divergence, that can only be an installed snapshot.</summary>
+    public void OnApplied(EntriesApplied applied)
+    {
+        if (!_isDiverged || !applied.IsRestored)
+            return;
+        _isDiverged = false;
+        _host.Timers.Cancel(CheckDivergence.Instance);
+        _host.Health.EndDivergence();
+        _host.Log.Info("Group {0}: the leader's snapshot at {1} has replaced the diverged state.", _host.Settings.Name, applied.UpTo);
+        Answer(new AdministrationDone(true, false, "", null));
+    }
+
+    /// <summary>Handles <see cref="ReplaceState"/>.</summary>
+    public void Replace(IActorRef requester)
+    {
+        if (_host.Acceptance is not null)
+        {
+            requester.Tell(new AdministrationDone(false, false, "This member's changed results are being accepted.", null), _host.Me);
+        }
+        else if (!_isDiverged)
+        {
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        }
+        else if (incarnation.Leader is null)
+        {
+            const string Why = "The group has no leader whose state could be taken. Restart the members with the previous code, or call "
+                + "AcceptChangedResults.";
+            requester.Tell(new AdministrationDone(false, false, Why, null) { IsRetryable = true }, _host.Me);
+        }
+        else
+        {
+            _requesters.Add(requester);
+            incarnation.Step(Input.ReplacementWanted());
+        }
+    }
+
+    /// <summary>Runs periodically while the state is diverged.</summary>
+    public void Check()
+    {
+        if (!_isDiverged)
+            return;
+        _host.Timers.StartSingleTimer(CheckDivergence.Instance, CheckDivergence.Instance, _host.Settings.Raft.ElectionTimeoutMax);
+
+        // A member that does not campaign has no other way to wake a quiesced leader.
+        if (incarnation.Leader is null)
+            membership.SendHellos();
+
+        // The operator's acceptance of another member's results covers this member too.
+        var entries = incarnation.Core.Read(_scanned.Next, incarnation.Core.CommitIndex, int.MaxValue);
+        _scanned = incarnation.Core.CommitIndex;
+        foreach (var entry in entries.Span)
+        {
+            if (Receipt.In(entry) is { Kind: ReceiptKind.Acceptance })
+                incarnation.Step(Input.ReplacementWanted());
+        }
+    }
+
+    /// <summary>Refuses the current message if it needs the state. Returns false for any other message.</summary>
+    public bool TryRefuse(object message)
+    {
+        switch (message)
+        {
+            case CommandBatch batch:
+                _host.Replies.RefuseAll(batch.Requests);
+                return true;
+            case QueryBatch batch:
+                _host.Replies.RefuseAll(batch.Requests);
+                return true;
+            case PastQuery request:
+                _host.Replies.RefuseAll([request.Request]);
+                return true;
+            case ReadEvents request:
+                _host.Sender.Tell(new EventsPage(request.Id, EventsAnswer.NotHere, 0, default), _host.Me);
+                return true;
+            case AwaitIndex request:
+                _host.Sender.Tell(new IndexKnown(request.Id, 0), _host.Me);
+                return true;
+            case ReadBackup { Cursor.IsEmpty: true }:
+                // Retryable, so that a group without a healthy member is backed up from this replica's log.
+                _host.Sender.Tell(new AdministrationDone(false, false, _host.Health.Divergence!, null) { IsRetryable = true }, _host.Me);
+                return true;
+            case DemandSnapshot or GetDigest:
+                _host.Sender.Tell(new AdministrationDone(false, false, _host.Health.Divergence!, null), _host.Me);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>Called when the incarnation ends. The next one finds the divergence again if it still exists.</summary>
+    public void Stop()
+    {
+        if (_host.Acceptance is null)
+            _host.Health.ForgetDivergence();
+        Answer(new AdministrationDone(false, true, "The replica has stopped. Check its status.", null));
+    }
+
+    private void Answer(AdministrationDone answer)
+    {
+        foreach (var requester in _requesters)
+            requester.Tell(answer, _host.Me);
+        _requesters.Clear();
+    }
+}
+
+/// <summary>To a replica, from itself: see <see cref="DivergenceHandler.Check"/>.</summary>
+internal sealed record CheckDivergence : ILocalMessage
+{
+    public static CheckDivergence Instance { get; } = new();
+}

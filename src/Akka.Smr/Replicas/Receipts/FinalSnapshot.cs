@@ -1,0 +1,116 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas.Receipts;
+
+/// <summary>Takes the snapshot of an orderly stop, so that the next version of the code need not replay any command.</summary>
+internal sealed class FinalSnapshot(
+    IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ConfirmationGate gate, QueryHandler queries)
+{
+    // The other members may have stopped first. This limits the wait for their entries, and then the wait for a receipt, in intervals.
+    private const int MaxChecks = 5;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+
+    // Set while the replica catches up, before the snapshot begins.
+    private IActorRef? _requester;
+    private bool _isAsking;
+    private int _checks;
+
+    /// <summary>Handles <see cref="TakeFinalSnapshot"/>.</summary>
+    public void Take(IActorRef requester)
+    {
+        (_requester, _checks) = (requester, 0);
+        if (incarnation.IsWitness || _host.Health.Divergence is not null || incarnation.Core.IsAsleep)
+            Begin(incarnation.Core.AppliedIndex);
+        else
+            CatchUp();
+        ScheduleCheck();
+    }
+
+    /// <summary>Handles the end of an attempt to catch up. It fails while leadership is being transferred.</summary>
+    public void OnCaughtUp(CaughtUpToStop result)
+    {
+        _isAsking = false;
+        if (result.Index is not null || IsLogApplied)
+            Begin(result.Index ?? incarnation.Core.AppliedIndex);
+    }
+
+    /// <summary>Handles <see cref="CheckFinalSnapshot"/>.</summary>
+    public void Check()
+    {
+        if (_requester is null)
+        {
+            if (gate.HoldsSnapshot && ++_checks >= MaxChecks)
+                snapshots.ReplyToRequesters(new AdministrationDone(false, false, "No receipt has confirmed the latest results.", null));
+        }
+        else if (++_checks >= MaxChecks || IsLogApplied)
+        {
+            Begin(incarnation.Core.AppliedIndex);
+        }
+        else if (!_isAsking)
+        {
+            CatchUp();
+        }
+
+        ScheduleCheck();
+    }
+
+    /// <summary>Called when the incarnation ends.</summary>
+    public void Stop() => _requester?.Tell(new AdministrationDone(false, false, "The replica has stopped.", null), _host.Me);
+
+    private bool IsLogApplied => incarnation.Core.AppliedIndex == incarnation.Core.LastEntry.Index;
+
+    // The callback runs while the core's effects are executed, so it must not start the snapshot itself.
+    private void CatchUp()
+    {
+        _isAsking = true;
+        queries.WhenCurrent(index => _host.Me.Tell(new CaughtUpToStop(index), _host.Me));
+    }
+
+    private void Begin(LogIndex index)
+    {
+        if (_requester is not { } requester)
+            return;
+        (_requester, _checks) = (null, 0);
+
+        // The first payload format loses information, so no snapshot is taken in it without need.
+        if (incarnation.IsWitness || _host.Health.Divergence is not null || _host.Replies.FormatVersion == PayloadFormatVersion.First
+            || !HasCommandsToReplay())
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        else
+            snapshots.TakeFor(requester, index);
+    }
+
+    private void ScheduleCheck()
+    {
+        if (_requester is not null || snapshots.HasRequesters)
+            _host.Timers.StartSingleTimer(CheckFinalSnapshot.Instance, CheckFinalSnapshot.Instance, ReceiptWriter.Interval);
+    }
+
+    private bool HasCommandsToReplay()
+    {
+        var core = incarnation.Core;
+        foreach (var entry in core.Read(core.SnapshotId.Index.Next, core.CommitIndex, int.MaxValue).Span)
+        {
+            if (entry.Kind != EntryKind.Noop && entry.Kind != EntryKind.Configuration && entry.Kind != EntryKind.Receipt
+                && entry.Kind != EntryKind.OpenSession && entry.Kind != EntryKind.CloseSession)
+                return true;
+        }
+
+        return false;
+    }
+}
+
+/// <summary>To a replica, from itself: see <see cref="FinalSnapshot.Check"/>.</summary>
+internal sealed record CheckFinalSnapshot : ILocalMessage
+{
+    public static CheckFinalSnapshot Instance { get; } = new();
+}
+
+/// <summary>To a replica, from itself: it has all committed entries up to this index, or null if no leader could tell.</summary>
+internal sealed record CaughtUpToStop(LogIndex? Index) : ILocalMessage;

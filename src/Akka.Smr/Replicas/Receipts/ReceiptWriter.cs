@@ -1,0 +1,134 @@
+using System.Runtime.InteropServices;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas.Receipts;
+
+/// <summary>
+/// Logs receipts while this replica is the leader. Every replica keeps the hashes of its unconfirmed results, because it may become the
+/// leader. A receipt needs no receipt, so an idle group writes nothing.
+/// </summary>
+internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
+{
+    /// <summary>The minimum time between two receipts.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private const int MaxHashesPerEntry = 8192;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+
+    // The hashes of consecutive entries, starting at _first.
+    private readonly List<uint> _hashes = [];
+    private long _first;
+
+    // The last index that a receipt of this leadership covers.
+    private long _loggedUpTo;
+    private TimeSpan _nextAt;
+    private Term _switchedIn;
+    private bool _expectsReceipts;
+    private bool _replicatesDecisions;
+    private bool _isReady;
+    private bool _isScheduled;
+
+    private bool IsEnabled => _host.Settings.DigestIntervalEntries > 0;
+
+    // Changed results must not be recorded before their acceptance.
+    private int Unlogged => _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
+
+    /// <summary>Called when this leader has applied all earlier receipts, or has lost its leadership.</summary>
+    public void SetReady(bool isReady) => (_isReady, _loggedUpTo) = (isReady, 0);
+
+    /// <summary>Records the results of applied entries.</summary>
+    public void Record(EntriesApplied applied)
+    {
+        (_expectsReceipts, _replicatesDecisions) = (applied.ExpectsReceipts, applied.Decisions.SwitchedAt > LogIndex.Zero);
+        if (!applied.Hashes.IsEmpty)
+        {
+            var start = applied.UpTo.Value - applied.Hashes.Length + 1;
+            if (_hashes.Count == 0)
+                _first = start;
+            while (_first + _hashes.Count < start)
+                _hashes.Add(0);
+            _hashes.AddRange(applied.Hashes.Span);
+        }
+
+        var confirmed = (int)Math.Clamp(applied.Confirmed.Value - _first + 1, 0, _hashes.Count);
+        _hashes.RemoveRange(0, confirmed);
+        _first += confirmed;
+    }
+
+    /// <summary>Logs an empty receipt before the group's first command, so that every replica waits for that command's receipt.</summary>
+    public void StartBefore(ReadOnlySpan<Proposal> proposals)
+    {
+        if (_expectsReceipts || _replicatesDecisions || !IsEnabled || _switchedIn == incarnation.Core.Term
+            || !(incarnation.Core.CommonVersion >= EntryCodec.DecisionVersion))
+            return;
+        foreach (var proposal in proposals)
+        {
+            if (!proposal.Kind.IsChecked)
+                continue;
+            Switch(ReceiptKind.Results);
+            return;
+        }
+    }
+
+    /// <summary>Logs the outstanding receipt, or schedules it if the previous one is too recent.</summary>
+    public void LogWhenDue()
+    {
+        if (_isReady && _expectsReceipts && !IsEnabled && _switchedIn != incarnation.Core.Term)
+            Switch(ReceiptKind.End);
+        if (!_isReady || _isScheduled || Unlogged == 0)
+            return;
+        if (_host.Clock >= _nextAt)
+            LogNow();
+        if (!_isReady || Unlogged == 0 || incarnation.HasEnded)
+            return;
+        _isScheduled = true;
+        _host.Timers.StartSingleTimer(ReceiptDue.Instance, ReceiptDue.Instance, _nextAt - _host.Clock);
+    }
+
+    /// <summary>Handles <see cref="ReceiptDue"/>.</summary>
+    public void OnDue()
+    {
+        _isScheduled = false;
+        LogWhenDue();
+    }
+
+    /// <summary>Logs the outstanding receipt regardless of the interval, as before a leadership transfer.</summary>
+    public void LogNow()
+    {
+        var limit = Math.Min(MaxHashesPerEntry, (_host.Settings.Raft.MaxCommandBytes - Receipt.HeaderBytes) / sizeof(uint));
+        while (_isReady && Unlogged is > 0 and var unlogged)
+        {
+            _nextAt = _host.Clock + Interval;
+            var (offset, count) = (_hashes.Count - unlogged, Math.Min(unlogged, limit));
+            var hashes = CollectionsMarshal.AsSpan(_hashes).Slice(offset, count);
+            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes)))
+                return;
+            _loggedUpTo = _first + offset + count - 1;
+        }
+    }
+
+    /// <summary>Proposes a receipt, and returns true if it has entered the log.</summary>
+    public bool TryLog(byte[] receipt)
+    {
+        var before = incarnation.Core.LastEntry;
+        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.Receipt, receipt) }));
+        return incarnation.Core.LastEntry != before;
+    }
+
+    private void Switch(ReceiptKind kind)
+    {
+        if (TryLog(Receipt.Encode(kind)))
+            _switchedIn = incarnation.Core.Term;
+    }
+}
+
+/// <summary>To a replica, from itself: the interval since the last receipt has passed.</summary>
+internal sealed record ReceiptDue : ILocalMessage
+{
+    public static ReceiptDue Instance { get; } = new();
+}
