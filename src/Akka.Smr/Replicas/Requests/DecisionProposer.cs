@@ -164,13 +164,9 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         var refused = _batch.Where(result => _refused.Contains(result.Original.Waiter)).Select(static result => result.Ticket).ToList();
         var firstUnused = _results.TryPeek(out var first) ? first.Ticket : _batch[^1].Ticket + 1;
         if (objection is not null)
-        {
-            refused.Add(first!.Ticket);
-            Decline(first.Original, objection);
-        }
-
+            Decline(first!.Original, objection);
         _results.Clear();
-        machine.Tell(new DecisionsReturned(++_round, refused, firstUnused, NextIndex), _host.Me);
+        machine.Tell(new DecisionsReturned(++_round, refused, firstUnused, NextIndex) { Rejected = objection is null ? 0 : firstUnused }, _host.Me);
     }
 
     private void Decline(in Proposal proposal, string objection)

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Replicas.Requests;
@@ -11,11 +12,14 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHandler requests, DecisionProposer proposer)
 {
+    private const int MaxDoublings = 8;
+
     private readonly ReplicaContext _host = incarnation.Host;
     private DecisionProgress _progress;
     private bool _isReady;
     private bool _isProposed;
     private bool _hasWarned;
+    private int _snapshotRequests;
     private TimeSpan _readySince;
 
     /// <summary>True if the state machine supports decisions.</summary>
@@ -85,7 +89,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         {
             _hasWarned = true;
             incarnation.Step(Input.SnapshotWanted());
-            CheckLater(ElectionTimeout);
+            CheckLater(Backoff.Doubled(ElectionTimeout, Math.Min(_snapshotRequests++, MaxDoublings)));
         }
         else if (IsOn && _hasWarned)
         {

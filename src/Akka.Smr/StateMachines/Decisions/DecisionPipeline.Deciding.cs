@@ -30,7 +30,7 @@ internal sealed partial class DecisionPipeline
         var isPredictable = IsCertainlyNew(command, out var sessionKey);
         if (!isPredictable && queue.InFlight > 0)
             return false;
-        if (command.Timer is { } timer && !_entries.ScheduledWork.IsPending(timer))
+        if (command.Timer is { } timer ? !_entries.ScheduledWork.IsPending(timer) : WouldOvertakeRetry(queue, command))
         {
             Drop(command);
             return true;
@@ -70,13 +70,16 @@ internal sealed partial class DecisionPipeline
     {
         key = null;
         if (!SessionCommand.TryDecode(command.Origin.Session, out var session))
-            return command.Origin is { Timer: null, Effect: null };
+            return command.IsFromClient;
         var id = session.SessionId;
         foreach (var part in session.Name.Span)
             id = (id * 1_000_003) + part;
         key = (id, session.Sequence);
         return !_inFlightSessions.Contains(key.Value) && _entries.Sessions.WouldExecute(session);
     }
+
+    private bool WouldOvertakeRetry(EntityQueue queue, PendingCommand command) =>
+        _refusedFrom.Count > 0 && command.IsFromClient && command.Number > _refusedFrom.GetValueOrDefault(queue.Entity, long.MaxValue);
 
     private bool WillRun(PendingCommand command, bool isCertainlyNew)
     {
@@ -114,7 +117,7 @@ internal sealed partial class DecisionPipeline
         {
             // A failure would consume the timer or the effect's result, which corrected code can still run.
             var failure = HeadOf(command, parts: 1).Failed(CommandRunner.MessageOf(thrown));
-            if (command.Origin is { Timer: null, Effect: null })
+            if (command.IsFromClient)
                 Send(command, DecisionParts.OfFailure(failure, _settings.Raft.MaxCommandBytes), required: []);
             else
                 Block(command, CommandRunner.MessageOf(thrown));

@@ -39,8 +39,7 @@ internal sealed partial class DecisionPipeline
     }
 
     /// <summary>Returns true if a client's command has waited so long that its caller has had a timeout.</summary>
-    private bool HasExpired(PendingCommand command) =>
-        command.Origin is { Timer: null, Effect: null } && Clock - command.ArrivedAt > _settings.RequestTimeout;
+    private bool HasExpired(PendingCommand command) => command.IsFromClient && Clock - command.ArrivedAt > _settings.RequestTimeout;
 
     private RunningHandler StartHandler(EntityQueue queue, PendingCommand command, object message, object prepared)
     {

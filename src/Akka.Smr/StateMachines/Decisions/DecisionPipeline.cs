@@ -41,6 +41,10 @@ internal sealed partial class DecisionPipeline
     // The commands to decide again after the drain.
     private readonly List<PendingCommand> _voided = [];
 
+    // For each entity with a refused command, that command's number. Until the drain is over, the entity's later commands are refused
+    // too, because they would overtake its retry.
+    private readonly Dictionary<string, long> _refusedFrom = new(StringComparer.Ordinal);
+
     // The queues in which a command may have become ready.
     private readonly Queue<EntityQueue> _runnable = new();
 
@@ -89,8 +93,8 @@ internal sealed partial class DecisionPipeline
         for (var count = _inFlight.Count; count > 0; count--)
         {
             var command = _inFlight.Dequeue();
-            if (refused.Contains(command.Ticket))
-                OnRefused(command);
+            if (refused.Contains(command.Ticket) || command.Ticket == returned.Rejected)
+                OnRefused(command, isRetried: command.Ticket != returned.Rejected);
             else if (command.Ticket >= returned.FirstUnused)
                 Void(command);
             else
@@ -133,6 +137,7 @@ internal sealed partial class DecisionPipeline
             while (_arrivals.TryDequeue(out var command))
                 Assign(command);
             ReleaseBarriers();
+            _refusedFrom.Clear();
         }
 
         var deferred = TakeDeferred();
@@ -259,8 +264,10 @@ internal sealed partial class DecisionPipeline
         _voided.Add(command);
     }
 
-    private void OnRefused(PendingCommand command)
+    private void OnRefused(PendingCommand command, bool isRetried)
     {
+        if (isRetried && command is { IsFromClient: true, Queue.Entity: var entity })
+            _refusedFrom.TryAdd(entity, command.Number);
         EndFlight(command);
         Resolve(command);
         if (command.Timer is not null)

@@ -27,10 +27,14 @@ internal sealed record DecideCommands((Proposal Proposal, object? Command)[] Com
 
 /// <summary>To the state machine: not all results were logged. All later ones of the same round are ignored.</summary>
 /// <param name="Round">The new round.</param>
-/// <param name="Refused">The tickets of the results whose commands were refused.</param>
+/// <param name="Refused">The tickets of the results that the log has refused. Their senders retry.</param>
 /// <param name="FirstUnused">The first ticket of those that must be decided again.</param>
 /// <param name="NextIndex">The index of the next entry in the log.</param>
-internal sealed record DecisionsReturned(long Round, IReadOnlyList<long> Refused, long FirstUnused, LogIndex NextIndex) : IPipelineMessage;
+internal sealed record DecisionsReturned(long Round, IReadOnlyList<long> Refused, long FirstUnused, LogIndex NextIndex) : IPipelineMessage
+{
+    /// <summary>The ticket of a result that a member cannot apply, and whose command was rejected; zero for none.</summary>
+    public long Rejected { get; init; }
+}
 
 /// <summary>From the pipeline to itself: an asynchronous handler has completed, or a deadline is due.</summary>
 /// <param name="Entity">The entity whose handler has completed; null for a deadline.</param>

@@ -21,6 +21,9 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
 
     public DecisionOrigin Origin { get; set; }
 
+    /// <summary>False for the command of a timer, and for the result of an effect.</summary>
+    public bool IsFromClient => Origin is { Timer: null, Effect: null };
+
     /// <summary>The timer whose command this is; null for other commands.</summary>
     public PendingTimer? Timer { get; init; }
 
