@@ -15,15 +15,8 @@ public interface IPrices
     Task<decimal> Of(string article, CancellationToken cancellation = default);
 }
 
-// STUB
-public abstract class AggregateBase : Aggregate<Trip>
-{
-    protected void CommandAsync<T>(Func<Trip, T, Task<Decision<Trip>>> decide) { }
-    protected void CommandAsync<T>(Func<Trip, T, CancellationToken, Task<Decision<Trip>>> decide) { }
-}
-
 /// <summary>Command handlers run only on the leader. Everything that event handlers reach must still be deterministic.</summary>
-public sealed class Journey : AggregateBase
+public sealed class Journey : Aggregate<Trip>
 {
     private static readonly string Host = Environment.MachineName;
     private static int _all;
