@@ -96,7 +96,7 @@ public sealed class DecisionWorldTests
         world.RunFor(TimeSpan.FromSeconds(1));
         world.Network.All.Delay(Latency.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(50)));
 
-        for (var i = 0; i < 300; i++)
+        for (var i = 0; i < 700; i++)
             _ = wallets.Send("filler", new Pay(1), leader);
         _ = wallets.Send("a", new Pay(2), leader);
         _ = wallets.Send("a", new PayIfApproved("later"), leader);
