@@ -12,6 +12,7 @@ namespace Akka.Smr.TestKit;
 /// <code>
 /// DeterminismCheck.Of&lt;Account&gt;(new Deposit(10), new Withdraw(3), new GetBalance());
 /// </code>
+/// It also fails if a command, event, timer message, effect or state differs from its own deserialized copy.
 /// The check finds only what the commands expose, so pass commands that use all of the state.
 /// </summary>
 /// <remarks>

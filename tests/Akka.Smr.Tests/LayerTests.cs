@@ -16,7 +16,7 @@ public sealed class LayerTests
         ["Storage"] = Shared,
         ["Transport"] = Shared,
         ["StateMachines"] = [.. Shared, "Observability", "Storage"],
-        ["Clients"] = [.. Shared, "Observability", "Transport"],
+        ["Clients"] = [.. Shared, "Observability", "Transport", "StateMachines"],
         ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
         ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas"],
     };
@@ -26,6 +26,11 @@ public sealed class LayerTests
     [Fact]
     public void No_layer_references_a_layer_above_it() =>
         Assert.Empty(Layering.Violations((layer, used) => Allowed[layer].Contains(used)));
+
+    [Fact]
+    public void Clients_use_only_the_loss_check_of_the_state_machines() => Assert.All(
+        Layering.Violations((layer, used) => (layer, used) != ("Clients", "StateMachines")),
+        violation => Assert.Contains("Akka.Smr.StateMachines.Fidelity.", violation, StringComparison.Ordinal));
 
     [Fact]
     public void Every_folder_is_a_layer() => Assert.Equal(Allowed.Keys.Order(StringComparer.Ordinal), Layering.Layers);

@@ -13,17 +13,21 @@ namespace Akka.Smr.Aggregates.Protocol;
 ///   bytes batch = 2;          // JSON
 ///   ShardPart aggregates = 3;
 ///   bytes sessions = 4;       // an export of the session table
+///   bool is_checked = 5;      // the source's states have always been checked for serialization loss
 /// }
 /// </code>
 /// </summary>
 internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPart Aggregates, ReadOnlyMemory<byte> Sessions)
 {
+    public bool IsChecked { get; init; }
+
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
 
     /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
     public static TransferPayload Read(byte[] bytes)
     {
         var (version, batch, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
+        var isChecked = false;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -35,10 +39,15 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
                 aggregates = PartCodec.Read(reader.Bytes());
             else if (reader.Field == 4)
                 sessions = reader.Bytes();
+            else if (reader.Field == 5)
+                isChecked = reader.Bool();
         }
 
         return new TransferPayload(
-            version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
+            version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions)
+        {
+            IsChecked = isChecked,
+        };
     }
 
     public byte[] Write()
@@ -49,6 +58,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
         writer.Bytes(2, batch);
         writer.Bytes(3, aggregates);
         writer.Bytes(4, Sessions.Span);
+        writer.Bool(5, IsChecked);
         return writer.ToArray();
     }
 

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -28,19 +29,21 @@ internal sealed class AggregateRecordCodec
 
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly AggregateDefinition _definition;
+    private readonly LossPolicy _losses;
     private readonly StateCodec _states;
     private readonly StateCodec? _previousStates;
 
-    public AggregateRecordCodec(Akka.Serialization.Serialization serialization, AggregateDefinition definition)
+    public AggregateRecordCodec(Akka.Serialization.Serialization serialization, AggregateDefinition definition, LossPolicy? losses = null)
     {
-        (_serialization, _definition) = (serialization, definition);
+        (_serialization, _definition, _losses) = (serialization, definition, losses ?? new LossPolicy());
         _states = new StateCodec(serialization, definition.StateType);
         _previousStates = definition.Upgrade is { } upgrade ? new StateCodec(serialization, upgrade.OldState) : null;
     }
 
     /// <summary>
     /// Serializes a record. The bytes replace the objects, so they are deserialized once as a check. Throws
-    /// <see cref="UnreadablePartException"/> if that fails; exceptions from the state's serializer propagate.
+    /// <see cref="UnreadablePartException"/> if that fails, and <see cref="LossyStateException"/> if they lack content that must not be
+    /// lost. Exceptions from the state's serializer propagate.
     /// </summary>
     public byte[] Write(AggregateRecord record)
     {
@@ -50,7 +53,7 @@ internal sealed class AggregateRecordCodec
         // States are immutable, so shared references need not be tracked. Tracking them would double the size.
         var state = UserPayload.MarkAsState(
             _serialization, UserPayload.Encode(_serialization, record.State, PayloadUse.Request, PayloadFormatVersion.Second));
-        _states.Decode(state);
+        _losses.Enforce(_states.FindLoss(record.State, state));
         var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length);
         writer.Int64(1, record.Sequence);
         writer.Int64(2, record.Metadata.CreatedAtIndex);
@@ -62,6 +65,10 @@ internal sealed class AggregateRecordCodec
         writer.Bool(8, record.Metadata.IsImporting);
         return record.Bytes = writer.ToArray();
     }
+
+    /// <summary>Returns what the initial state loses in serialization, or null. Throws if it cannot be deserialized.</summary>
+    public StateLoss? FindInitialLoss() => _states.FindLoss(
+        _definition.Initial, UserPayload.Encode(_serialization, _definition.Initial, PayloadUse.Request, PayloadFormatVersion.Second));
 
     /// <summary>Marks a serialized record as written by the previous version.</summary>
     public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -135,6 +136,20 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         }
 
         return bytes + (unknown * measured.Order().ElementAtOrDefault(measured.Count / 2));
+    }
+
+    /// <summary>Returns true if a record must stay in memory, because serializing it would lose content.</summary>
+    public bool IsLossy(AggregateRecord record)
+    {
+        try
+        {
+            codec.Write(record);
+            return false;
+        }
+        catch (LossyStateException)
+        {
+            return true;
+        }
     }
 
     private Dictionary<string, object> SliceOf(string id) =>

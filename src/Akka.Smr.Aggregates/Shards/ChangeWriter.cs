@@ -1,3 +1,4 @@
+using Akka.Serialization;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
@@ -96,8 +97,12 @@ internal sealed class ChangeWriter(
             throw StateMachineApi.Unreadable(purpose, original.GetType(), thrown.GetBaseException().Message);
         }
 
-        return read.GetType() == original.GetType() && StateComparison.Find(original, read) is { } loss && shard is not null
-            ? throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}")
-            : read;
+        if (read.GetType() != original.GetType() || StateComparison.Find(original, read) is not { } loss)
+            return read;
+        loss = loss with { IsOfBoundSerializer = serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer };
+        if (shard.Losses.Refuses(loss))
+            throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}");
+        shard.Losses.Report(loss, $"The {purpose} is stored without this content.");
+        return read;
     }
 }

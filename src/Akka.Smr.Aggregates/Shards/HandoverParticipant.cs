@@ -23,6 +23,12 @@ internal sealed class HandoverParticipant(
 
     public SliceOwnership Ownership { get; private set; } = SliceOwnership.Untouched;
 
+    /// <summary>
+    /// False if the aggregates may date from release 1.0.0. A shard that was added to a region is a new group, so it learns that from the
+    /// first batch that it receives.
+    /// </summary>
+    public bool IsSourceChecked => options.Number <= options.InitialShards || Ownership.HasCheckedSource;
+
     private SessionTable Sessions => shard.Sessions;
 
     public void Restore(SliceOwnership ownership) => (Ownership, _packed) = (ownership, null);
@@ -170,7 +176,8 @@ internal sealed class HandoverParticipant(
         {
             EndedImports = store.EndedImports.View(batch.Slices.Keys),
         };
-        var bytes = new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory).Write();
+        var bytes = new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.Losses.IsChecked }
+            .Write();
         return new TransferChunk(batch.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
     }
 
@@ -194,6 +201,8 @@ internal sealed class HandoverParticipant(
             store.Add(aggregate, record.ToArray());
         foreach (var ended in payload.Aggregates.EndedImports)
             store.EndedImports.Add(ended);
+        if (payload.IsChecked && !IsSourceChecked)
+            Ownership = Ownership with { HasCheckedSource = true };
         Serve(payload.Batch);
         return new TransferDecision(id, null, mark);
     }

@@ -37,7 +37,7 @@ internal sealed partial class ShardActor : StateMachineBase
         (_aggregate, _definition, _pending) = (aggregate, aggregate.Definition, pending);
         _api = new StateMachineApi(this);
         _api.DeclareHostedType(aggregate.GetType());
-        var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
+        var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition, _api.Losses);
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
@@ -45,6 +45,7 @@ internal sealed partial class ShardActor : StateMachineBase
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
         _api.DeclareDecider(_decider);
+        _api.Losses.IsSourceChecked = () => _slices.IsSourceChecked;
         DeclareHandovers();
         DeclareHandlers();
         DeclareState(codec, options);
@@ -131,7 +132,7 @@ internal sealed partial class ShardActor : StateMachineBase
         });
         if (_definition.Upgrade is { } upgrade)
             _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part =>
-                RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion));
+                RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion), UpgradeLossyAggregates);
     }
 
     /// <summary>Runs a logged command, in a shard that has not switched to decisions.</summary>
@@ -260,11 +261,11 @@ internal sealed partial class ShardActor : StateMachineBase
     }
 
     /// <summary>Round-trips the initial state, so that a state that cannot be deserialized is detected at start-up.</summary>
-    private object? RoundTripInitialState(AggregateRecordCodec codec)
+    private StateLoss? RoundTripInitialState(AggregateRecordCodec codec)
     {
         try
         {
-            return codec.Read(codec.Write(new AggregateRecord(0, default, _definition.Initial))).State;
+            return codec.FindInitialLoss();
         }
         catch (UnreadablePartException unreadable)
         {
@@ -277,7 +278,9 @@ internal sealed partial class ShardActor : StateMachineBase
     private void OnPassivationFailed(string id, Exception thrown)
     {
         PassivationFailure = thrown;
-        if (_passivationFailures++ % LogEvery == 0)
+
+        // The replica logs a loss.
+        if (thrown is not LossyStateException && _passivationFailures++ % LogEvery == 0)
             Log.Warning(
                 "The aggregate {0} cannot be passivated, and no snapshot can be taken, because its state cannot be serialized: {1} ({2} "
                 + "times so far)", id, thrown.Message, _passivationFailures);

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Testing;
 
@@ -42,7 +43,7 @@ public sealed class AggregateTest
     /// <param name="id">The aggregate's id.</param>
     /// <param name="system">The actor system whose serializers are used; null for one without custom serializers.</param>
     /// <exception cref="InvalidOperationException">
-    /// The constructor throws, the state fails a serialization round trip or loses a comparer in it, or the upgrade is from the wrong type.
+    /// The constructor throws, the state fails a serialization round trip or loses content in it, or the upgrade is from the wrong type.
     /// </exception>
     public static AggregateTest Of<TAggregate>(string id = "1", ActorSystem? system = null)
         where TAggregate : AggregateBase =>
@@ -128,6 +129,8 @@ public sealed class AggregateTest
 
     private void Check()
     {
+        if (_shard.Machine.PassivationFailure is LossyStateException lossy)
+            throw new InvalidOperationException(lossy.Message);
         if (_shard.Machine.PassivationFailure is { } thrown)
             throw new InvalidOperationException($"The state cannot be serialized and deserialized: {thrown.Message}", thrown);
     }

@@ -30,6 +30,9 @@ internal sealed class FinalVerification(ClusterParts parts)
         AssertEqualDigests();
         new HistoryChecker(parts, model).Check();
         new FeedChecker(parts, parts.Reference).Check();
+        var reported = statuses.Find(static status => status.SerializationLoss is not null)?.SerializationLoss;
+        if ((reported ?? parts.Reference.FindLoss()) is { } loss)
+            throw new SimulationException($"data is lost in serialization: {loss}");
         return parts.Clients.Calls.Count(static call => call.Outcome == Outcome.Done);
     }
 

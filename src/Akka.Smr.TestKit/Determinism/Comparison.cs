@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
@@ -30,15 +31,23 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
     private const string Zone =
         "depends on the time zone of its node: take the time from Apply.UtcNow, and keep it as DateTimeOffset or in UTC";
 
+    private readonly List<Step> _expected = [];
     private IReadOnlyList<Command> _commands = [];
-    private IReadOnlyList<Step> _expected = [];
+
+    // The first serialization loss. A difference in behavior that it causes is reported with it.
+    private (int Command, string Message)? _loss;
 
     /// <summary>Throws for the first difference.</summary>
     public bool Run()
     {
-        var first = new InMemoryStateMachine(stateMachine, config);
+        var first = new InMemoryStateMachine(stateMachine, config, checksAllMessages: true);
         _commands = [.. messages.Select(message => new Command(first.Encode(message), first.IsQuery(message)))];
-        _expected = [.. new PerturbedCopy(first, Perturbation.None).Execute(_commands)];
+        foreach (var step in new PerturbedCopy(first, Perturbation.None).Execute(_commands))
+        {
+            var loss = MessageCheck.FindLoss(first.System.Serialization, messages[_expected.Count])?.Message ?? first.FindLoss();
+            _expected.Add(step);
+            _loss ??= loss is null ? null : (_expected.Count, loss);
+        }
 
         // The other process takes a while to start, so compare the in-process copies in the meantime.
         var spec = CopySpec.Of(stateMachine, config, first, _commands);
@@ -46,6 +55,11 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
         Compare(Perturbation.None, NotRepeatable);
         Compare(Perturbation.OtherCulture, Culture);
         Compare(Perturbation.Restarts, Restart);
+        if (_loss is var (command, message))
+            throw new DeterminismException(
+                $"{stateMachine.Type.Name} loses data in serialization, after {messages[command - 1]}, number {command} of "
+                + $"{messages.Count}.\n{message}",
+                command);
         Compare(Perturbation.Rollbacks, Rollback);
         if (FirstDifference(otherProcess.Steps()) is not { } difference)
             return true;
@@ -93,7 +107,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
             $"""
             {stateMachine.Type.Name} {reason}.
             After {messages[command - 1]}, number {command} of {messages.Count}, two copies {(isReply ? "answer differently" : "have different states")}: {what}.
-            """,
+            """ + (_loss is null ? "" : $"\n{_loss.Value.Message}"),
             command);
     }
 }

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 
@@ -21,19 +22,22 @@ internal sealed class InMemoryStateMachine
     private static readonly Config Quiet = ConfigurationFactory.ParseString("akka.actor.provider = local");
 
     private readonly Props _props;
+    private readonly bool _checksAllMessages;
     private readonly SimulatedWorld _world = new(0);
     private readonly List<(Entry Entry, DoneCommand Command, int Version)> _done = [];
     private (IReadOnlyList<byte[]> Parts, int Version)? _restored;
     private StateMachineVersions? _versions;
+    private string? _messageLoss;
     private readonly List<FilledChunk> _published = [];
 
     /// <summary>Creates the state machine in its initial state.</summary>
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="config">The serializer configuration for its messages, as on its nodes.</param>
+    /// <param name="checksAllMessages">True if <see cref="FindLoss"/> must cover all messages, and not only a sample.</param>
     /// <exception cref="InvalidOperationException">The type is not a state machine, or its constructor throws.</exception>
-    public InMemoryStateMachine(Props machine, Config? config)
+    public InMemoryStateMachine(Props machine, Config? config, bool checksAllMessages = false)
     {
-        _props = machine;
+        (_props, _checksAllMessages) = (machine, checksAllMessages);
         System = StartSystem(_world, config);
         Recreate();
     }
@@ -142,6 +146,26 @@ internal sealed class InMemoryStateMachine
     /// <summary>The whole state, part by part, as a replica would save it.</summary>
     public IReadOnlyList<byte[]> Save() => [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Second))];
 
+    /// <summary>
+    /// Returns the message with which a replica would report that the state, or a timer message, effect or event so far, loses content in
+    /// serialization; null if nothing does.
+    /// </summary>
+    public string? FindLoss()
+    {
+        var codec = Versions.Current.Codec;
+        try
+        {
+            return Snapshot.TakeWithOriginals(part => codec.Encode(part, PayloadFormatVersion.Second))
+                .Select(taken => codec.FindLoss(taken.Part, taken.Bytes)?.Message).FirstOrDefault(static loss => loss is not null)
+                ?? _messageLoss;
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            // A state that cannot be serialized at all loses nothing, and fails where it is saved.
+            return _messageLoss;
+        }
+    }
+
     /// <summary>Replaces the state with a saved one, in the existing instance or in a new one.</summary>
     public void Restore(IReadOnlyList<byte[]> parts, bool inNewMachine)
     {
@@ -200,6 +224,8 @@ internal sealed class InMemoryStateMachine
                 throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
         };
         _versions.ScheduledWork.Load(scheduledWork.WrittenMemory);
+        _versions.ScheduledWork.Sample = new MessageCheck { ChecksAll = _checksAllMessages };
+        _versions.ReportLossesTo(loss => _messageLoss ??= loss, LossyStateHandling.Block, isGroupChecked: true);
     }
 
     private Answer AnswerOf(in Outcome outcome) => outcome.Kind switch

@@ -40,6 +40,7 @@ internal sealed partial class GroupProxy : UntypedActor
     // Requests that arrived before the state machine's handled types were known, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
+    private readonly RequestLossCheck _losses;
     private IActorRef? _longPollClient;
     private long _lastArrival;
 
@@ -50,6 +51,7 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         _settings = settings;
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
+        _losses = new RequestLossCheck(settings.Name, Context);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
         _description = new GroupDescriptionCache(settings, _routing, NewBackoff(), UserJson.Of(Context.System.Serialization).BoundNameOf);
@@ -280,6 +282,7 @@ internal sealed partial class GroupProxy : UntypedActor
             request.Kind = RequestKind.Query;
         if (!TryEncode(request, entityMessage?.For(kind) ?? message, type))
             return;
+        _losses.Check(entityMessage?.Message ?? message);
         if (request.Kind == RequestKind.CallersSession)
             WrapInCallersSession(request);
         QueueOf(request).Enqueue(request);

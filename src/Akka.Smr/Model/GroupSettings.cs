@@ -230,6 +230,9 @@ public sealed record GroupSettings
     /// </summary>
     public int RollbackLogBytes { get; init; } = 4 << 20;
 
+    /// <summary>Determines whether a state that loses content in serialization is stored anyway.</summary>
+    public LossyStateHandling LossyState { get; init; }
+
     /// <summary>
     /// Reads <c>akka.smr.groups.NAME</c> from a complete configuration, falling back to <c>akka.smr.group</c> and then to the reference
     /// configuration. Values that depend on the actor system (the default node name and the default maximum command size) are filled in

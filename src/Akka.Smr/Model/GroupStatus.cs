@@ -79,6 +79,12 @@ public sealed record GroupStatus
     public string? SnapshotFault { get; init; }
 
     /// <summary>
+    /// The last member of a state or message that this replica found not to survive serialization, with the consequence and the remedy;
+    /// null if it has found none since it started. See <see cref="LossyStateHandling"/>.
+    /// </summary>
+    public string? SerializationLoss { get; init; }
+
+    /// <summary>
     /// The number of published events that this replica must still fetch from other members, for example after installing a snapshot.
     /// Preserve the other members' storage until this is zero.
     /// </summary>

@@ -23,6 +23,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
     public string? BlockedWork { get; set; }
 
+    /// <summary>The latest report about content that is lost in serialization. Only changed code removes the cause.</summary>
+    public string? SerializationLoss { get; private set; }
+
     /// <summary>The number of published events that must be fetched from other replicas.</summary>
     public long MissingEvents { get; set; }
 
@@ -54,6 +57,13 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         ForgetDivergence();
         if (Fault == ReplicaFault.Diverged)
             Recover();
+    }
+
+    /// <summary>Records and logs that a state or message loses content in serialization.</summary>
+    public void ReportLoss(string report)
+    {
+        SerializationLoss = report;
+        host.Log.Warning("Group {0}: {1}", host.Settings.Name, report);
     }
 
     /// <summary>Clears the fault, except for a divergence.</summary>

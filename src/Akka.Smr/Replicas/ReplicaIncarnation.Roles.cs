@@ -211,6 +211,9 @@ internal sealed partial class ReplicaIncarnation
             case HandlerReturned when IsFrom(Machine):
                 StuckHandlers.OnReturned();
                 break;
+            case SerializationLossFound found when IsFrom(Machine):
+                Host.Health.ReportLoss(found.Report);
+                break;
             case BackupAwaited awaited when IsFrom(Machine):
                 Restoring.OnProgress(awaited);
                 break;

@@ -52,6 +52,7 @@ internal static class StatusReports
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             SnapshotFault = health.SnapshotFault,
             ScheduledWorkFault = health.BlockedWork,
+            SerializationLoss = health.SerializationLoss,
             MissingEvents = health.MissingEvents,
         });
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
@@ -20,6 +21,9 @@ internal sealed class MachineDefinition
 
     /// <summary>Records the running handler for the watchdog. All versions in one actor share it.</summary>
     public HandlerWatch Watch { get; set; } = new();
+
+    /// <summary>Decides about a state that loses content in serialization.</summary>
+    public LossPolicy Losses { get; } = new();
 
     /// <summary>The version of the state machine class.</summary>
     public int Version { get; private set; } = 1;

@@ -75,6 +75,8 @@ internal sealed partial class MachineHost
                 _settings.RollbackCheckpointBytes) is { } checkpoint)
             {
                 _rollback!.Advance(checkpoint);
+                if (checkpoint.Loss is { } loss)
+                    _versions.Current.Definition.Losses.ReportState(loss);
                 return;
             }
         }

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
@@ -42,6 +43,8 @@ internal sealed partial class MachineHost
         _entries = new EntryRunner(versions, _settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
         versions.SetRunner(_entries);
         (_entries.Results.IsEnabled, _entries.Results.PendingAcceptance) = (_settings.DigestIntervalEntries > 0, start.PendingAcceptance);
+        versions.ReportLossesTo(
+            loss => _replica.Tell(new SerializationLossFound(loss), _self), _settings.LossyState, GroupOrigin.IsChecked(start.Group));
         _trustsCheckpoints = start.TrustsCheckpoints;
         BeginRollbackLog(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }

@@ -155,6 +155,10 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
     public long? PendingAcceptance { get; init; }
 }
 
+/// <summary>From the state machine: a state or message loses content in serialization.</summary>
+/// <param name="Report">The member, the consequence and the remedy.</param>
+internal sealed record SerializationLossFound(string Report) : ILocalMessage;
+
 /// <summary>From the state machine: progress of the restore from a backup.</summary>
 /// <param name="ReceivedBytes">The number of bytes received.</param>
 /// <param name="Fault">The reason why the last backup was rejected; null if none was.</param>

@@ -1,6 +1,8 @@
+using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines;
 
@@ -12,6 +14,9 @@ namespace Akka.Smr.StateMachines;
 [ExtensionApi]
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
+    /// <summary>False if the objects are the product's own, which are not compared with their deserialized copies.</summary>
+    public bool IsCompared { get; } = !KnownTypes.IsOwn(type);
+
     /// <summary>Serializes an object.</summary>
     public byte[] Encode(object? part, PayloadFormatVersion formatVersion)
     {
@@ -59,6 +64,15 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
 
         throw new UnreadablePartException(type, error, cause);
     }
+
+    /// <summary>Deserializes an object like <see cref="Decode"/>, and returns what it lacks of the original, or null.</summary>
+    public StateLoss? FindLoss(object? original, ReadOnlyMemory<byte> bytes) =>
+        Decode(bytes) is var readBack && IsCompared && StateComparison.Find(original, readBack) is { } loss
+            ? loss with
+            {
+                IsOfBoundSerializer = original is not null && serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer,
+            }
+            : null;
 
     private byte[]? TryEncodeInFirstFormat(object? part)
     {

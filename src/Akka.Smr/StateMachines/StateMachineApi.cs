@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
@@ -31,6 +32,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Observes how long the user's code runs.</summary>
     public HandlerWatch Watch => _definition.Watch;
+
+    /// <inheritdoc cref="MachineDefinition.Losses" />
+    public LossPolicy Losses => _definition.Losses;
 
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.Last;
@@ -80,7 +84,11 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void DeclareDigest(Action<IBufferWriter<byte>> write) => _definition.Declare(write);
 
     /// <summary>Declares the previous version of the state machine, and how to take over each part of its snapshot.</summary>
-    public void DeclareUpgrade(Props previous, Action<object?> take) => _definition.Declare(new DeclaredUpgrade(previous, take));
+    /// <param name="previous">Creates the previous version.</param>
+    /// <param name="take">Takes over a part.</param>
+    /// <param name="prepare">See <see cref="DeclaredUpgrade.Prepare"/>.</param>
+    public void DeclareUpgrade(Props previous, Action<object?> take, Action<StateMachineBase> prepare) =>
+        _definition.Declare(new DeclaredUpgrade(previous, take) { Prepare = prepare });
 
     /// <inheritdoc cref="MachineDefinition.Redirect" />
     public void DeclareRedirect(Func<ReadOnlyMemory<byte>, object?> redirect) => _definition.Redirect = redirect;

@@ -1,5 +1,6 @@
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -52,8 +53,14 @@ internal sealed class StateMachineInstance
     /// <summary>Creates the reader with which the replica actor validates commands.</summary>
     public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _failureClassifier);
 
-    /// <summary>Returns the initial state as a checkpoint at the given index.</summary>
-    public Checkpoint InitialAt(LogIndex at) => _initial.MovedTo(at);
+    /// <summary>What the initial state loses in serialization; null if nothing.</summary>
+    public StateLoss? InitialLoss => _initial.Loss;
+
+    /// <summary>
+    /// Returns the initial state as a checkpoint at the given index. Release 1.0.0 starts from the deserialized form, so the logs of its
+    /// groups must be applied to that.
+    /// </summary>
+    public Checkpoint InitialAt(LogIndex at) => (Definition.Losses.IsChecked ? _initial : _initial.WithoutCopies()).MovedTo(at);
 
     /// <summary>Resets the state machine to its initial state.</summary>
     public Checkpoint ResetToInitial(LogIndex at)
@@ -63,16 +70,27 @@ internal sealed class StateMachineInstance
         return initial;
     }
 
-    /// <summary>Imports the state of the previous version. The state is serialized and deserialized, so no objects are shared.</summary>
+    /// <summary>
+    /// Imports the state of the previous version. The state is serialized and deserialized, so no objects are shared. A part that would
+    /// lose content is copied instead, unless a replica of release 1.0.0 may have applied the same entry.
+    /// </summary>
     public void UpgradeFrom(StateMachineInstance previous)
     {
         Definition.Watch.EnterAs(HandlerKind.Upgrade);
         try
         {
             ResetToInitial(LogIndex.Zero);
-            foreach (var part in previous.Declared.Take(
+            Definition.Upgrade!.Prepare?.Invoke(previous.Machine);
+            foreach (var (part, bytes) in previous.Declared.TakeWithOriginals(
                 part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
-                Definition.Upgrade!.Import(previous.Codec.Decode(part));
+            {
+                // The comparison may fill caches of the copy that it inspects, so the import gets another.
+                var loss = previous.Codec.IsCompared ? previous.Codec.FindLoss(part, bytes) : null;
+                var isCopied = loss is not null && Definition.Losses.IsChecked;
+                if (loss is not null && !isCopied)
+                    Definition.Losses.Report(loss, $"Version {Definition.Version} has imported the state without this content.");
+                Definition.Upgrade!.Import(isCopied ? StateCopy.Of(part) : previous.Codec.Decode(bytes));
+            }
         }
         finally
         {

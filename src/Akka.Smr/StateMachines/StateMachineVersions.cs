@@ -63,6 +63,16 @@ internal sealed class StateMachineVersions
             instance.Definition.Runner = runner;
     }
 
+    /// <summary>Connects the loss policies of all versions to a replica.</summary>
+    public void ReportLossesTo(Action<string> report, LossyStateHandling handling, bool isGroupChecked)
+    {
+        foreach (var instance in _instances)
+            instance.Definition.Losses.Attach(handling, isGroupChecked, report);
+        ScheduledWork.Losses = Newest.Definition.Losses;
+        if (Newest.InitialLoss is { } loss)
+            Newest.Definition.Losses.ReportState(loss);
+    }
+
     /// <summary>Activates a version without converting the state. The caller must restore the state next.</summary>
     public void Restore(int version)
     {

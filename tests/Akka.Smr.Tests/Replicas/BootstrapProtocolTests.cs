@@ -1,8 +1,10 @@
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
@@ -29,9 +31,21 @@ public class BootstrapProtocolTests
 
         var bootstrap = initiator.TryBootstrap(() => SomeGuid);
         Assert.NotNull(bootstrap);
-        Assert.Equal(SomeGuid, bootstrap.Group.Id);
+        Assert.Equal(GroupOrigin.Mark(SomeGuid, isChecked: true), bootstrap.Group.Id);
         Assert.Equal(Names.Order(), bootstrap.Configuration.Members.ToArray().Select(MemberNames.NameOf).Order());
         Assert.All(others, other => Assert.Null(other.TryBootstrap(() => SomeGuid)));
+    }
+
+    [Theory]
+    [InlineData(EntryCodec.WorldVersion, false)]
+    [InlineData(EntryCodec.Version, true)]
+    public void Group_id_records_whether_a_founding_member_runs_the_first_release(byte version, bool isChecked)
+    {
+        var all = Names.Select((name, i) => CreateProtocol(name, storage: i + 1)).OrderBy(protocol => protocol.Self.Id).ToList();
+        all[0].OnHello(all[1].CreateHello());
+        all[0].OnHello(all[2].CreateHello() with { SupportedVersion = version });
+
+        Assert.Equal(isChecked, GroupOrigin.IsChecked(all[0].TryBootstrap(() => SomeGuid)!.Group));
     }
 
     [Fact]

@@ -109,6 +109,7 @@ public partial class ReferenceTests
         "on" => "off",
         "off" => "on",
         "new" => "join",
+        "auto" => "block",
         "linearizable" => "local",
         "" => "some-text",
         null when key == "allowed-payload-types" => "[\"Shop.*\"]",

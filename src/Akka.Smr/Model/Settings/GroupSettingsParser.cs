@@ -78,6 +78,7 @@ internal static class GroupSettingsParser
         EncounterInterval = reader.Time("encounter-interval"),
         RollbackCheckpointBytes = reader.Bytes("rollback-checkpoint-bytes"),
         RollbackLogBytes = reader.Bytes("rollback-log-bytes"),
+        LossyState = reader.Choice<LossyStateHandling>("lossy-state"),
     };
 
     private static LeaseTerms? ReadLease(SettingsReader reader)

@@ -47,6 +47,8 @@ internal static class AdministrationCodec
             message.HandlerChangeWarning = warning;
         if (status.ScheduledWorkFault is { } blocked)
             message.ScheduledWorkFault = blocked;
+        if (status.SerializationLoss is { } loss)
+            message.SerializationLoss = loss;
         return message.ToByteArray();
     }
 
@@ -74,6 +76,7 @@ internal static class AdministrationCodec
             FaultKind = FaultOf(message),
             Lease = message.Lease.ToCore(),
             SnapshotFault = message.HasSnapshotFault ? message.SnapshotFault : null,
+            SerializationLoss = message.HasSerializationLoss ? message.SerializationLoss : null,
             Sessions = message.Sessions.ToCore(),
             StateMachineVersion = message.StateMachineVersion,
             MissingEvents = message.MissingEvents,

@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Membership;
 
@@ -102,9 +103,11 @@ internal sealed class BootstrapProtocol
         foreach (var member in members)
             founding.Introduce(member.Self);
 
+        // Release 1.0.0 does not check states for serialization loss.
+        var isChecked = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.CheckedVersion);
         if (founding.Configuration is { } configuration)
             return _settings.RestoreFrom.Length == 0
-                ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration)
+                ? SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked), 0), configuration)
                 : BootstrapFromBackup(newGuid, configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
@@ -123,7 +126,7 @@ internal sealed class BootstrapProtocol
         {
             var backup = BackupHeader.ReadFile(_settings.RestoreFrom);
             var start = new LogIndex(RestoreIndexGap.StartIndexAfter(backup.Last.Value));
-            var group = new GroupId(newGuid(), backup.Snapshot.Group.Epoch + 1);
+            var group = new GroupId(GroupOrigin.Inherit(newGuid(), backup.Snapshot.Group), backup.Snapshot.Group.Epoch + 1);
             return SnapshotMeta.Founding(group, configuration) with
             {
                 Id = new EntryId(start, Term.Zero),

@@ -96,7 +96,7 @@ internal abstract class CollectionModel
     /// <summary>Returns true if both are arrays or lists of equal scalars. False means that they must be compared item by item.</summary>
     public abstract bool HasSameScalars(object left, object right);
 
-    /// <summary>Rebuilds a set or dictionary in place if it cannot find its own keys, because copying has changed their hash codes.</summary>
+    /// <summary>Rebuilds a set or dictionary in place if copying its keys has changed their hash codes.</summary>
     public abstract void Rehash(object collection);
 
     /// <summary>Returns the collection's comparer; null if it has none, or one that behaves as the default does.</summary>
@@ -196,7 +196,7 @@ internal abstract class CollectionModel
             };
             if (rebuilt?.GetType() != collection.GetType())
                 return;
-            foreach (var member in Member.Of(collection.GetType()))
+            foreach (var member in StateMember.Of(collection.GetType()))
                 member.Set(collection, member.Get(rebuilt));
         }
 

@@ -13,11 +13,11 @@ internal sealed class CopyPlan
     {
         var type = model.Type;
         IsImmutableCollection = KnownTypes.IsImmutableCollection(type);
-        HasWritableFields = !IsShared(model) && (type.IsArray || Member.FieldsOf(type).Any(static field => !field.IsInitOnly));
+        HasWritableFields = !IsShared(model) && (type.IsArray || StateMember.FieldsOf(type).Any(static field => !field.IsInitOnly));
         IsImmutable = IsShared(model) || (!type.IsArray && (IsImmutableCollection || !HasWritableFields) && AreImmutable(PartsOf(type)));
         Fields = IsImmutable ? [] :
         [
-            .. Member.Of(type).Where(static member => !AreImmutable([member.Type]))
+            .. StateMember.Of(type).Where(static member => !AreImmutable([member.Type]))
                 .Select(static member => (member, IsCollectionStorage(member.Field))),
         ];
         HasOpenElements = type.IsArray && !type.GetElementType()!.IsPointer && !AreImmutable([type.GetElementType()!]);
@@ -37,7 +37,7 @@ internal sealed class CopyPlan
     /// The fields that may refer to mutable objects. A storage field holds a node or array of an immutable collection, which is writable
     /// but is never written.
     /// </summary>
-    public (Member Member, bool IsStorage)[] Fields { get; }
+    public (StateMember Member, bool IsStorage)[] Fields { get; }
 
     /// <summary>True for an array whose elements may refer to mutable objects.</summary>
     public bool HasOpenElements { get; }
@@ -50,7 +50,7 @@ internal sealed class CopyPlan
 
     private static IEnumerable<Type> PartsOf(Type type) => KnownTypes.IsImmutableCollection(type)
         ? [KnownTypes.Implemented(type, typeof(IEnumerable<>))!.GenericTypeArguments[0]]
-        : Member.FieldsOf(type).Select(static field => field.FieldType);
+        : StateMember.FieldsOf(type).Select(static field => field.FieldType);
 
     /// <summary>Returns true if read-only fields of these declared types can refer to nothing mutable.</summary>
     private static bool AreImmutable(IEnumerable<Type> declared)
@@ -64,7 +64,7 @@ internal sealed class CopyPlan
                 continue;
             var type = model.Type;
             var isFixed = type.IsValueType || KnownTypes.IsImmutableCollection(type)
-                || (type.IsSealed && !type.IsArray && Member.FieldsOf(type).All(static field => field.IsInitOnly));
+                || (type.IsSealed && !type.IsArray && StateMember.FieldsOf(type).All(static field => field.IsInitOnly));
             if (!isFixed || seen.Count > MaxTypesInProof)
                 return false;
             foreach (var part in PartsOf(type))
@@ -74,9 +74,10 @@ internal sealed class CopyPlan
         return true;
     }
 
-    // A field that is declared as a type parameter holds the user's item, which may be an array too.
+    // A field that is declared as a type parameter holds an internal bucket or the user's item, which may be an array too.
     private static bool IsCollectionStorage(FieldInfo field) =>
         field.DeclaringType!.Assembly == typeof(ImmutableArray).Assembly
-        && field.Module.ResolveField(field.MetadataToken)!.FieldType is { IsGenericParameter: false } declared
-        && (declared.IsArray || declared.Assembly == typeof(ImmutableArray).Assembly);
+        && (field.FieldType.IsArray || field.FieldType.Assembly == typeof(ImmutableArray).Assembly)
+        && (field.FieldType is { IsArray: false, IsNestedPublic: false, IsPublic: false }
+            || !field.Module.ResolveField(field.MetadataToken)!.FieldType.IsGenericParameter);
 }

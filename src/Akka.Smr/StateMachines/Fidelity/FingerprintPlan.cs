@@ -26,7 +26,7 @@ internal sealed class FingerprintPlan
     }
 
     /// <summary>The covered members, ordered by name.</summary>
-    public Member[] Members { get; }
+    public StateMember[] Members { get; }
 
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
@@ -41,7 +41,7 @@ internal sealed class FingerprintPlan
     public Closure Reachable => field ??= FindReachable();
 
     // The hash codes of strings differ between processes.
-    private static bool IsHashCode(Member member) => member.Model.Type == typeof(int)
+    private static bool IsHashCode(StateMember member) => member.Model.Type == typeof(int)
         && (member.Name.EndsWith("Hash", StringComparison.OrdinalIgnoreCase)
             || member.Name.EndsWith("HashCode", StringComparison.OrdinalIgnoreCase));
 

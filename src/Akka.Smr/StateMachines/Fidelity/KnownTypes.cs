@@ -30,7 +30,7 @@ internal static class KnownTypes
     private static readonly Type[] Services =
     [
         typeof(Task), typeof(WeakReference), typeof(CriticalFinalizerObject), typeof(IServiceProvider), typeof(ActorSystem),
-        typeof(IActorContext), typeof(ILoggingAdapter), typeof(System.Text.Json.JsonSerializerOptions),
+        typeof(ActorBase), typeof(IActorContext), typeof(ILoggingAdapter), typeof(System.Text.Json.JsonSerializerOptions),
     ];
 
     private static readonly string[] Libraries = ["System", "Microsoft", "Akka", "FSharp", "Newtonsoft", "Google.Protobuf", "NodaTime"];
@@ -58,6 +58,9 @@ internal static class KnownTypes
         !type.IsArray && type.Assembly.GetName().Name is { } assembly && !IsWithin(assembly, "Akka.Smr")
         && Array.Exists(Libraries, library => IsWithin(assembly, library) && IsWithin(type.Namespace ?? "", RootNamespace(library)))
         && (!IsWithin(assembly, "Akka") || assembly is "Akka" or "Akka.Remote" or "Akka.Cluster" or "Akka.DistributedData");
+
+    /// <summary>Returns true for a type of the product itself. Those have their own serializers, which need no check at run time.</summary>
+    public static bool IsOwn(Type type) => type.Assembly.GetName().Name is "Akka.Smr" or "Akka.Smr.Aggregates" or "Akka.Smr.Coordination";
 
     /// <summary>Returns true for an immutable or frozen collection of .NET, but not for its builder or its nodes.</summary>
     public static bool IsImmutableCollection(Type type) =>

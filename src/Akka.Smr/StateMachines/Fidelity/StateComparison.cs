@@ -50,31 +50,33 @@ internal static class StateComparison
     }
 
     /// <summary>The last step of a path: a member of <paramref name="Owner"/>, an index, or -1 for an item without a position.</summary>
-    private sealed record Step(Step? Parent, Member? Member, int Index, Type? Owner, bool IsPrivate)
+    private sealed record Step(Step? Parent, StateMember? Member, int Index, Type? Owner, bool IsPrivate)
     {
         private const int MaxShownSteps = 12;
 
-        public Step To(Member member, Type owner) => new(this, member, 0, owner, IsPrivate || !member.IsPublic);
+        public Step To(StateMember member, Type owner) => new(this, member, 0, owner, IsPrivate || !member.IsPublic);
 
         public Step ToItem(int index) => new(this, null, index, null, IsPrivate);
 
-        public StateLoss Loss(string problem, string? remedy = null)
+        public StateLoss Loss(string problem) => Loss(
+            $"does not survive serialization: {problem}",
+            "Keep the content in a public property with a set or init accessor, of a type that the serializer supports, or "
+            + $"{BindSerializer}. If the member is only a cache, mark it [Transient].");
+
+        public StateLoss Loss(string predicate, string remedy)
         {
-            var (steps, root, owner) = (new List<string>(), this, default(Type));
+            var (steps, root, last) = (new List<string>(), this, default(Step));
             for (; root.Parent is not null; root = root.Parent)
             {
                 steps.Add(root.Member is { } member ? $".{member.Name}" : root.Index < 0 ? "[]" : $"[{root.Index}]");
-                owner ??= root.Owner is { } type && !KnownTypes.IsLibrary(type) ? type : null;
+                last ??= root.Owner is { } type && !KnownTypes.IsLibrary(type) ? root : null;
             }
 
             var path = KnownTypes.NameOf(root.Owner!) + (steps.Count > MaxShownSteps ? ".." : "")
                 + string.Concat(steps.Take(MaxShownSteps).Reverse());
-            var where = owner is null || owner == root.Owner ? "" : $" (in {KnownTypes.NameOf(owner)})";
-            return new StateLoss(
-                $"{path}{where} does not survive serialization: {problem}.",
-                remedy ?? "Keep the content in a public property with a set or init accessor, of a type that the serializer supports, or "
-                + $"{BindSerializer}. If the member is only a cache, mark it [Transient].",
-                IsPrivate);
+            var name = last is null ? KnownTypes.NameOf(root.Owner!) : $"{KnownTypes.NameOf(last.Owner!)}.{last.Member!.Name}";
+            var where = last is null || ReferenceEquals(last.Parent, root) ? "" : $" The member is {name}.";
+            return new StateLoss($"{path} {predicate}.{where}", remedy, IsPrivate) { Member = name };
         }
     }
 
@@ -188,7 +190,7 @@ internal static class StateComparison
             if (!Equals(comparer, restored) && (comparer is StringComparer || comparer?.GetType() != restored?.GetType()))
             {
                 var remedy = $"Store normalized keys (for example in lower case), sort a list in the handler, or {BindSerializer}.";
-                Report(path.Loss("it loses its comparer", remedy) with { IsPrivate = true });
+                Report(path.Loss("loses its comparer when it is serialized", remedy) with { IsPrivate = true });
             }
 
             var isOrdered = left.Order != ItemOrder.None && !right.IsSet;

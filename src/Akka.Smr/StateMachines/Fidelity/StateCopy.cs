@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.InteropServices;
 using Akka.Smr.Runtime;
 
@@ -17,13 +18,20 @@ internal static class StateCopy
     /// Returns a copy that shares no mutable object with the original. Immutable parts are shared, so an immutable graph is returned as it
     /// is, in constant time if its declared types prove it immutable. Handles and services (<see cref="KnownTypes"/>) are shared too.
     /// </summary>
-    public static object? Of(object? state)
+    public static object? Of(object? state) => Of(state, out _);
+
+    /// <inheritdoc cref="Of(object)" />
+    /// <param name="state">The original.</param>
+    /// <param name="isDetached">False if the copy contains a lazy sequence, which may still read the original through a delegate.</param>
+    public static object? Of(object? state, out bool isDetached)
     {
+        isDetached = true;
         if (state is null || TypeModel.Of(state.GetType()).CopyPlan.IsImmutable)
             return state;
         var copier = _spare ?? new Copier();
         _spare = null;
         var copy = copier.Copy(state);
+        isDetached = !copier.HasIterator;
         if (copier.TryReset())
             _spare = copier;
         return copy;
@@ -41,8 +49,11 @@ internal static class StateCopy
         private readonly List<(int Owner, int Next)> _references = [];
         private readonly Stack<int> _toClone = new();
 
+        public bool HasIterator { get; private set; }
+
         public object Copy(object root)
         {
+            HasIterator = false;
             Reach(root, TypeModel.Of(root.GetType()), None, isStorage: false);
             for (var i = 0; i < _nodes.Count; i++)
                 Inspect(_nodes[i].Original, _nodes[i].Model, i, _nodes[i].IsStorage);
@@ -103,6 +114,7 @@ internal static class StateCopy
             if (!isKnown)
             {
                 index = _nodes.Count;
+                HasIterator |= value is IEnumerator;
                 _nodes.Add(new Node { Original = value, Model = model, IsStorage = isStorage, FirstReference = None });
             }
 

@@ -9,6 +9,12 @@ namespace Akka.Smr.StateMachines.Fidelity;
 [ExtensionApi]
 internal sealed record StateLoss(string Description, string Remedy, bool IsPrivate)
 {
+    /// <summary>Identifies the member, independently of the item or path in which it was found.</summary>
+    public string Member { get; init; } = "";
+
+    /// <summary>True if a serializer that the application has bound caused the loss, which may then be intended.</summary>
+    public bool IsOfBoundSerializer { get; init; }
+
     /// <summary>The description, followed by the remedy.</summary>
     public string Message => $"{Description} {Remedy}";
 }

@@ -60,8 +60,8 @@ internal sealed class TypeModel
 
     public FingerprintPlan FingerprintPlan => field ??= new FingerprintPlan(this);
 
-    /// <summary>The members that hold content, ordered by name. For a collection, these hold what it has in addition to its items.</summary>
-    public Member[] Content => field ??=
+    /// <summary>The members that hold content, ordered by name. Those of a collection exclude its items.</summary>
+    public StateMember[] Content => field ??=
         [.. FindContent().Where(static member => !member.IsTransient).OrderBy(static member => member.Name, StringComparer.Ordinal)];
 
     /// <summary>Returns the model of a type. A nullable value type has the model of its underlying type, as its boxes do.</summary>
@@ -75,16 +75,16 @@ internal sealed class TypeModel
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TypeModel For(object value) => value.GetType() == Type ? this : Of(value.GetType());
 
-    private IEnumerable<Member> FindContent()
+    private IEnumerable<StateMember> FindContent()
     {
         if (Kind == TypeKind.Composite)
-            return Member.OfMessage(Type) ?? Member.Of(Type);
+            return StateMember.OfMessage(Type) ?? StateMember.Of(Type);
         if (Kind != TypeKind.Collection)
             return [];
 
         // The private fields of a collection that manages its own storage are capacities, versions and tree nodes.
         var ownsStorage = Collection.HasCount && !KnownTypes.Ancestry(Type).Any(static level =>
             KnownTypes.IsLibrary(level) && CollectionModel.AppliesTo(level));
-        return Member.Of(Type).Where(member => !KnownTypes.IsLibrary(member.Field.DeclaringType!) && (member.IsPublic || !ownsStorage));
+        return StateMember.Of(Type).Where(member => !KnownTypes.IsLibrary(member.Field.DeclaringType!) && (member.IsPublic || !ownsStorage));
     }
 }

@@ -1,11 +1,18 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <content>Timers and effects in the serialized form in which they are stored and moved between groups.</content>
 internal sealed partial class ScheduledWork
 {
+    /// <summary>Receives the reports about timer messages, effects and events that lose content; null if they are not checked.</summary>
+    public LossPolicy? Losses { get; set; }
+
+    /// <summary>Selects the messages that are checked for loss.</summary>
+    public MessageCheck Sample { get; set; } = new();
+
     /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
 
@@ -43,7 +50,13 @@ internal sealed partial class ScheduledWork
     {
         var bytes = UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
+        {
+            // Only a report: release 1.0.0 accepts the same entry, and other replicas sample other messages.
+            if (Losses is not null && Sample.IsDue(message) && MessageCheck.FindLoss(_serialization!, message, bytes) is { } loss)
+                Losses.Report(loss, $"The {purpose} is stored without this content.");
             return bytes;
+        }
+
         var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();
         throw Unreadable(purpose, type, error);
     }

@@ -9,6 +9,13 @@ internal abstract class DeclaredSnapshot
     /// <summary>Captures the current state. Parts are serialized lazily, so that a state in parts is never in memory twice.</summary>
     public abstract IEnumerable<byte[]> Take(Func<object?, byte[]> encode);
 
+    /// <summary>Like <see cref="Take"/>, but also returns each object. An object is valid only until the next one is taken.</summary>
+    public IEnumerable<(object? Part, byte[] Bytes)> TakeWithOriginals(Func<object?, byte[]> encode)
+    {
+        object? current = null;
+        return Take(part => encode(current = part)).Select(bytes => (current, bytes));
+    }
+
     /// <summary>Begins a restore, which replaces the entire current state.</summary>
     public abstract void BeginRestore();
 

@@ -1,8 +1,10 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Snapshots;
@@ -16,15 +18,16 @@ internal sealed class SnapshotTaker
     private readonly FrameCutter _pieces;
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
+    private readonly LossPolicy _losses;
 
-    // The parts that were serialized since the last piece was sent.
-    private List<ReadOnlyMemory<byte>> _unverified = [];
+    // The checks of the parts that were serialized since the last piece was sent.
+    private List<Func<StateLoss?>> _unverified = [];
 
     public SnapshotTaker(
         TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap indexGap)
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
-        _codec = codec;
+        (_codec, _losses) = (codec, versions.Current.Definition.Losses);
         Snapshot = request.Snapshot;
         Store = request.Store;
         _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
@@ -44,7 +47,7 @@ internal sealed class SnapshotTaker
         var scheduledWork = new ArrayBufferWriter<byte>();
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
-        var parts = declared.Take(part => codec.Encode(part, request.FormatVersion));
+        var parts = declared.Take(part => Encode(part, request.FormatVersion));
         _pieces = new FrameCutter(
             Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
     }
@@ -65,26 +68,30 @@ internal sealed class SnapshotTaker
     {
         var piece = _pieces.Next(out var isLast);
         IsComplete = isLast;
-        var (codec, parts) = (_codec, _unverified);
+        var (losses, checks) = (_losses, _unverified);
         _unverified = [];
-        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(codec, parts) };
+        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(losses, checks) };
     }
 
     /// <summary>Releases the user's view of the state.</summary>
     public void Release() => _pieces.Release();
 
     /// <summary>
-    /// Verifies that parts can be deserialized, and returns the error or null. This must happen before the snapshot replaces any data. The
-    /// store calls it, so that it does not delay commands. The user's restore callback is not tested: faulty code can be fixed, whereas
-    /// unreadable bytes are lost state.
+    /// Verifies that parts are deserialized whole, and returns the error or null. This must happen before the snapshot replaces any data.
+    /// The store calls it, so that it does not delay commands. The user's restore callback is not tested: faulty code can be fixed,
+    /// whereas unreadable bytes are lost state.
     /// </summary>
-    private static string? ReadBack(StateCodec codec, List<ReadOnlyMemory<byte>> parts)
+    private static string? ReadBack(LossPolicy losses, List<Func<StateLoss?>> checks)
     {
         try
         {
-            foreach (var part in parts)
-                codec.Decode(part);
+            foreach (var check in checks)
+                losses.Enforce(check());
             return null;
+        }
+        catch (LossyStateException lossy)
+        {
+            return lossy.Message;
         }
         catch (UnreadablePartException unreadable)
         {
@@ -94,6 +101,24 @@ internal sealed class SnapshotTaker
         {
             return $"The state could not be read back: {thrown.Message}";
         }
+    }
+
+    /// <summary>
+    /// Serializes a part and prepares its check. Commands may mutate the part before the store runs the check, so the check gets a copy.
+    /// </summary>
+    private byte[] Encode(object? part, PayloadFormatVersion formatVersion)
+    {
+        var (codec, bytes, isDetached) = (_codec, _codec.Encode(part, formatVersion), true);
+        var original = codec.IsCompared ? StateCopy.Of(part, out isDetached) : null;
+        if (isDetached)
+        {
+            _unverified.Add(() => codec.FindLoss(original, bytes));
+            return bytes;
+        }
+
+        var loss = codec.FindLoss(part, bytes);
+        _unverified.Add(() => loss);
+        return bytes;
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Frames(
@@ -106,7 +131,6 @@ internal sealed class SnapshotTaker
         foreach (var part in parts)
         {
             _checkpoint.Add(part);
-            _unverified.Add(part);
             yield return part;
         }
     }

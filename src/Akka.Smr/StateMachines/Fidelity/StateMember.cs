@@ -1,13 +1,14 @@
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>An instance field of a type, or a field of a protobuf message, with accessors that are compiled on first use.</summary>
-internal sealed class Member
+internal sealed class StateMember
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
@@ -19,7 +20,7 @@ internal sealed class Member
     private Func<object, object?>? _get;
     private Action<object, object?>? _set;
 
-    private Member(FieldInfo field)
+    private StateMember(FieldInfo field)
     {
         _field = field;
         var owner = field.DeclaringType!;
@@ -33,10 +34,14 @@ internal sealed class Member
         IsPublic = field.IsPublic || (property?.GetMethod is { IsPublic: true } getter
             && (getter.IsDefined(typeof(CompilerGeneratedAttribute)) || !field.Name.EndsWith("BackingField", StringComparison.Ordinal)))
             || (owner.IsGenericType && KnownTypes.IsLibrary(owner));
+
+        // A data contract stores only the members that it lists.
+        IsPublic &= !owner.IsDefined(typeof(DataContractAttribute), inherit: false)
+            || (property ?? (MemberInfo)field).IsDefined(typeof(DataMemberAttribute));
         IsTransient = IsMarked(field) || (property is not null && IsMarked(property)) || owner.GetEvent(field.Name, Declared) is not null;
     }
 
-    private Member(FieldDescriptor field, Type message)
+    private StateMember(FieldDescriptor field, Type message)
     {
         (Name, IsPublic) = (field.PropertyName, true);
         Type = message.GetProperty(Name, Declared)?.PropertyType ?? typeof(object);
@@ -75,13 +80,13 @@ internal sealed class Member
     }
 
     /// <summary>Returns a member for each instance field.</summary>
-    public static IEnumerable<Member> Of(Type type) => FieldsOf(type).Select(static field => new Member(field));
+    public static IEnumerable<StateMember> Of(Type type) => FieldsOf(type).Select(static field => new StateMember(field));
 
     /// <summary>Returns the fields of a protobuf schema; null for any other type. The class's own fields keep cleared values.</summary>
-    public static IEnumerable<Member>? OfMessage(Type type) =>
+    public static IEnumerable<StateMember>? OfMessage(Type type) =>
         type.IsAssignableTo(typeof(IMessage))
         && type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null) is MessageDescriptor schema
-            ? schema.Fields.InFieldNumberOrder().Select(field => new Member(field, type))
+            ? schema.Fields.InFieldNumberOrder().Select(field => new StateMember(field, type))
             : null;
 
     /// <summary>Reads the member. A struct is returned in a new box.</summary>
@@ -102,7 +107,7 @@ internal sealed class Member
     {
         var owner = Field.DeclaringType!;
         Type[] parameters = isSetter ? [typeof(object), typeof(object)] : [typeof(object)];
-        var method = new DynamicMethod(Name, isSetter ? null : typeof(object), parameters, typeof(Member).Module, skipVisibility: true);
+        var method = new DynamicMethod(Name, isSetter ? null : typeof(object), parameters, typeof(StateMember).Module, skipVisibility: true);
         var code = method.GetILGenerator();
         code.Emit(OpCodes.Ldarg_0);
         code.Emit(owner.IsValueType ? OpCodes.Unbox : OpCodes.Castclass, owner);

@@ -1,0 +1,24 @@
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <content>Carries aggregates that cannot be serialized whole into the next version, which may correct their state.</content>
+internal sealed partial class ShardActor
+{
+    /// <summary>Takes over such aggregates from the previous version as objects. All others follow in serialized form.</summary>
+    private void UpgradeLossyAggregates(StateMachineBase previous)
+    {
+        var old = (ShardActor)previous;
+
+        // The loss policy depends on the ownership, and adding an aggregate may passivate another.
+        _slices.Restore(old._slices.Ownership);
+        foreach (var (id, stored) in old._store.View())
+        {
+            if (stored is not AggregateRecord record || !old._store.IsLossy(record))
+                continue;
+            _store.Put(id, record with { State = _definition.Upgrade!.Convert(StateCopy.Of(record.State)) });
+            old._store.Remove(id);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>
+/// Decides for one state machine whether a serialization loss blocks the operation that found it, and reports each lossy member once.
+/// Until <see cref="Attach"/> is called, as in a test without a replica, every loss blocks. After that call it is thread-safe, because the
+/// snapshot store verifies parts on its own thread.
+/// </summary>
+[ExtensionApi]
+internal sealed class LossPolicy
+{
+    private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private LossyStateHandling _handling = LossyStateHandling.Block;
+    private Action<string>? _report;
+    private bool _isGroupChecked = true;
+
+    /// <summary>
+    /// Set by a state machine whose state may come from other groups. It returns false if that state may date from release 1.0.0.
+    /// </summary>
+    public Func<bool>? IsSourceChecked { get; set; }
+
+    /// <summary>
+    /// True if the state was never under release 1.0.0, which did not compare it. It is the same on all replicas, unlike the setting, so
+    /// results may depend on it.
+    /// </summary>
+    public bool IsChecked => _isGroupChecked && IsSourceChecked?.Invoke() != false;
+
+    /// <summary>Connects the policy to a replica.</summary>
+    public void Attach(LossyStateHandling handling, bool isGroupChecked, Action<string> report) =>
+        (_handling, _isGroupChecked, _report) = (handling, isGroupChecked, report);
+
+    /// <summary>Returns true if the loss must block the operation.</summary>
+    public bool Refuses(StateLoss loss) => _handling switch
+    {
+        LossyStateHandling.Auto => IsChecked || !(loss.IsPrivate || loss.IsOfBoundSerializer),
+        var handling => handling == LossyStateHandling.Block,
+    };
+
+    /// <summary>Reports any loss of a state that is about to be stored. Throws <see cref="LossyStateException"/> to block.</summary>
+    public void Enforce(StateLoss? loss)
+    {
+        if (loss is null)
+            return;
+        ReportState(loss);
+        if (Refuses(loss))
+            throw new LossyStateException(loss);
+    }
+
+    /// <summary>Reports that the state cannot be stored without a loss.</summary>
+    public void ReportState(StateLoss loss) => Report(
+        loss,
+        Refuses(loss)
+            ? "The state stays in memory and no snapshot is taken, so the log keeps growing."
+            : "The state is stored anyway, and loses this content when it is read. Set lossy-state = block to keep it in memory instead.");
+
+    /// <summary>Reports a loss and its consequence, unless both were already reported for the same member.</summary>
+    public void Report(StateLoss loss, string consequence)
+    {
+        if (_report is not null && _reported.TryAdd(loss.Member + consequence, true))
+            _report($"{loss.Description} {consequence} {loss.Remedy}");
+    }
+}

@@ -1,0 +1,7 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>The serialized form of a state lacks some of its content, and therefore must not replace it.</summary>
+[ExtensionApi]
+internal sealed class LossyStateException(StateLoss loss) : InvalidOperationException(loss.Message);
