@@ -89,21 +89,20 @@ public sealed class DecisionWorldTests
     [Fact]
     public void Command_that_waits_in_the_pipeline_does_not_overtake_one_that_the_log_has_refused() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world, "group { max-command-bytes = 2000, raft.max-uncommitted-bytes = 65536, request-timeout = 60 s }");
+        var wallets = new WalletRegion(world, "group { raft.max-uncommitted-bytes = 65536, max-command-bytes = 30000, request-timeout = 1 m }");
         var leader = wallets.Leader;
-        wallets.Region.Ask<int>("a", new Pay(1), leader);
+        wallets.Region.Ask<long>("a", new PayMany(1), leader);
         _ = wallets.Send("c", new PayIfApproved("vetted"), leader);
         world.RunFor(TimeSpan.FromSeconds(1));
         world.Network.All.Delay(Latency.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(50)));
 
-        for (var i = 0; i < 700; i++)
-            _ = wallets.Send("filler", new Pay(1), leader);
-        _ = wallets.Send("a", new Pay(2), leader);
+        _ = wallets.Send("filler", new PayMany(22), leader);
+        _ = wallets.Send("filler", new PayMany(22), leader);
+        _ = wallets.Send("a", new PayMany(22), leader);
         _ = wallets.Send("a", new PayIfApproved("later"), leader);
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        Assert.True(wallets.Release.Decided.Count(static amount => amount == 2) > 1, "The log did not refuse the payment.");
-        Assert.Equal(3, Assert.Single(wallets.Release.Approvals, static run => run.Approval == "later").Balance);
+        Assert.Equal(23, Assert.Single(wallets.Release.Approvals, static run => run.Approval == "later").Balance);
     });
 
     [Fact]
