@@ -101,7 +101,8 @@ public sealed class BackupTests : IDisposable
     [Hazard(82)]
     public async Task Backup_of_a_restarted_survivor_restores_its_whole_log()
     {
-        await using (var old = await TestNodes.Start("remote", isDurable: true))
+        // The nodes stop without a snapshot, as in a crash, so that the commands are only in the log.
+        await using (var old = await TestNodes.Start("remote", isDurable: true, extraConfig: "akka.smr.stop-snapshot-timeout = 0 s"))
         {
             // The leader's own write may lag behind the commit, so the survivor is a follower that has stored the last command.
             var leader = await old.AwaitLeader(old.Members);
