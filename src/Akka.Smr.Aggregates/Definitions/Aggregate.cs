@@ -34,8 +34,8 @@ namespace Akka.Smr.Aggregates;
 /// <c>Dictionary</c> iteration order. Only they may change the state.
 /// </para>
 /// <para>
-/// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. A command that is
-/// refused, or whose handler throws, changes nothing. Mutable state is copied for every handler, so prefer records and immutable
+/// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. A command that
+/// is refused, or whose handler throws, changes nothing. Mutable state is copied for every handler, so prefer records and immutable
 /// collections.
 /// </para>
 /// </remarks>
@@ -93,7 +93,8 @@ public abstract class Aggregate<TState> : AggregateBase
     {
         ArgumentNullException.ThrowIfNull(decide);
         Definition.Declare(new AsyncHandler(
-            typeof(T), async (state, command, token) => decide((TState)state!, (T)command, token) is { } task ? await task.ConfigureAwait(false) : null));
+            typeof(T), async (state, command, token) =>
+                decide((TState)state!, (T)command, token) is { } task ? await task.ConfigureAwait(false) : null));
     }
 
     /// <inheritdoc cref="CommandAsync{T}(Func{TState, T, CancellationToken, Task{Decision{TState}}})" />

@@ -21,10 +21,14 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     /// <summary>True once an asynchronous handler has returned. Work that it has left running must not use the turn.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>The results for <see cref="IsTimerActive"/>, one byte each, in the order of the calls. Further calls return false.</summary>
+    /// <summary>
+    /// The results for <see cref="IsTimerActive"/>, one byte each, in the order of the calls. Further calls return false.
+    /// </summary>
     public ReadOnlyMemory<byte> TimerAnswers { get; init; }
 
-    /// <summary>Returns the shard's name for an aggregate's timer. The length separates the id from the key, whatever they contain.</summary>
+    /// <summary>
+    /// Returns the shard's name for an aggregate's timer. The length separates the id from the key, whatever they contain.
+    /// </summary>
     public static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";
 
     public virtual bool IsTimerActive(string key) => _nextAnswer < TimerAnswers.Length && TimerAnswers.Span[_nextAnswer++] != 0;

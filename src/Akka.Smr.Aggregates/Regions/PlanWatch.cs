@@ -87,9 +87,12 @@ internal sealed class PlanWatch
         return newer;
     }
 
-    private bool MustRequestDecisions(RegionPlan plan) => plan is { IsFounded: false, ReplicatesDecisions: false } && !_hasRequestedDecisions;
+    private bool MustRequestDecisions(RegionPlan plan) =>
+        plan is { IsFounded: false, ReplicatesDecisions: false } && !_hasRequestedDecisions;
 
-    /// <summary>Continues the bootstrap. If a member of the coordinator group is too old for decisions, the region starts without them.</summary>
+    /// <summary>
+    /// Continues the bootstrap. If a member of the coordinator group is too old for decisions, the region starts without them.
+    /// </summary>
     private void OnDecisionsRequested(in SmrResult<object?> result, RegionPlan plan)
     {
         _hasRequestedDecisions = result is { IsDone: true }

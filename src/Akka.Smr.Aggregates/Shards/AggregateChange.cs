@@ -82,7 +82,8 @@ internal sealed class AggregateChange(string id)
         metadata = metadata with { PendingEffects = metadata.PendingEffects + Effects.Count };
         if (Import != ImportStage.None)
             metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence };
-        return new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state) is { IsEmpty: false } after ? after : null;
+        return new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence
+            ?? 0, metadata, state) is { IsEmpty: false } after ? after : null;
     }
 
     public byte[] Encode()

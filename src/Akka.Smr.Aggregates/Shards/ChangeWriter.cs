@@ -11,8 +11,8 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Serializes the events, timers and effects of a command into its <see cref="AggregateChange"/>. Each is read back first, so that a message
-/// that is unreadable or loses content fails the command instead of entering the log.
+/// Serializes the events, timers and effects of a command into its <see cref="AggregateChange"/>. Each is read back first, so that a
+/// message that is unreadable or loses content fails the command instead of entering the log.
 /// </summary>
 internal sealed class ChangeWriter(
     AggregateChange change, Akka.Serialization.Serialization serialization, SliceOffsets offsets, AggregateDefinition definition,

@@ -14,7 +14,8 @@ internal sealed partial class ShardActor
             return batch.Refusal is { } refusal ? Fail(refusal) : batch.Sequence;
 
         var metadata = record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
-        EnterAggregate(record, import.StartsScheduledWork ? new DirectTurn(id, metadata, Apply, _api) : new AggregateTurn(id, metadata, Apply));
+        EnterAggregate(
+            record, import.StartsScheduledWork ? new DirectTurn(id, metadata, Apply, _api) : new AggregateTurn(id, metadata, Apply));
         try
         {
             _aggregate.State = batch.Snapshot ?? _aggregate.State;

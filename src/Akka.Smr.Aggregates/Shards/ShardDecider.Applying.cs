@@ -9,7 +9,9 @@ using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>Applies logged decisions. Only event handlers run, and the timers and effects that they request are those in the decision.</content>
+/// <content>
+/// Applies logged decisions. Only event handlers run, and the timers and effects that they request are those in the decision.
+/// </content>
 internal sealed partial class ShardDecider
 {
     private const string EventHandlerRemedy =
@@ -34,7 +36,8 @@ internal sealed partial class ShardDecider
             var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
             if (verifies && decided.Sequence > 0 && FingerprintOf(state) is var own && own.Shape == decided.Fingerprint.Shape
                 && own.Value != decided.Fingerprint.Value)
-                throw new ResultMismatchException($"{Describe(decided, events)} gives another state here than on the leader. {EventHandlerRemedy}");
+                throw new ResultMismatchException(
+                    $"{Describe(decided, events)} gives another state here than on the leader. {EventHandlerRemedy}");
             return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
         }
         catch (Exception thrown) when (thrown is not ResultMismatchException && !StateMachineApi.IsNonDeterministic(thrown))

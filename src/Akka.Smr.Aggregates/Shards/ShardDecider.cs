@@ -9,8 +9,8 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Decides the commands of a shard's aggregates on the leader. Each handler gets a private copy of any mutable state, so neither the applied
-/// state nor an earlier speculation ever changes.
+/// Decides the commands of a shard's aggregates on the leader. Each handler gets a private copy of any mutable state, so neither the
+/// applied state nor an earlier speculation ever changes.
 /// </summary>
 internal sealed partial class ShardDecider(
     AggregateBase aggregate, StateMachineApi shard, ApplyContext apply, AggregateStore store, HandoverParticipant slices,
@@ -53,7 +53,8 @@ internal sealed partial class ShardDecider(
         var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
             ? Task.FromResult<IDecision?>(null)
             : aggregate.AggregateContext.Run(turn, () => ((AsyncHandler)HandlerOf(message)!).Start(state, message, cancellationToken));
-        return new StartedHandler(this, decision, turn, state, () => slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets));
+        return new StartedHandler(this, decision, turn, state, () =>
+            slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets));
     }
 
     public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
@@ -189,14 +190,17 @@ internal sealed partial class ShardDecider(
         };
     }
 
-    /// <summary>A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.</summary>
+    /// <summary>
+    /// A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.
+    /// </summary>
     private sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
     {
         /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
         public bool IsForEnded { get; init; }
     }
 
-    private sealed record StartedHandler(ShardDecider Owner, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
+    private sealed record StartedHandler(
+        ShardDecider Owner, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
         : IAsyncDecision
     {
         public Task Completion => Decision;

@@ -69,7 +69,9 @@ public sealed class AggregateTest
     }
 
     /// <summary>Runs a command. It waits for an asynchronous handler.</summary>
-    /// <exception cref="InvalidOperationException">An event handler gives another state when it runs again, as on another replica.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// An event handler gives another state when it runs again, as on another replica.
+    /// </exception>
     public AggregateOutcome When(object command)
     {
         ArgumentNullException.ThrowIfNull(command);

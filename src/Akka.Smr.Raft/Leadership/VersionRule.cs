@@ -42,7 +42,8 @@ internal static class VersionRule
 
         // Decisions follow a DecisionsOn entry, which an older member cannot pass. Such a member must not stop the others.
         return version == 1 || kind == EntryKind.Decision || kind == EntryKind.DecisionPart || CommonVersion(state, followers) >= version
-            || ((version == EntryCodec.WorldVersion || kind == EntryKind.DecisionsOn) && IsSupportedByLiveMembers(version, state, followers));
+            || ((version == EntryCodec.WorldVersion || kind == EntryKind.DecisionsOn)
+                && IsSupportedByLiveMembers(version, state, followers));
     }
 
     /// <summary>

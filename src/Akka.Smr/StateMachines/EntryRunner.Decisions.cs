@@ -10,7 +10,9 @@ internal sealed partial class EntryRunner
 {
     private LogIndex _lastCommandAt;
 
-    /// <summary>True once the group has switched to decisions. Entries after the switch carry their own results, and need no receipt.</summary>
+    /// <summary>
+    /// True once the group has switched to decisions. Entries after the switch carry their own results, and need no receipt.
+    /// </summary>
     public bool ReplicatesDecisions => Decisions.IsOn;
 
     public DecisionProgress DecisionProgress => new(Decisions.SwitchedAt, _lastCommandAt);
@@ -22,7 +24,9 @@ internal sealed partial class EntryRunner
     /// <summary>Voids the decisions that were made before the entry that is being applied.</summary>
     public void InvalidateDecisions() => Decisions.Invalidate(Position.At.Index.Next);
 
-    /// <summary>The outcome of an entry that has no effect and is not recorded in its session. The leader decides its command again.</summary>
+    /// <summary>
+    /// The outcome of an entry that has no effect and is not recorded in its session. The leader decides its command again.
+    /// </summary>
     private Outcome Void(Entry entry)
     {
         InvalidateDecisions();
@@ -64,7 +68,8 @@ internal sealed partial class EntryRunner
             return Void(entry);
 
         var isInSession = SessionCommand.TryDecode(origin.Session, out var command);
-        if (isInSession && Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded) is var verdict and not SessionVerdict.Execute)
+        if (isInSession
+            && Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded) is var verdict and not SessionVerdict.Execute)
         {
             // Later decisions may build on this one.
             InvalidateDecisions();

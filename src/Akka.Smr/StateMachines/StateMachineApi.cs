@@ -99,7 +99,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Voids the decisions that were made before the current command, because it changes what they relied on.</summary>
     public void InvalidateDecisions() => _definition.Runner?.InvalidateDecisions();
 
-    /// <summary>Creates the exception for a logged message that this version of the user's code cannot apply. It stops the replica.</summary>
+    /// <summary>
+    /// Creates the exception for a logged message that this version of the user's code cannot apply. It stops the replica.
+    /// </summary>
     public static Exception Unsupported(string message, Exception? cause = null) => new UnknownCommandException(message, cause);
 
     /// <summary>Returns a serialized event, or throws if it is too large for the feed.</summary>

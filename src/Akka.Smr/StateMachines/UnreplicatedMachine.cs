@@ -83,7 +83,8 @@ internal sealed class UnreplicatedMachine
             Seed = entry.Hash,
             Change = runner.Decider.ChangeOfFailure(command),
         };
-        var started = runner.Decider.IsAsync(command) ? RunToCompletion(() => runner.Start(command, prepared, head, default), timeout) : null;
+        var started =
+            runner.Decider.IsAsync(command) ? RunToCompletion(() => runner.Start(command, prepared, head, default), timeout) : null;
         var (decision, _) = runner.Decide(command, prepared, started, head, UserPayload.FormatOf(entry.Payload));
         runner.Commit(entry, runner.Stage(LoggedDecision.Decode(decision.Encode()), verifies: true));
         return Decode(decision.Outcome);

@@ -79,7 +79,8 @@ public sealed class CommandAsyncWorldTests
 
         wallets.Release.Approvals[0].Amount.SetException(new IOException("The database is down."));
 
-        Assert.Contains("database is down", Assert.IsType<SmrCommandFailedException>(wallets.Await(reply)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "database is down", Assert.IsType<SmrCommandFailedException>(wallets.Await(reply)).Message, StringComparison.Ordinal);
         Assert.Equal(2, wallets.Region.Ask<int>("a", new Pay(2)));
     });
 

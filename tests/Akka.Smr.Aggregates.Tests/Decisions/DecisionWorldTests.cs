@@ -74,7 +74,8 @@ public sealed class DecisionWorldTests
     [Fact]
     public void Pipelined_decisions_that_meet_a_full_log_take_effect_once_and_in_order() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world, "group { max-command-bytes = 2000, raft.max-uncommitted-bytes = 65536, request-timeout = 60 s }");
+        var wallets =
+            new WalletRegion(world, "group { max-command-bytes = 2000, raft.max-uncommitted-bytes = 65536, request-timeout = 60 s }");
         var leader = wallets.Leader;
         int[] amounts = [.. Enumerable.Range(1, 400)];
 
@@ -89,7 +90,8 @@ public sealed class DecisionWorldTests
     [Fact]
     public void Command_that_waits_in_the_pipeline_does_not_overtake_one_that_the_log_has_refused() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world, "group { raft.max-uncommitted-bytes = 65536, max-command-bytes = 30000, request-timeout = 1 m }");
+        var wallets =
+            new WalletRegion(world, "group { raft.max-uncommitted-bytes = 65536, max-command-bytes = 30000, request-timeout = 1 m }");
         var leader = wallets.Leader;
         wallets.Region.Ask<long>("a", new PayMany(1), leader);
         _ = wallets.Send("c", new PayIfApproved("vetted"), leader);
@@ -246,7 +248,8 @@ public sealed class DecisionWorldTests
         Assert.Contains("ReplicateDecisions", early.Message, StringComparison.Ordinal);
         wallets.Deploy(new WalletRelease());
         Assert.Equal([5000, 5000, 5000], wallets.Release.Decided);
-        Assert.All(region.Nodes, node => Assert.Contains("must not change", region.StatusOf(1, node).HandlerChangeWarning, StringComparison.Ordinal));
+        Assert.All(region.Nodes, node =>
+            Assert.Contains("must not change", region.StatusOf(1, node).HandlerChangeWarning, StringComparison.Ordinal));
         Assert.False(Decisions().IsSwitched);
 
         region.Kill("n3");

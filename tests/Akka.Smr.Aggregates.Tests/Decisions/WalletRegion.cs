@@ -66,7 +66,8 @@ internal sealed class WalletRegion
     public Task<object> Send(string id, object message, string node)
     {
         var reply = new TaskCompletionSource<object>();
-        Region.Tell(node, new ShardingEnvelope(id, message), answer => reply.SetResult(answer is Status.Failure failure ? failure.Cause : answer));
+        Region.Tell(node, new ShardingEnvelope(id, message), answer =>
+            reply.SetResult(answer is Status.Failure failure ? failure.Cause : answer));
         return reply.Task;
     }
 

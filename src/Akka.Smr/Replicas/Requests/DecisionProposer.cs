@@ -39,7 +39,8 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         IsActive = true;
         var now = _host.Now;
         var next = new EntryId(NextIndex, incarnation.Core.Term);
-        machine.Tell(new StartDeciding(++_round, next, incarnation.Core.ClusterTimeAt(now) - now.Monotonic, _host.Random.NextULong()), _host.Me);
+        machine.Tell(
+            new StartDeciding(++_round, next, incarnation.Core.ClusterTimeAt(now) - now.Monotonic, _host.Random.NextULong()), _host.Me);
     }
 
     /// <summary>Stops when leadership is lost, and refuses the commands that are not in the log.</summary>
@@ -166,7 +167,8 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         if (objection is not null)
             Decline(first!.Original, objection);
         _results.Clear();
-        machine.Tell(new DecisionsReturned(++_round, refused, firstUnused, NextIndex) { Rejected = objection is null ? 0 : firstUnused }, _host.Me);
+        machine.Tell(
+            new DecisionsReturned(++_round, refused, firstUnused, NextIndex) { Rejected = objection is null ? 0 : firstUnused }, _host.Me);
     }
 
     private void Decline(in Proposal proposal, string objection)

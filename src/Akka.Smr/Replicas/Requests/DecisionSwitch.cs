@@ -32,7 +32,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     /// <summary>True if the leader must hold back commands. A requested switch waits briefly for the members' first responses.</summary>
     public bool IsUndetermined => CanDecide && !proposer.IsActive
-        && (!_isReady || _isProposed || IsOn || (_host.WantsDecisions && _host.Clock < _readySince + (2 * ElectionTimeout) && !HasOlderMember));
+        && (!_isReady || _isProposed || IsOn
+            || (_host.WantsDecisions && _host.Clock < _readySince + (2 * ElectionTimeout) && !HasOlderMember));
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
     public string? Warning =>
@@ -47,7 +48,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
     private TimeSpan ElectionTimeout => _host.Settings.Raft.ElectionTimeoutMin;
 
     private bool HasOlderMember => incarnation.Core.Configuration is { } configuration && configuration.Members.ToArray().Any(
-        member => member.Identity != incarnation.Self && incarnation.Core.VersionReadBy(member.Identity) is > 0 and < EntryCodec.DecisionVersion);
+        member => member.Identity != incarnation.Self
+            && incarnation.Core.VersionReadBy(member.Identity) is > 0 and < EntryCodec.DecisionVersion);
 
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
     public void OnApplied(in DecisionProgress progress)

@@ -65,7 +65,9 @@ internal sealed partial class DecisionPipeline
         return true;
     }
 
-    /// <summary>Returns true for a client's command that is not a retry, as far as the applied state and the results in flight show.</summary>
+    /// <summary>
+    /// Returns true for a client's command that is not a retry, as far as the applied state and the results in flight show.
+    /// </summary>
     private bool IsCertainlyNew(PendingCommand command, out (long Session, long Sequence)? key)
     {
         key = null;
@@ -87,7 +89,8 @@ internal sealed partial class DecisionPipeline
             return _entries.ScheduledWork.IsPending(effect);
         if (_versions.Current.Definition.Redirect?.Invoke(command.Body) is not null)
             return false;
-        return isCertainlyNew || (SessionCommand.TryDecode(command.Origin.Session, out var session) && _entries.Sessions.WouldExecute(session));
+        return isCertainlyNew
+            || (SessionCommand.TryDecode(command.Origin.Session, out var session) && _entries.Sessions.WouldExecute(session));
     }
 
     /// <summary>Returns the deserialized command, or drops it and returns null if the active version cannot run it.</summary>

@@ -157,7 +157,9 @@ internal sealed partial class DecisionPipeline
             queue.Handler?.Cancel();
     }
 
-    /// <summary>Accounts for entries that the replica has logged on its own. With results in flight, the replica returns them instead.</summary>
+    /// <summary>
+    /// Accounts for entries that the replica has logged on its own. With results in flight, the replica returns them instead.
+    /// </summary>
     private void SkipTo(LogIndex next)
     {
         if (_inFlight.Count == 0 && next > _next.Index)
@@ -197,7 +199,8 @@ internal sealed partial class DecisionPipeline
                 Advance(queue);
                 break;
             case { Partition: var partition }:
-                var earlier = _queues.Values.Where(other => other.Partition == partition).Sum(static one => one.InFlight + one.Waiting.Count);
+                var earlier =
+                    _queues.Values.Where(other => other.Partition == partition).Sum(static one => one.InFlight + one.Waiting.Count);
                 _barriers.Add((command, partition, earlier));
                 break;
             default:

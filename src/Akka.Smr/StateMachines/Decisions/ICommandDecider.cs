@@ -30,7 +30,9 @@ internal interface ICommandDecider
     /// <summary>Starts an asynchronous handler.</summary>
     IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken);
 
-    /// <summary>Decides a command, or completes the decision of an asynchronous handler. Returns null and a reason if it is refused.</summary>
+    /// <summary>
+    /// Decides a command, or completes the decision of an asynchronous handler. Returns null and a reason if it is refused.
+    /// </summary>
     DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal);
 
     /// <summary>Returns the change that a failed command makes. It is thread-safe and runs no user code.</summary>
@@ -42,13 +44,16 @@ internal interface ICommandDecider
     /// <exception cref="ResultMismatchException">The result differs from the leader's.</exception>
     object Stage(ReadOnlyMemory<byte> change, bool verifies);
 
-    /// <summary>Applies the result of <see cref="Stage"/>, or the <see cref="DecisionDraft.Staged"/> of this replica's own decision.</summary>
+    /// <summary>
+    /// Applies the result of <see cref="Stage"/>, or the <see cref="DecisionDraft.Staged"/> of this replica's own decision.
+    /// </summary>
     void Commit(object staged);
 }
 
 /// <summary>The addressee of a command.</summary>
 /// <param name="Entity">
-/// The entity, whose commands are decided in order. Null for a command that is logged as it is, after all earlier commands of the partition.
+/// The entity, whose commands are decided in order. Null for a command that is logged as it is, after all earlier commands of the
+/// partition.
 /// </param>
 /// <param name="Partition">The part of the state to which the entity belongs.</param>
 [ExtensionApi]
@@ -72,7 +77,9 @@ internal interface IAsyncDecision
 [ExtensionApi]
 internal sealed record DecisionDraft(byte[] Change, object? Reply, object Speculation)
 {
-    /// <summary>The result that <see cref="ICommandDecider.Stage"/> would compute, with whatever only the leader needs; null for none.</summary>
+    /// <summary>
+    /// The result that <see cref="ICommandDecider.Stage"/> would compute, with whatever only the leader needs; null for none.
+    /// </summary>
     public object? Staged { get; init; }
 
     /// <summary>The messages in the change that every member must be able to read and handle.</summary>

@@ -60,7 +60,9 @@ internal sealed record RunningHandler(IAsyncDecision Decision, TimeSpan Deadline
 
     public bool IsFinished => HasTimedOut || Decision.Completion.IsCompleted;
 
-    /// <summary>Signals the handler's token. The user's callbacks run on the thread pool, so they can neither block nor fail the caller.</summary>
+    /// <summary>
+    /// Signals the handler's token. The user's callbacks run on the thread pool, so they can neither block nor fail the caller.
+    /// </summary>
     public void Cancel() => _ = Cancellation.CancelAsync();
 }
 

@@ -107,7 +107,8 @@ internal sealed class StateMember
     {
         var owner = Field.DeclaringType!;
         Type[] parameters = isSetter ? [typeof(object), typeof(object)] : [typeof(object)];
-        var method = new DynamicMethod(Name, isSetter ? null : typeof(object), parameters, typeof(StateMember).Module, skipVisibility: true);
+        var method = new DynamicMethod(
+            Name, isSetter ? null : typeof(object), parameters, typeof(StateMember).Module, skipVisibility: true);
         var code = method.GetILGenerator();
         code.Emit(OpCodes.Ldarg_0);
         code.Emit(owner.IsValueType ? OpCodes.Unbox : OpCodes.Castclass, owner);

@@ -85,6 +85,7 @@ internal sealed class TypeModel
         // The private fields of a collection that manages its own storage are capacities, versions and tree nodes.
         var ownsStorage = Collection.HasCount && !KnownTypes.Ancestry(Type).Any(static level =>
             KnownTypes.IsLibrary(level) && CollectionModel.AppliesTo(level));
-        return StateMember.Of(Type).Where(member => !KnownTypes.IsLibrary(member.Field.DeclaringType!) && (member.IsPublic || !ownsStorage));
+        return StateMember.Of(Type).Where(member =>
+            !KnownTypes.IsLibrary(member.Field.DeclaringType!) && (member.IsPublic || !ownsStorage));
     }
 }
