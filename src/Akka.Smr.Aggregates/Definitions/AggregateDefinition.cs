@@ -86,6 +86,14 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         return false;
     }
 
+    /// <summary>Upcasts a stored event until its type has a handler, or cannot be upcast any further. Thread-safe.</summary>
+    public object AsHandledEvent(object @event)
+    {
+        while (@event is IFormerEvent former && !IsEvent(@event.GetType()) && former.Today() is { } newer)
+            @event = newer;
+        return @event;
+    }
+
     /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
     public EventHandling HandlingOf(object @event)
     {

@@ -19,7 +19,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   fixed64 fingerprint = 10;     // of the state afterwards: its shape in the upper half, its values in the lower
 ///   bytes timer_answers = 11;     // what IsTimerActive returned to the event handlers
 ///   uint32 import = 12;           // 1: part of an import; 2: its last part
-///   bytes imported_state = 13;
+///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
 /// }
 /// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
 /// </code>
@@ -59,7 +59,7 @@ internal sealed class AggregateChange(string id)
 
     public ImportStage Import { get; set; }
 
-    public ReadOnlyMemory<byte> ImportedState { get; set; }
+    public ReadOnlyMemory<byte> StartState { get; set; }
 
     public bool IsEmpty => FiredTimer is null && !AnswersEffect && Sequence == 0 && Timers.Count == 0 && Effects.Count == 0;
 
@@ -82,8 +82,8 @@ internal sealed class AggregateChange(string id)
         metadata = metadata with { PendingEffects = metadata.PendingEffects + Effects.Count };
         if (Import != ImportStage.None)
             metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence };
-        return new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence
-            ?? 0, metadata, state) is { IsEmpty: false } after ? after : null;
+        var after = new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state);
+        return after.IsEmpty ? null : after;
     }
 
     public byte[] Encode()
@@ -114,7 +114,7 @@ internal sealed class AggregateChange(string id)
         writer.Fixed64(10, ((ulong)Fingerprint.Shape << 32) | Fingerprint.Value);
         writer.Bytes(11, TimerAnswers.Span);
         writer.Int64(12, (int)Import);
-        writer.Bytes(13, ImportedState.Span);
+        writer.Bytes(13, StartState.Span);
         return writer.ToArray();
     }
 
@@ -168,7 +168,7 @@ internal sealed class AggregateChange(string id)
                 Import = (ImportStage)reader.Small((int)ImportStage.Complete);
                 break;
             case 13:
-                ImportedState = reader.Bytes();
+                StartState = reader.Bytes();
                 break;
         }
     }

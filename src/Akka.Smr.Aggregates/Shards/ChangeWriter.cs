@@ -16,7 +16,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class ChangeWriter(
     AggregateChange change, Akka.Serialization.Serialization serialization, SliceOffsets offsets, AggregateDefinition definition,
-    StateMachineApi shard)
+    StateMachineApi shard, Dictionary<Type, RequiredMessage> eventSamples)
 {
     public AggregateChange Change => change;
 
@@ -42,8 +42,11 @@ internal sealed class ChangeWriter(
                 Follows = offsets.PreviousFeedOffsets,
             }));
         change.Events.Add(published);
-        if (Required is not [.., var last] || last.Type != read.Event.GetType())
-            Required.Add(new RequiredMessage(read.Event.GetType(), published));
+        var type = read.Event.GetType();
+        if (!eventSamples.TryGetValue(type, out var sample))
+            eventSamples.Add(type, sample = new RequiredMessage(type, Encode(new EventSample(change.Id, read.Event))));
+        if (Required is not [.., var last] || last.Type != type)
+            Required.Add(sample);
     }
 
     public void AddWork(RecordingTurn turn)

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 
@@ -8,14 +9,16 @@ namespace Akka.Smr.Aggregates.Shards;
 /// Answers the leader's question whether this member can apply an event. The leader sends the event as if it were a command, before it logs
 /// the first decision with an event of that type.
 /// </summary>
-internal sealed class EventSupportCheck(AggregateDefinition definition) : Handler(typeof(AggregateEvent), isQuery: false)
+internal sealed class EventSupportCheck(AggregateDefinition definition) : Handler(typeof(EventSample), isQuery: false)
 {
     public override IEnumerable<Type> MessageTypes => [];
 
     public override IEnumerable<HandledType> Describe() => [];
 
     public override string? ValidationError(object message) =>
-        ((AggregateEvent)message).Event.GetType() is var type && definition.IsEvent(type) ? null : $"The event {type} has no handler here.";
+        definition.AsHandledEvent(((EventSample)message).Message).GetType() is var type && definition.IsEvent(type)
+            ? null
+            : $"The event {type} has no handler here.";
 
     public override object? Run(object message) => throw new InvalidOperationException("An event cannot be sent as a command.");
 }

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
@@ -34,10 +35,8 @@ internal sealed partial class ShardDecider
         {
             var before = store.Find(decided.Id);
             var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
-            if (verifies && decided.Sequence > 0 && FingerprintOf(state) is var own && own.Shape == decided.Fingerprint.Shape
-                && own.Value != decided.Fingerprint.Value)
-                throw new ResultMismatchException(
-                    $"{Describe(decided, events)} gives another state here than on the leader. {EventHandlerRemedy}");
+            if (verifies && decided.Fingerprint != default)
+                Verify(decided, events, state);
             return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
         }
         catch (Exception thrown) when (thrown is not ResultMismatchException && !StateMachineApi.IsNonDeterministic(thrown))
@@ -82,6 +81,32 @@ internal sealed partial class ShardDecider
             store.EndedImports.Add(new EndedImport(change.Id, lastImported));
     }
 
+    private void Verify(AggregateChange change, List<object> events, object? state)
+    {
+        var own = FingerprintOf(state);
+        if (own.Shape == change.Fingerprint.Shape && own.Value != change.Fingerprint.Value)
+            throw new ResultMismatchException(
+                $"{Describe(change, events)} gives another state here than on the leader. {EventHandlerRemedy}");
+        if (own.Shape == change.Fingerprint.Shape)
+            return;
+
+        // The states have different members, so they cannot be compared. A value that this code has skipped may be part of the leader's.
+        foreach (var published in change.Events)
+        {
+            try
+            {
+                UserPayload.Decode(serialization, UserPayload.MarkAsState(serialization, EventCodec.BodyOf(published).ToArray()));
+            }
+            catch (UnknownMemberException unknown)
+            {
+                throw new ResultMismatchException(
+                    $"{Describe(change, events)} may give another state here than on the leader, because both the event and the state "
+                    + $"have other members there. {unknown.Message}",
+                    unknown);
+            }
+        }
+    }
+
     private static string Describe(AggregateChange change, List<object> events) =>
         $"Applying {string.Join(", ", events.Select(static one => one.GetType().Name).Distinct().DefaultIfEmpty("a decision"))} "
         + $"to the aggregate \"{change.Id}\"";
@@ -93,7 +118,9 @@ internal sealed partial class ShardDecider
     {
         try
         {
-            return change.ImportedState.IsEmpty ? PrivateState(record) : _states.Decode(change.ImportedState);
+            return change.StartState.IsEmpty ? PrivateState(record)
+                : change.StartState.Span.SequenceEqual(InitialBytes) ? PrivateState(null)
+                : _states.Decode(change.StartState);
         }
         catch (UnreadablePartException unreadable)
         {
@@ -110,24 +137,22 @@ internal sealed partial class ShardDecider
         return aggregate.State;
     }
 
-    /// <summary>Deserializes a logged event. An event of a type that has no handler any more is converted, as it is for readers.</summary>
+    /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
     private object ReadEvent(byte[] published)
     {
         object @event;
         try
         {
-            @event = UserPayload.Decode(serialization, EventCodec.BodyOf(published))!;
-            while (@event is IFormerEvent former && !_definition.IsEvent(@event.GetType()))
-                @event = former.Today();
+            @event = _definition.AsHandledEvent(UserPayload.Decode(serialization, EventCodec.BodyOf(published))!);
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
             throw StateMachineApi.Unsupported($"Its event cannot be deserialized: {thrown.Message}", thrown);
         }
 
-        return @event is not null && _definition.IsEvent(@event.GetType())
+        return _definition.IsEvent(@event.GetType())
             ? @event
-            : throw StateMachineApi.Unsupported($"Its event {@event?.GetType()} has no handler.");
+            : throw StateMachineApi.Unsupported($"Its event {@event.GetType()} has no handler.");
     }
 
     /// <summary>A change with its result.</summary>

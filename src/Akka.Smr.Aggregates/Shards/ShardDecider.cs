@@ -2,6 +2,8 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -19,8 +21,18 @@ internal sealed partial class ShardDecider(
     private readonly AggregateDefinition _definition = aggregate.Definition;
     private readonly StateCodec _states = new(serialization, aggregate.Definition.StateType);
 
+    // For each type of event that was decided here, the message with which the other members are asked about it.
+    private readonly Dictionary<Type, RequiredMessage> _eventSamples = [];
+
     /// <summary>The number of decisions that were applied.</summary>
     public long Applied { get; private set; }
+
+    /// <summary>
+    /// The serialized initial state. An aggregate's first decision includes it, so that a deployment can change the initial state without
+    /// changing existing aggregates.
+    /// </summary>
+    private byte[] InitialBytes =>
+        field ??= UserPayload.Encode(serialization, _definition.Initial, PayloadUse.Request, PayloadFormatVersion.Second);
 
     public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
 
@@ -68,7 +80,7 @@ internal sealed partial class ShardDecider(
         apply.Shift = (offsets.Index, offsets.Ticks);
         var metadata = record?.Metadata ?? new AggregateMetadata(before?.Metadata.CreatedAtIndex ?? apply.Index, 0, null);
         change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
-        var writer = new ChangeWriter(change, serialization, offsets, _definition, shard);
+        var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, _eventSamples);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
         if (record is { Metadata.IsImporting: true })
@@ -106,10 +118,17 @@ internal sealed partial class ShardDecider(
         ? givenUp with { Message = effect.Message }
         : ((AggregateEnvelope)command).Message;
 
-    private static long CreatorOf(object result) =>
-        result is EffectGivenUp { Message: AggregateEffect effect } ? effect.CreatedAtIndex : ((AggregateEffectResult)result).CreatedAtIndex;
+    private static long CreatorOf(object result) => result is EffectGivenUp { Message: AggregateEffect effect }
+        ? effect.CreatedAtIndex
+        : ((AggregateEffectResult)result).CreatedAtIndex;
 
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
+
+    /// <summary>
+    /// Returns no fingerprint for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
+    /// </summary>
+    private (uint Shape, uint Value) LoggedFingerprintOf(object? state) =>
+        state is not null && shard.Losses.ToleratesPublicLoss(serialization, state) ? default : FingerprintOf(state);
 
     private object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
 
@@ -137,9 +156,10 @@ internal sealed partial class ShardDecider(
         {
             var events = decision.Events.Select(writer.RoundTrip).ToList();
             turn.Answers = [];
-            state = RunEventHandlers(PrivateState(record), events.Select(static read => read.Event));
+            change.StartState = record?.Sequence > 0 ? default : InitialBytes;
+            state = RunEventHandlers(StartOfEvents(change, record), events.Select(static read => read.Event));
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
-            (change.Sequence, change.IsEnd, change.Fingerprint) = (record?.Sequence ?? 0, decision.IsEnd, FingerprintOf(state));
+            (change.Sequence, change.IsEnd, change.Fingerprint) = (record?.Sequence ?? 0, decision.IsEnd, LoggedFingerprintOf(state));
             for (var i = 0; i < events.Count; i++)
                 writer.Publish(++change.Sequence, events[i], apply.UtcNow, isLast: decision.IsEnd && i == events.Count - 1);
         }
@@ -161,8 +181,7 @@ internal sealed partial class ShardDecider(
         if (!batch.IsStored)
             return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
 
-        if (batch.Snapshot is { } snapshot)
-            change.ImportedState = writer.EncodeState(snapshot);
+        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot) : record?.Sequence > 0 ? null : InitialBytes;
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
         aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
         try
@@ -170,7 +189,7 @@ internal sealed partial class ShardDecider(
             var state = RunEventHandlers(StartOfEvents(change, record), events.Select(static imported => imported.Read.Event));
             foreach (var (sequence, at, read) in events)
                 writer.Publish(sequence, read, at, isLast: false);
-            (change.Sequence, change.Fingerprint) = (batch.Sequence, FingerprintOf(state));
+            (change.Sequence, change.Fingerprint) = (batch.Sequence, LoggedFingerprintOf(state));
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);
         }

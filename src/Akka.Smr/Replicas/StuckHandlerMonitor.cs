@@ -80,6 +80,7 @@ internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation, Decis
     {
         { IsReadOnly: true } => FormattableString.Invariant(
             $"It restarts after stuck-handler-timeout, {_host.Settings.StuckHandlerTimeout.TotalSeconds:0.#} s. Fix the handler."),
+        { Kind: HandlerKind.Digest } => "If it never returns, restart the node.",
         { Kind: HandlerKind.Decision } => FormattableString.Invariant(
             $"The command fails after stuck-handler-timeout, {_host.Settings.StuckHandlerTimeout.TotalSeconds:0.#} s. Fix the handler."),
         _ => "A restart would run the same code again, so if it never returns, only corrected code helps: deploy it to all members.",

@@ -29,6 +29,20 @@ public sealed class DecisionWorldTests
     });
 
     [Fact]
+    public void Changed_initial_state_applies_only_to_aggregates_that_a_leader_with_the_new_code_creates() => SimulatedWorld.Run(1, world =>
+    {
+        var wallets = new WalletRegion(world);
+        wallets.Region.Ask<int>("old", new Pay(5));
+
+        wallets.Deploy(new WalletRelease { Welcome = [10] }, wallets.Leader);
+        wallets.Region.Ask<int>("new", new Pay(5));
+
+        wallets.AssertPayments("old", 5);
+        wallets.AssertPayments("new", 10, 5);
+        wallets.AssertHealthy();
+    });
+
+    [Fact]
     [Hazard(92)]
     public void Refusal_that_rests_on_an_uncommitted_decision_never_reaches_the_caller() => SimulatedWorld.Run(1, world =>
     {
@@ -182,7 +196,7 @@ public sealed class DecisionWorldTests
 
         var rejected = Assert.IsType<SmrRejectedException>(wallets.Await(replies[1]));
         Assert.Equal(SmrRejection.NotYetHandled, rejected.Reason);
-        Assert.Contains(nameof(Tipped), rejected.Message, StringComparison.Ordinal);
+        Assert.Contains("has no handler here", rejected.Message, StringComparison.Ordinal);
         Assert.Equal(4, wallets.Await(replies[2]));
         wallets.AssertHealthy();
 

@@ -10,7 +10,11 @@ internal sealed record Paid(int Amount);
 /// <summary>Like <see cref="Pay"/>, with an event that only the newer release has.</summary>
 internal sealed record Tip(int Amount);
 
-internal sealed record Tipped(int Amount);
+internal sealed record Tipped(int Amount) : IFormerEvent
+{
+    /// <summary>Readers get an event for which the aggregate has no handler.</summary>
+    public object Today() => new Tip(Amount);
+}
 
 /// <summary>Awaits an approval, and then pays its amount.</summary>
 internal sealed record PayIfApproved(string Approval);
@@ -58,6 +62,9 @@ internal sealed class WalletRelease
 
     public bool HasTips { get; init; }
 
+    /// <summary>The payments in the initial state.</summary>
+    public IReadOnlyList<int> Welcome { get; init; } = [];
+
     /// <summary>The amount of every run of the handler of <see cref="Pay"/>.</summary>
     public List<int> Decided { get; } = [];
 
@@ -72,6 +79,7 @@ internal sealed class WalletRelease
 internal sealed class Wallet : Aggregate<Purse>
 {
     public Wallet(WalletRelease release)
+        : base(new Purse { Payments = [.. release.Welcome] })
     {
         Command<Pay>((purse, pay) =>
         {

@@ -22,6 +22,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Effect = "o1";
     private const string EffectResultManifest = "a1";
     private const string Event = "e1";
+    private const string Sample = "s1";
     private const string Part = "p1";
     private const string Import = "h1";
     private const string AdaptedImportManifest = "h2";
@@ -55,6 +56,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEffect => Effect,
         AggregateEffectResult => EffectResultManifest,
         AggregateEvent => Event,
+        EventSample => Sample,
         ShardPart => Part,
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
@@ -91,7 +93,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or Query or Timer or Effect or EffectResultManifest =>
+                Command or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
@@ -115,6 +117,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             Command => new AggregateCommand(read.Id, read.Message),
             Query => new AggregateQuery(read.Id, read.Message),
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
+            Sample => new EventSample(read.Id, read.Message),
             Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key },
             _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };

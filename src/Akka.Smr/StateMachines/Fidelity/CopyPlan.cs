@@ -9,6 +9,8 @@ internal sealed class CopyPlan
     // Ends the proof for a generic type that refers to ever larger constructions of itself.
     private const int MaxTypesInProof = 1000;
 
+    private readonly FieldInfo[] _namedInstances;
+
     public CopyPlan(TypeModel model)
     {
         var type = model.Type;
@@ -20,6 +22,7 @@ internal sealed class CopyPlan
             .. StateMember.Of(type).Where(static member => !AreImmutable([member.Type]))
                 .Select(static member => (member, IsCollectionStorage(member.Field))),
         ];
+        _namedInstances = IsImmutable || type.IsValueType || type.GetConstructors().Length > 0 ? [] : NamedInstancesOf(type);
         HasOpenElements = type.IsArray && !type.GetElementType()!.IsPointer && !AreImmutable([type.GetElementType()!]);
         HasOpenKeys = model.Kind == TypeKind.Collection && model.Collection is { IsSet: true, ItemType: var item }
             && !AreImmutable([KnownTypes.DefinitionOf(item) == typeof(KeyValuePair<,>) ? item.GenericTypeArguments[0] : item]);
@@ -44,6 +47,21 @@ internal sealed class CopyPlan
 
     /// <summary>True for a set or dictionary whose keys may be copied.</summary>
     public bool HasOpenKeys { get; }
+
+    /// <summary>
+    /// Returns true for a value of a class that is used as an enum: it has no public constructor, and static fields hold its instances.
+    /// Such values are compared by reference, so a copy would not equal them.
+    /// </summary>
+    public bool IsNamedInstance(object value) =>
+        _namedInstances.Length > 0 && Array.Exists(_namedInstances, field => ReferenceEquals(field.GetValue(null), value));
+
+    private static FieldInfo[] NamedInstancesOf(Type? type) => type is null || KnownTypes.IsLibrary(type)
+        ? []
+        : [
+            .. type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+                .Where(field => field.IsInitOnly && field.FieldType.IsAssignableFrom(type)),
+            .. NamedInstancesOf(type.BaseType),
+        ];
 
     private static bool IsShared(TypeModel model) =>
         model.Kind is TypeKind.Scalar or TypeKind.Handle or TypeKind.Service || model.Type == typeof(Google.Protobuf.ByteString);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Serialization;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -37,6 +38,12 @@ internal sealed class LossPolicy
         LossyStateHandling.Auto => IsChecked || !(loss.IsPrivate || loss.IsOfBoundSerializer),
         var handling => handling == LossyStateHandling.Block,
     };
+
+    /// <summary>Returns true if a state would be stored even if its serializer changed a public member.</summary>
+    public bool ToleratesPublicLoss(Akka.Serialization.Serialization serialization, object state) =>
+        _handling == LossyStateHandling.Auto
+            ? !IsChecked && serialization.FindSerializerFor(state) is not NewtonSoftJsonSerializer
+            : _handling != LossyStateHandling.Block;
 
     /// <summary>Reports any loss of a state that is about to be stored. Throws <see cref="LossyStateException"/> to block.</summary>
     public void Enforce(StateLoss? loss)

@@ -16,7 +16,8 @@ internal static class StateCopy
 
     /// <summary>
     /// Returns a copy that shares no mutable object with the original. Immutable parts are shared, so an immutable graph is returned as it
-    /// is, in constant time if its declared types prove it immutable. Handles and services (<see cref="KnownTypes"/>) are shared too.
+    /// is, in constant time if its declared types prove it immutable. Handles and services (<see cref="KnownTypes"/>) are shared too,
+    /// and so are members that hold a value of an enum-like class.
     /// </summary>
     public static object? Of(object? state) => Of(state, out _);
 
@@ -108,7 +109,7 @@ internal static class StateCopy
         private void Reach(object value, TypeModel model, int owner, bool isStorage)
         {
             var plan = model.CopyPlan;
-            if (plan.IsImmutable || value is Array { Length: 0 })
+            if (plan.IsImmutable || value is Array { Length: 0 } || (owner != None && plan.IsNamedInstance(value)))
                 return;
             ref var index = ref CollectionsMarshal.GetValueRefOrAddDefault(_indexes, value, out var isKnown);
             if (!isKnown)

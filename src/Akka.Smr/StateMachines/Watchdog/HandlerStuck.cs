@@ -40,8 +40,11 @@ internal sealed record HandlerStuck(Type MessageType, TimeSpan Duration, object?
     /// <summary>False if <see cref="MessageType"/> is the state machine's class.</summary>
     public bool HasMessage { get; init; } = true;
 
-    /// <summary>True if the log does not contain the work, so that a new state machine does not repeat it.</summary>
-    public bool IsReadOnly => Kind is HandlerKind.Query or HandlerKind.Digest;
+    /// <summary>
+    /// True if the log does not contain the work, so that a new state machine does not repeat it. A digest does not count, because that of
+    /// a large state is slow without being stuck.
+    /// </summary>
+    public bool IsReadOnly => Kind is HandlerKind.Query;
 
     /// <summary>Names the handler and its duration, as a sentence without the final period.</summary>
     public string Describe()

@@ -29,6 +29,13 @@ public sealed class StateCopyTests
     public static TheoryData<string> ContainerNames => [.. Containers.Keys];
 
     [Fact]
+    public void Value_of_an_enum_like_class_keeps_its_identity_unless_it_is_the_whole_state()
+    {
+        Assert.Same(Stage.Draft, Assert.IsType<List<Stage>>(StateCopy.Of(new List<Stage> { Stage.Draft }))[0]);
+        Assert.NotSame(Stage.Draft, StateCopy.Of(Stage.Draft));
+    }
+
+    [Fact]
     public void Immutable_graph_is_returned_as_it_is()
     {
         object[] states =
@@ -142,4 +149,13 @@ public sealed class StateCopyTests
     }
 
     private static T Copy<T>(T original) => (T)StateCopy.Of(original)!;
+
+    private sealed class Stage
+    {
+        private Stage(string name) => Name = name;
+
+        public static Stage Draft { get; } = new("draft");
+
+        public string Name { get; private set; }
+    }
 }

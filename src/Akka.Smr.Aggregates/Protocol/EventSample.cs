@@ -1,0 +1,6 @@
+namespace Akka.Smr.Aggregates.Protocol;
+
+/// <summary>An event with which the leader asks a member whether it can apply events of that type. It is never logged.</summary>
+/// <param name="Id">The id of the aggregate.</param>
+/// <param name="Message">The event.</param>
+internal sealed record EventSample(string Id, object Message) : AggregateEnvelope(Id, Message);

@@ -1,0 +1,79 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Tests.Handovers;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Decisions;
+
+/// <summary>A follower applies the decision of a leader whose event has one more property, as during a rolling deployment.</summary>
+public sealed class MixedReleaseRules : IDisposable
+{
+    private readonly ActorSystem _system = ActorSystem.Create("mixed", "akka.loglevel = OFF");
+
+    public void Dispose() => _system.Dispose();
+
+    [Fact]
+    public void Unknown_property_of_an_event_is_ignored_if_the_state_is_the_same() =>
+        Assert.Null(ApplyOnOlderFollower<NewerWithSameState>(floor: 3));
+
+    [Fact]
+    public void Unset_property_of_the_event_and_the_state_is_ignored() => Assert.Null(ApplyOnOlderFollower<NewerWithFloors>(floor: null));
+
+    [Fact]
+    public void Follower_stops_if_the_leader_may_have_kept_the_unknown_property_in_its_state()
+    {
+        var mismatch = Assert.Throws<ResultMismatchException>(() => ApplyOnOlderFollower<NewerWithFloors>(floor: 3));
+
+        Assert.Contains("\"Floor\"", mismatch.Message, StringComparison.Ordinal);
+    }
+
+    private object? ApplyOnOlderFollower<TNewer>(int? floor)
+        where TNewer : AggregateBase
+    {
+        var (leader, follower) = (new LoggedShard(_system, Props.Create<TNewer>(), 1), new LoggedShard(_system, Props.Create<Older>(), 1));
+        leader.Apply(EntryKind.DecisionsOn, []);
+        follower.Apply(EntryKind.DecisionsOn, []);
+
+        // Both releases would give their types the same names.
+        var decision = Encoding.Latin1.GetString(leader.Decide("a", new Move(floor)).Encode())
+            .Replace(nameof(Moved2), nameof(Moved1), StringComparison.Ordinal)
+            .Replace(nameof(Home2), nameof(Home1), StringComparison.Ordinal);
+        return follower.Apply(LoggedDecision.Decode(Encoding.Latin1.GetBytes(decision)));
+    }
+
+    internal sealed record Move(int? Floor);
+
+    internal sealed record Moved1(int Number);
+
+    internal sealed record Moved2(int Number, int? Floor);
+
+    internal sealed record Home1(int Number);
+
+    internal sealed record Home2(int Number, int? Floor);
+
+    internal sealed class Older : Aggregate<Home1>
+    {
+        public Older() => Event<Moved1>((_, moved) => new Home1(moved.Number));
+    }
+
+    internal sealed class NewerWithSameState : Aggregate<Home1>
+    {
+        public NewerWithSameState()
+        {
+            Command<Move>((_, move) => Persist(new Moved2(7, move.Floor)));
+            Event<Moved2>((_, moved) => new Home1(moved.Number));
+        }
+    }
+
+    internal sealed class NewerWithFloors : Aggregate<Home2>
+    {
+        public NewerWithFloors()
+        {
+            Command<Move>((_, move) => Persist(new Moved2(7, move.Floor)));
+            Event<Moved2>((_, moved) => new Home2(moved.Number, moved.Floor));
+        }
+    }
+}
