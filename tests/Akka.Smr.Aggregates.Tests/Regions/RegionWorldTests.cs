@@ -14,18 +14,17 @@ public sealed class RegionWorldTests
     private static readonly string[] InitialNodes = ["n1", "n2", "n3"];
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
-    /// <summary>The seeds to run. SMR_REGION_SEEDS sets their number and SMR_REGION_FROM the first seed.</summary>
-    public static TheoryData<ulong> Seeds
+    public static TheoryData<ulong> Seeds => SeedRange(regular: 1, soak: 3);
+
+    /// <summary>Returns the seeds to run. SMR_REGION_SEEDS sets their number and SMR_REGION_FROM the first seed.</summary>
+    internal static TheoryData<ulong> SeedRange(int regular, int soak)
     {
-        get
-        {
-            var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_REGION_FROM") ?? "1");
-            var count = Soak.Number("SMR_REGION_SEEDS") ?? Soak.Seeds(regular: 1, soak: 3);
-            var seeds = new TheoryData<ulong>();
-            for (var number = 0; number < count; number++)
-                seeds.Add(first + (ulong)number);
-            return seeds;
-        }
+        var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_REGION_FROM") ?? "1");
+        var count = Soak.Number("SMR_REGION_SEEDS") ?? Soak.Seeds(regular, soak);
+        var seeds = new TheoryData<ulong>();
+        for (var number = 0; number < count; number++)
+            seeds.Add(first + (ulong)number);
+        return seeds;
     }
 
     [Theory]

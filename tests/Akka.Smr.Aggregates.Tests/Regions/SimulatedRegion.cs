@@ -5,6 +5,7 @@ using Akka.Remote;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
+using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -47,6 +48,9 @@ internal sealed class SimulatedRegion
     /// <summary>The effect handler. Null selects a handler that replies after three seconds.</summary>
     public Props? Effects { get; init; }
 
+    /// <summary>Receives the events that the nodes publish, each with the node's name.</summary>
+    public Action<string, SmrEvent>? Observer { get; init; }
+
     /// <summary>Every effect attempt that the default handler received.</summary>
     public List<EffectCall> Calls { get; } = [];
 
@@ -59,6 +63,8 @@ internal sealed class SimulatedRegion
         if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
             Akka.Cluster.Cluster.Get(system).Join(
                 Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
+        if (Observer is { } observer)
+            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(node, observer))), typeof(SmrEvent));
         var settings = RegionSettings.Create(Name, system.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
         _refs[node] = Smr.Get(system).StartAggregates(
             settings, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
@@ -270,6 +276,11 @@ internal sealed class SimulatedRegion
             calls.Add((EffectCall)message);
             Context.System.Scheduler.ScheduleTellOnce(TimeSpan.FromSeconds(3), Sender, new Add(7), Self);
         }
+    }
+
+    private sealed class Listener(string node, Action<string, SmrEvent> observer) : UntypedActor
+    {
+        protected override void OnReceive(object message) => observer(node, (SmrEvent)message);
     }
 
     private sealed class Caller(Action<object> answered) : UntypedActor
