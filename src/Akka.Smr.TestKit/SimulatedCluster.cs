@@ -19,7 +19,7 @@ namespace Akka.Smr.TestKit;
 /// </code>
 /// The simulation advances only during <see cref="RunFor"/>, <see cref="RunUntil"/>, <see cref="Ask{T}"/> and <see cref="Leader"/>.
 /// </summary>
-public sealed class SimulatedCluster
+public sealed partial class SimulatedCluster
 {
     private readonly ClusterParts _parts;
 
@@ -132,6 +132,7 @@ public sealed class SimulatedCluster
     public void StopClients() => _parts.Clients.Stop();
 
     /// <summary>Starts injecting a fault about once per second, until <see cref="StopNemesis"/> or the end of the script.</summary>
+    /// <exception cref="InvalidOperationException">Only deployments are requested, but there are no releases.</exception>
     public void StartNemesis(Troubles troubles = Troubles.All) => _parts.Nemesis.Start(troubles);
 
     /// <summary>Stops injecting faults. Active faults end by themselves or through <see cref="Heal"/>.</summary>

@@ -27,6 +27,12 @@ public sealed record SimulatedClusterSettings
     public Config? Config { get; init; }
 
     /// <summary>
+    /// The releases that the nemesis deploys after the first one, in order; see <see cref="Troubles.Deployments"/>. It also rolls a release
+    /// back, unless that release has a new state machine version.
+    /// </summary>
+    public IReadOnlyList<SimulatedRelease> Releases { get; init; } = [];
+
+    /// <summary>
     /// The model that specifies the expected replies. If null, an unreplicated copy of the state machine is the model: the cluster must
     /// reply as a single node would.
     /// </summary>

@@ -73,11 +73,7 @@ public sealed class SimulatedGroup
 
     /// <summary>Starts a member's node with a state machine of another version, as in a rolling update.</summary>
     /// <exception cref="InvalidOperationException">The node is already running.</exception>
-    public IActorRef Start(string member, Props stateMachine)
-    {
-        var smr = Smr.Get(_world[member].Start());
-        return _refs[member] = Effects is null ? smr.Start(Name, stateMachine) : smr.Start(Name, stateMachine, Effects);
-    }
+    public IActorRef Start(string member, Props stateMachine) => Start(member, stateMachine, Effects);
 
     /// <summary>Sends a command or query through a node, runs the world until it is answered, and returns the reply.</summary>
     /// <exception cref="SimulationException">There was no reply within the given virtual time.</exception>
@@ -108,6 +104,12 @@ public sealed class SimulatedGroup
 
     /// <summary>Returns the address of a member's node.</summary>
     internal static string AddressOf(string member) => $"akka.tcp://sim@{member}:2552";
+
+    internal IActorRef Start(string member, Props stateMachine, Props? effects)
+    {
+        var smr = Smr.Get(_world[member].Start());
+        return _refs[member] = effects is null ? smr.Start(Name, stateMachine) : smr.Start(Name, stateMachine, effects);
+    }
 
     /// <summary>Returns the replica actor on a node, which receives admin requests.</summary>
     internal IActorRef Replica(string node) =>

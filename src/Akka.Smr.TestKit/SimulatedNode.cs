@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
 using Akka.Smr.TestKit.Loop;
@@ -15,6 +16,8 @@ public sealed class SimulatedNode
     private readonly EventLoop _loop;
     private readonly string _systemName;
     private Config _config;
+    private Config? _releaseConfig;
+    private ActorSystemSetup _setup = ActorSystemSetup.Empty;
     private Incarnation? _process;
     private int _starts;
     private double _delayProbability = 1.0 / 32;
@@ -46,6 +49,9 @@ public sealed class SimulatedNode
 
     internal uint Index { get; }
 
+    /// <summary>The configuration that the node was added with, without the simulator's own.</summary>
+    internal Config Given { get; init; } = Config.Empty;
+
     internal SimulatedNetwork Network { get; }
 
     /// <summary>The endpoints on which the node's processes listen, or would listen.</summary>
@@ -67,7 +73,8 @@ public sealed class SimulatedNode
             PowerUp();
         _process = new Incarnation(this, _loop, ++_starts);
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
-        System = _process.Start(() => ActorSystem.Create(_systemName, _config));
+        var config = _releaseConfig?.WithFallback(_config) ?? _config;
+        System = _process.Start(() => ActorSystem.Create(_systemName, _setup.And(BootstrapSetup.Create().WithConfig(config))));
         return System;
     }
 
@@ -95,6 +102,10 @@ public sealed class SimulatedNode
 
     /// <summary>Overrides the node's settings from its next start on. Its host does not change.</summary>
     internal void Reconfigure(Config overrides) => _config = overrides.WithFallback(_config);
+
+    /// <summary>Replaces the settings and the setup of the previous release, from the node's next start on.</summary>
+    internal void Install(Config? overrides, ActorSystemSetup setup) =>
+        (_releaseConfig, _setup) = (overrides is null ? null : SimulatedConfiguration.For(Name, overrides.WithFallback(Given)), setup);
 
     /// <summary>
     /// Shuts the process down gracefully, like <c>SIGTERM</c>. Akka.NET's coordinated shutdown runs in the loop up to the phase that

@@ -117,7 +117,10 @@ public sealed class SimulatedWorld
     {
         if (_nodes.Exists(other => other.Name == name))
             throw new ArgumentException($"A node named '{name}' already exists.");
-        var node = new SimulatedNode(name, (uint)_nodes.Count + 1, systemName, SimulatedConfiguration.For(name, config), _loop, Network);
+        var node = new SimulatedNode(name, (uint)_nodes.Count + 1, systemName, SimulatedConfiguration.For(name, config), _loop, Network)
+        {
+            Given = config ?? Config.Empty,
+        };
         _nodes.Add(node);
         Network.Add(node, _nodes);
         return node;
@@ -168,6 +171,9 @@ public sealed class SimulatedWorld
         RunUntil(() => task.IsCompleted, within);
         task.GetAwaiter().GetResult();
     }
+
+    /// <summary>Adds one to a count in <see cref="Faults"/>.</summary>
+    internal void CountFault(string kind) => _loop.CountFault(kind);
 
     private bool Drive(Func<bool> condition, long end)
     {

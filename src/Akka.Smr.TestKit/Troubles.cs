@@ -34,6 +34,11 @@ public enum Troubles
     /// <summary>Leadership transfers and snapshots are requested at random moments.</summary>
     Operators = 1 << 8,
 
+    /// <summary>
+    /// The <see cref="SimulatedClusterSettings.Releases"/> are deployed and rolled back, with all <see cref="SimulatedRestarts"/>.
+    /// </summary>
+    Deployments = 1 << 9,
+
     /// <summary>All kinds of fault.</summary>
-    All = (1 << 9) - 1,
+    All = (1 << 10) - 1,
 }

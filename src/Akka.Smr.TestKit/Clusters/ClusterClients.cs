@@ -1,10 +1,9 @@
 using Akka.Smr.TestKit.Linearizability;
-using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>All clients of a cluster and the calls that they have made.</summary>
-internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, InMemoryStateMachine reference)
+internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, Predicate<object> isQueryMessage)
 {
     private static readonly TimeSpan MaxThinkTime = TimeSpan.FromMilliseconds(200);
 
@@ -42,7 +41,7 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
 
     private ClusterCall Send(ClusterClient client, object message, Action ended)
     {
-        var isQuery = reference.IsQuery(message);
+        var isQuery = isQueryMessage(message);
         var call = new ClusterCall
         {
             Message = message,

@@ -3,10 +3,14 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>Injects faults into the nodes one after another, as the seed decides. Each fault ends by itself.</summary>
-internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @operator)
+/// <param name="world">The world.</param>
+/// <param name="operator">Starts nodes and sends admin requests.</param>
+/// <param name="deployer">Deploys the planned releases; null if there are none.</param>
+internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @operator, ClusterDeployer? deployer)
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxDeploymentInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan MinFaultDuration = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxFaultDuration = TimeSpan.FromSeconds(2);
 
@@ -17,24 +21,28 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
 
     public void Start(Troubles troubles)
     {
+        if (troubles == Troubles.Deployments && deployer is null)
+            throw new InvalidOperationException("The nemesis has nothing to deploy. Add releases to SimulatedClusterSettings.Releases.");
         Stop();
         _deck.Clear();
         _troubles = troubles;
-        if (troubles != Troubles.None)
-            ScheduleNext();
+        if ((troubles & ~Troubles.Deployments) != Troubles.None)
+            Repeat(MaxInterval, InjectFault);
+        if (troubles.HasFlag(Troubles.Deployments) && deployer is not null)
+            Repeat(MaxDeploymentInterval, deployer.DeployPlanned);
     }
 
     public void Stop() => _generation++;
 
-    private void ScheduleNext()
+    private void Repeat(TimeSpan maxInterval, Action inject)
     {
         var generation = _generation;
-        world.After(_random.Next(MinInterval, MaxInterval), "nemesis", () =>
+        world.After(_random.Next(MinInterval, maxInterval), "nemesis", () =>
         {
             if (generation != _generation)
                 return;
-            InjectFault();
-            ScheduleNext();
+            inject();
+            Repeat(maxInterval, inject);
         });
     }
 

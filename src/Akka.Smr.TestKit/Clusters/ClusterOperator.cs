@@ -9,7 +9,7 @@ namespace Akka.Smr.TestKit.Clusters;
 /// Acts as the cluster's operator: starts nodes, re-adds a node that has lost its disk, and restarts a process that the others have
 /// quarantined. Records any replica fault that the injected faults do not explain.
 /// </summary>
-internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group)
+internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group, ClusterReleases releases)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
@@ -32,8 +32,8 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
     /// <summary>True if the group can tolerate the loss of a disk now.</summary>
     public bool MayLoseDisk => group.Members.Count > 2 && _lost is null && world.Now >= _nextLoss;
 
-    /// <summary>True if a replica has detected that the state of another one differs.</summary>
-    public bool HasDiverged { get; private set; }
+    /// <summary>The first report of a replica that has diverged, or null if there was none.</summary>
+    public string? Divergence { get; set; }
 
     /// <summary>The first unexpected replica fault, or null if there was none.</summary>
     public string? UnexpectedFault { get; private set; }
@@ -44,7 +44,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         if (node.State != NodeState.Down)
             node.Kill();
         _roles.Remove(node.Name);
-        group.Start(node.Name);
+        releases.Start(node, group);
         var listener = node.System.ActorOf(Props.Create(() => new Listener(node, OnEvent)));
         node.System.EventStream.Subscribe(listener, typeof(SmrEvent));
         node.System.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
@@ -119,8 +119,8 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged } when node.Disk.IsDamaged:
                 break;
-            case SmrReplicaFaulted { Kind: ReplicaFault.Diverged }:
-                HasDiverged = true;
+            case SmrReplicaFaulted { Kind: ReplicaFault.Diverged } diverged:
+                Divergence ??= $"The replica on {node.Name} reports: {diverged.Detail}";
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups } fault:
                 UnexpectedFault ??= $"the replica on {node.Name} has stopped ({fault.Kind}): {fault.Detail}";

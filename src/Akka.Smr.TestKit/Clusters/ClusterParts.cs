@@ -10,18 +10,19 @@ internal sealed class ClusterParts
     /// <summary>The virtual time limit for operations that should complete quickly.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
 
+    private readonly ClusterReleases _releases;
+
     public ClusterParts(ulong seed, SimulatedClusterSettings settings)
     {
         World = new SimulatedWorld(seed);
         Random = World.RandomOf("script");
-        Reference = new InMemoryStateMachine(settings.StateMachine!, settings.Config);
+        _releases = new ClusterReleases(settings, Recorder);
         var members = Enumerable.Range(1, settings.Nodes).Select(number => $"n{number}").ToArray();
-        Group = new SimulatedGroup(World, GroupName, Recorder.Watch(settings.StateMachine!), members,
-            ClusterSettings.For(settings.Config))
-        { Effects = settings.Effects };
-        Operator = new ClusterOperator(World, Group);
-        Nemesis = new ClusterNemesis(World, Operator);
-        Clients = new ClusterClients(World, Group, Reference);
+        Group = new SimulatedGroup(World, GroupName, settings.StateMachine!, members, ClusterSettings.For(settings.Config));
+        Operator = new ClusterOperator(World, Group, _releases);
+        Deployer = new ClusterDeployer(World, Group, Operator, _releases, settings.Releases);
+        Nemesis = new ClusterNemesis(World, Operator, settings.Releases.Count > 0 ? Deployer : null);
+        Clients = new ClusterClients(World, Group, message => Reference.IsQuery(message));
     }
 
     public SimulatedWorld World { get; }
@@ -30,12 +31,14 @@ internal sealed class ClusterParts
 
     public SimulatedGroup Group { get; }
 
-    /// <summary>One unreplicated copy of the state machine.</summary>
-    public InMemoryStateMachine Reference { get; }
+    /// <summary>One unreplicated copy of the state machine, in the release that was deployed last.</summary>
+    public InMemoryStateMachine Reference => _releases.ReferenceOf(_releases.Target);
 
     public ExecutionRecorder Recorder { get; } = new();
 
     public ClusterOperator Operator { get; }
+
+    public ClusterDeployer Deployer { get; }
 
     public ClusterNemesis Nemesis { get; }
 
@@ -46,18 +49,22 @@ internal sealed class ClusterParts
 
     /// <summary>A hint for failure messages on how to diagnose a non-deterministic state machine.</summary>
     public string Hint =>
-        $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, "
+        (Deployer.CanRollBack ? "A release that changes the result of an existing command needs a new [StateMachineVersion]. " : "")
+        + $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, "
         + $"DeterminismCheck.Of<{Reference.Name}>(commands) can find the cause.";
 
     /// <summary>Throws if the replicas have diverged or an unexpected fault was recorded.</summary>
     public void ThrowIfFailed()
     {
-        if (Operator.HasDiverged)
+        if (!Deployer.IsFaultExpected && Deployer.Fault is { } fault)
+            throw new SimulationException($"the deployment has stopped: {fault}");
+        if (!Deployer.IsFaultExpected && Operator.Divergence is not null)
             throw DivergenceError();
         if ((Operator.UnexpectedFault ?? Recorder.Contradiction) is { } problem)
             throw new SimulationException(problem);
     }
 
     /// <summary>Creates the exception for diverged replicas.</summary>
-    public SimulationException DivergenceError() => new($"its replicas have diverged although they executed the same commands. {Hint}");
+    public SimulationException DivergenceError() =>
+        new($"its replicas have diverged although they executed the same commands. {Hint} {Operator.Divergence}".TrimEnd());
 }

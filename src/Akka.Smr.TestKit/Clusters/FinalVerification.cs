@@ -23,6 +23,9 @@ internal sealed class FinalVerification(ClusterParts parts)
         parts.Nemesis.Stop();
         parts.Clients.Stop();
         parts.Operator.Heal();
+        Await(() => !parts.Deployer.IsBusy, "the deployment does not complete after all faults have ended");
+        if (parts.Deployer is { IsFaultExpected: true, Fault: { } fault })
+            throw new SimulationException($"the script has ended without calling RollBack after a failed deployment: {fault}");
         Await(() => parts.Clients.Calls.All(static call => !call.IsOpen), "the group does not answer after all faults have ended");
         List<GroupStatus> statuses = [];
         Await(() => Agree(statuses = Statuses()), "the replicas do not converge after all faults have ended");

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -34,23 +35,31 @@ internal sealed class InMemoryStateMachine
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="config">The serializer configuration for its messages, as on its nodes.</param>
     /// <param name="checksAllMessages">True if <see cref="FindLoss"/> must cover all messages, and not only a sample.</param>
+    /// <param name="setup">The setup of its actor system; null for none.</param>
     /// <exception cref="InvalidOperationException">The type is not a state machine, or its constructor throws.</exception>
-    public InMemoryStateMachine(Props machine, Config? config, bool checksAllMessages = false)
+    public InMemoryStateMachine(Props machine, Config? config, bool checksAllMessages = false, ActorSystemSetup? setup = null)
     {
         (_props, _checksAllMessages) = (machine, checksAllMessages);
-        System = StartSystem(_world, config);
+        System = StartSystem(_world, config, setup);
         Recreate();
     }
 
     /// <summary>Starts an actor system that only provides serializers.</summary>
-    public static ActorSystem StartSystem(SimulatedWorld world, Config? config) =>
-        world.AddNode("alone", Quiet.WithFallback(config ?? Config.Empty)).Start();
+    public static ActorSystem StartSystem(SimulatedWorld world, Config? config, ActorSystemSetup? setup = null)
+    {
+        var node = world.AddNode("alone", Quiet.WithFallback(config ?? Config.Empty));
+        node.Install(overrides: null, setup ?? ActorSystemSetup.Empty);
+        return node.Start();
+    }
 
     /// <summary>The actor system whose serializers the state machine uses.</summary>
     public ActorSystem System { get; }
 
     /// <summary>The name of the user's state machine type.</summary>
     public string Name => _props.Type.Name;
+
+    /// <summary>The newest version that the state machine can run.</summary>
+    public int Version => Versions.Newest.Definition.Version;
 
     /// <summary>The log position of the last command.</summary>
     public Position Position { get; private set; }

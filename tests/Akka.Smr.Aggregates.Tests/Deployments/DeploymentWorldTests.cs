@@ -55,7 +55,7 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
                 replace-after = 1 h
                 group {
                   max-command-bytes = 4000
-                  digest-interval-entries = 50
+                  digest-interval-entries = 100
                   sessions.expire-after = {{StockClients.SessionLifetime.TotalSeconds}} s
                   effects { max-attempts = 2, retry-interval = 100 ms }
                   raft { snapshot-after-entries = 150, trailing-entries = 20 }
