@@ -207,6 +207,22 @@ public sealed class DecisionWorldTests
     });
 
     [Fact]
+    public void New_event_waits_for_the_answers_of_a_slow_majority_and_stops_no_follower() => SimulatedWorld.Run(1, world =>
+    {
+        var wallets = new WalletRegion(world);
+        wallets.Deploy(new WalletRelease { HasTips = true }, "n1");
+        wallets.MakeLeader("n1");
+
+        world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(250)));
+        var reply = wallets.Await(wallets.Send("a", new Tip(2), "n1"));
+
+        world.RunFor(TimeSpan.FromSeconds(2));
+        wallets.AssertHealthy();
+        Assert.Contains(nameof(Tipped), Assert.IsAssignableFrom<Exception>(reply).Message, StringComparison.Ordinal);
+        wallets.AssertPayments("a");
+    });
+
+    [Fact]
     public void Event_handler_that_changes_without_a_version_is_reported_and_a_rollback_heals_it() => SimulatedWorld.Run(1, world =>
     {
         var wallets = new WalletRegion(world);

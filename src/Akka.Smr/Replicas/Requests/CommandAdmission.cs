@@ -61,6 +61,9 @@ internal sealed class CommandAdmission
 
     private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
+    // A new leader waits briefly for each member's first reply. A silent member may run any version.
+    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || _host.Clock >= _leadsSince + ReplyTimeout;
+
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
     {
@@ -113,6 +116,10 @@ internal sealed class CommandAdmission
     }
 
     /// <summary>Checks that all members can apply the messages in a decision. Returns false while a member's answer is awaited.</summary>
+    /// <remarks>
+    /// Silent members are not waited for, as long as they are a minority. Without a majority the decision could not commit anyway, and the
+    /// members that returned might all stop at it.
+    /// </remarks>
     public bool TryCheck(IReadOnlyList<RequiredMessage> messages, out string? objection)
     {
         objection = null;
@@ -124,6 +131,7 @@ internal sealed class CommandAdmission
             var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
             if (_toAsk.Count > 0)
                 Ask(signature, messages[i].Payload);
+            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && signature.IsConfirmedByMajority(_incarnation.Core));
             if (!isReady)
             {
                 ScheduleRetry();
@@ -334,8 +342,7 @@ internal sealed class CommandAdmission
                 Ask(signature, BodyOf(candidate.Proposal)!.Value);
         }
 
-        // A new leader waits briefly for each member's first reply. A silent member may run any version.
-        return isReady && (!hasCommands || _incarnation.Core.CommonVersion is not null || now >= _leadsSince + ReplyTimeout);
+        return isReady && (!hasCommands || HasWaitedForFirstReplies);
     }
 
     private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command)
