@@ -73,7 +73,7 @@ public sealed class SimulatedNode
             PowerUp();
         _process = new Incarnation(this, _loop, ++_starts);
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
-        var config = _releaseConfig?.WithFallback(_config) ?? _config;
+        var config = _releaseConfig ?? _config;
         System = _process.Start(() => ActorSystem.Create(_systemName, _setup.And(BootstrapSetup.Create().WithConfig(config))));
         return System;
     }
@@ -104,8 +104,11 @@ public sealed class SimulatedNode
     internal void Reconfigure(Config overrides) => _config = overrides.WithFallback(_config);
 
     /// <summary>Replaces the settings and the setup of the previous release, from the node's next start on.</summary>
-    internal void Install(Config? overrides, ActorSystemSetup setup) =>
-        (_releaseConfig, _setup) = (overrides is null ? null : SimulatedConfiguration.For(Name, overrides.WithFallback(Given)), setup);
+    internal void Install(Config? overrides, ActorSystemSetup setup)
+    {
+        _releaseConfig = overrides is { IsEmpty: false } ? SimulatedConfiguration.For(Name, overrides.WithFallback(Given)) : null;
+        _setup = setup;
+    }
 
     /// <summary>
     /// Shuts the process down gracefully, like <c>SIGTERM</c>. Akka.NET's coordinated shutdown runs in the loop up to the phase that

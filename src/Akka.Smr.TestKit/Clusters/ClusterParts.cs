@@ -10,17 +10,15 @@ internal sealed class ClusterParts
     /// <summary>The virtual time limit for operations that should complete quickly.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly ClusterReleases _releases;
-
     public ClusterParts(ulong seed, SimulatedClusterSettings settings)
     {
         World = new SimulatedWorld(seed);
         Random = World.RandomOf("script");
-        _releases = new ClusterReleases(settings, Recorder);
+        Releases = new ClusterReleases(settings, Recorder);
         var members = Enumerable.Range(1, settings.Nodes).Select(number => $"n{number}").ToArray();
         Group = new SimulatedGroup(World, GroupName, settings.StateMachine!, members, ClusterSettings.For(settings.Config));
-        Operator = new ClusterOperator(World, Group, _releases);
-        Deployer = new ClusterDeployer(World, Group, Operator, _releases, settings.Releases);
+        Operator = new ClusterOperator(World, Group, Releases);
+        Deployer = new ClusterDeployer(World, Group, Operator, Releases, settings.Releases);
         Nemesis = new ClusterNemesis(World, Operator, settings.Releases.Count > 0 ? Deployer : null);
         Clients = new ClusterClients(World, Group, message => Reference.IsQuery(message));
     }
@@ -32,9 +30,11 @@ internal sealed class ClusterParts
     public SimulatedGroup Group { get; }
 
     /// <summary>One unreplicated copy of the state machine, in the release that was deployed last.</summary>
-    public InMemoryStateMachine Reference => _releases.ReferenceOf(_releases.Target);
+    public InMemoryStateMachine Reference => Releases.ReferenceOf(Releases.Target);
 
     public ExecutionRecorder Recorder { get; } = new();
+
+    public ClusterReleases Releases { get; }
 
     public ClusterOperator Operator { get; }
 

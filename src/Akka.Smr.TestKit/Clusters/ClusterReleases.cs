@@ -1,4 +1,6 @@
 using Akka.Configuration;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
@@ -30,12 +32,21 @@ internal sealed class ClusterReleases
     {
         if (!_references.TryGetValue(release, out var reference))
         {
-            var config = (release.Config ?? Config.Empty).WithFallback(_settings.Config ?? Config.Empty);
+            var config = Merge(release.Config, _settings.Config);
             reference = new InMemoryStateMachine(release.StateMachine, config, setup: ChangedTypeBinder.SetupFor(release));
             _references.Add(release, reference);
         }
 
         return reference;
+    }
+
+    /// <summary>Returns true if two replies differ only in that releases with changed types have returned them.</summary>
+    public bool AreStoredAlike(object? reply, object? other)
+    {
+        return _references.Keys.Any(static release => !release.ReplacedTypes.IsEmpty) && FormsOf(reply).Intersect(FormsOf(other)).Any();
+
+        IEnumerable<string> FormsOf(object? value) => _references.Values.Select(reference =>
+            Convert.ToHexString(UserPayload.Encode(reference.System.Serialization, value, PayloadUse.Reply, PayloadFormatVersion.Third)));
     }
 
     public bool IsInstalled(SimulatedNode node) => ReferenceEquals(ReleaseOf(node), Target);
@@ -53,6 +64,10 @@ internal sealed class ClusterReleases
         var release = ReleaseOf(node);
         group.Start(node.Name, _recorder.Watch(release.StateMachine), release.Effects ?? _settings.Effects);
     }
+
+    // Akka.NET refuses a configuration as its own fallback.
+    private static Config? Merge(Config? first, Config? second) =>
+        first is null || second is null || ReferenceEquals(first, second) ? first ?? second : first.WithFallback(second);
 
     private SimulatedRelease ReleaseOf(SimulatedNode node) => _installed.GetValueOrDefault(node.Name, _first);
 }

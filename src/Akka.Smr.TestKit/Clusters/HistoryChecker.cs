@@ -129,7 +129,8 @@ internal sealed class HistoryChecker
     {
         if (actual.IsFailure || expected.IsFailure)
             return actual.IsFailure == expected.IsFailure;
-        return Equals(actual.Value, expected.Value) || Bytes(actual.Value).AsSpan().SequenceEqual(Bytes(expected.Value));
+        return Equals(actual.Value, expected.Value) || Bytes(actual.Value).AsSpan().SequenceEqual(Bytes(expected.Value))
+            || _parts.Releases.AreStoredAlike(actual.Value, expected.Value);
     }
 
     private byte[] Bytes(object? reply) =>

@@ -43,6 +43,7 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
         private readonly NemesisFaultInjector _faults;
         private readonly List<string> _replicaFaults = [];
         private readonly HashSet<(string Node, string Group)> _leaders = [];
+        private readonly Dictionary<string, string> _outdated = [];
         private bool _mayChangeHandlers;
 
         public Run(SimulatedWorld world, bool startsWithCommands)
@@ -126,6 +127,10 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
 
         private void OnEvent(string node, SmrEvent published)
         {
+            // A member that was silent when a new event type was first used stops until it is upgraded. A majority must never stop.
+            if (published is SmrReplicaFaulted fault && fault.Detail.Contains($"{nameof(Rebooked)} has no handler", StringComparison.Ordinal)
+                && (_outdated.TryAdd(fault.Group, node) || _outdated[fault.Group] == node))
+                return;
             if (published is SmrReplicaFaulted { Kind: not (ReplicaFault.DiskFault or ReplicaFault.Quarantined) } or SmrDiverged)
                 _replicaFaults.Add($"{node} at {_world.Now}: {published}");
             if (published is SmrRoleChanged { Role: "Leader" })
@@ -154,10 +159,11 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
             }
 
             var calls = _clients.Calls;
-            var (done, refused) = (calls.Count(call => call.Results.Any(one => one is StockPosition)), calls.Count(call => call.Results.Any(one => one is string)));
+            var done = calls.Count(static call => call.Results.FirstOrDefault() is StockPosition);
+            var refused = calls.Count(static call => call.Results.FirstOrDefault() is string);
             Assert.True(done > 100 && refused > 10 && _mayChangeHandlers, $"The run proves little: {done} replies, {refused} refusals.");
             return $"{calls.Count} calls, {done} replies, {refused} refusals, {calls.Count(static call => call.IsUndisturbed)} undisturbed, "
-                + $"{copies[0].Count} events, {plan.Groups.Count} groups, version {_region.StatusOf(plan.Slices[0], "n1").StateMachineVersion}, {_world.Now}";
+                + $"{copies[0].Count} events, {plan.Groups.Count} groups, {_outdated.Count} outdated members stopped, {_world.Now}";
         }
     }
 }

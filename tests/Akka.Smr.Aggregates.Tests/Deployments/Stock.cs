@@ -39,7 +39,8 @@ internal record Booked(string Id, BookingKind Kind, int Amount, Guid Token, long
     public string? Padding { get; init; }
 
     /// <summary>Returns the chain after this event. It depends on all events so far.</summary>
-    public long Extend(long chain) => (long)new SeededRandom((ulong)(chain + Amount), $"{Id} {Token} {Target} {Padding?.Length}").NextUInt64();
+    public long Extend(long chain) =>
+        (long)new SeededRandom((ulong)(chain + Amount), $"{Id} {Token} {Target} {Padding?.Length}").NextUInt64();
 }
 
 /// <summary>An event that the first releases do not handle.</summary>

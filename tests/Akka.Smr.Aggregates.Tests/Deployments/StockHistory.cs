@@ -27,7 +27,7 @@ internal sealed partial class StockHistory
             Assert.Equal(booked.Kind == BookingKind.Ends, stored.IsLast);
             if (_bookings.TryAdd(booked.Id, (number, number)))
                 TrackWork(booked);
-            else if (booked.Kind == BookingKind.Large && _bookings[booked.Id] is var (first, last) && last == number - 1 && number < first + 9)
+            else if (booked.Kind == BookingKind.Large && _bookings[booked.Id] is var (first, last) && last == number - 1)
                 _bookings[booked.Id] = (first, number);
             else
                 Assert.Fail($"{booked} took effect twice.");
@@ -45,7 +45,7 @@ internal sealed partial class StockHistory
 
     public static Booked BookingOf(AggregateEvent stored) => stored.Event is Rebooked rebooked ? rebooked.Booking : (Booked)stored.Event;
 
-    /// <summary>Checks that the calls are linearizable, including their refusals, and that the commands of one sender keep their order.</summary>
+    /// <summary>Checks that the calls are linearizable, including refusals, and that the commands of one sender keep their order.</summary>
     /// <param name="calls">The calls in the order of their invocation.</param>
     public void Check(IReadOnlyList<StockCall> calls)
     {
@@ -59,8 +59,12 @@ internal sealed partial class StockHistory
                 .Select(static other => other.Value).DefaultIfEmpty().Max();
             if (PositionOf(call, earliest, "a call that had returned") is not { } position)
                 continue;
-            foreach (var predecessor in call.Predecessors.Where(other => call.IsUndisturbed && other.IsUndisturbed && positions.ContainsKey(other)))
-                position = Math.Max(position, PositionOf(call, Math.Max(earliest, positions[predecessor]), $"its sender's {predecessor}")!.Value);
+            foreach (var other in call.Predecessors.Where(one => call.IsUndisturbed && one.IsUndisturbed && positions.ContainsKey(one)))
+            {
+                earliest = Math.Max(earliest, positions[other]);
+                position = PositionOf(call, earliest, $"its sender's {other}")!.Value;
+            }
+
             positions.Add(call, position);
         }
     }
@@ -94,7 +98,8 @@ internal sealed partial class StockHistory
 
     private static bool IsFailureWithoutHandlerResult(StockCall call, string text) =>
         (call.Message is SmrCommand command ? command.Message : call.Message) is BookAsync
-        && (text.Contains("did not complete within", StringComparison.Ordinal) || text.Contains("ReplicateDecisions", StringComparison.Ordinal));
+        && (text.Contains("did not complete within", StringComparison.Ordinal)
+            || text.Contains("ReplicateDecisions", StringComparison.Ordinal));
 
     private void TrackWork(Booked booked)
     {

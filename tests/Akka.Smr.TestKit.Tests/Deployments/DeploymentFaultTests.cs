@@ -37,11 +37,13 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
 
     public static TheoryData<SimulatedRestarts> Restarts => [.. Enum.GetValues<SimulatedRestarts>()];
 
+    private static int Seeds => Soak.Number("SMR_DEPLOYMENT_SEEDS") ?? Soak.Seeds(regular: 2, soak: 40);
+
     [Fact]
     public void Nemesis_deploys_and_rolls_back_harmless_changes_among_all_other_faults()
     {
         var report = SimulatedCluster.Run<Jar>(
-            Soak.Number("SMR_DEPLOYMENT_SEEDS") ?? Soak.Seeds(regular: 2, soak: 40),
+            Seeds,
             cluster =>
             {
                 StartLoad(cluster);
@@ -86,7 +88,7 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
     [InlineData(SimulatedRestarts.UncleanOneByOne)]
     [InlineData(SimulatedRestarts.UncleanAllAtOnce)]
     public void Changed_rule_without_a_version_is_reported_and_a_rollback_heals_it(SimulatedRestarts restarts) =>
-        SimulatedCluster.Run<Jar>(Soak.Number("SMR_DEPLOYMENT_SEEDS") ?? Soak.Seeds(regular: 2, soak: 20), settings: WithoutSnapshots, script: cluster =>
+        SimulatedCluster.Run<Jar>(Seeds, settings: WithoutSnapshots, script: cluster =>
         {
             StartLoad(cluster);
             cluster.Ask<Total>(new AddCoins(5000));
