@@ -8,7 +8,8 @@ namespace Akka.Smr.TestKit.Clusters;
 /// first replica that cannot run the release.
 /// </summary>
 internal sealed class ClusterDeployer(
-    SimulatedWorld world, SimulatedGroup group, ClusterOperator @operator, ClusterReleases releases, IReadOnlyList<SimulatedRelease> planned)
+    SimulatedWorld world, SimulatedGroup group, ClusterOperator @operator, ClusterReleases releases,
+    IReadOnlyList<SimulatedRelease> planned)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxDowntime = TimeSpan.FromSeconds(1);

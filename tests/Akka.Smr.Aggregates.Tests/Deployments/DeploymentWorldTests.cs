@@ -94,6 +94,9 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
         {
             if (!_mayChangeHandlers && switches)
                 _mayChangeHandlers = _world.RunUntil(_region.Operator(_region.Refs[0].Node).GetDecisions(), Long).HandlersMayChange;
+
+            // The longer a commit takes, the more decisions build on speculative state.
+            _world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(_random.Pick([1, 5, 25]))));
             SplitOrMerge();
             _world.RunFor(_random.Next(TimeSpan.Zero, TimeSpan.FromSeconds(2)));
             if (!_mayChangeHandlers && switches)
@@ -107,6 +110,8 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
                 _world.RunFor(_faults.NextInterval());
                 if (injectsFaults)
                     _faults.InjectFault();
+                else
+                    TransferLeadership();
                 _world.RunFor(_faults.NextInterval() / 2);
             });
             _faults.Heal();
@@ -125,10 +130,17 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
             _world.RunUntil(others.Count > 0 && _random.Chance(0.6) ? admin.Merge(shard, _random.Pick(others)) : admin.Split(shard), Long);
         }
 
+        private void TransferLeadership()
+        {
+            foreach (var (node, group) in _leaders.Where(leader => _world[leader.Node].State == NodeState.Running).Order().ToList())
+                _ = Smr.Get(_world[node].System).Client(group).TransferLeadership(_random.Pick(_region.Nodes));
+        }
+
         private void OnEvent(string node, SmrEvent published)
         {
             // A member that was silent when a new event type was first used stops until it is upgraded. A majority must never stop.
-            if (published is SmrReplicaFaulted fault && fault.Detail.Contains($"{nameof(Rebooked)} has no handler", StringComparison.Ordinal)
+            if (published is SmrReplicaFaulted fault
+                && fault.Detail.Contains($"{nameof(Rebooked)} has no handler", StringComparison.Ordinal)
                 && (_outdated.TryAdd(fault.Group, node) || _outdated[fault.Group] == node))
                 return;
             if (published is SmrReplicaFaulted { Kind: not (ReplicaFault.DiskFault or ReplicaFault.Quarantined) } or SmrDiverged)
@@ -153,7 +165,7 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
                 Assert.All(events, copy => Assert.Equal(events[0].Select(static one => one.Event), copy.Select(static one => one.Event)));
                 var history = new StockHistory(events[0]);
                 history.Check(_clients.Calls.FindAll(call => call.Aggregate == id));
-                Assert.True(history.PendingWork.Count == 0, $"The work of {string.Join(", ", history.PendingWork)} of {id} never completed.");
+                Assert.True(history.PendingWork.Count == 0, $"The work of {string.Join(", ", history.PendingWork)} of {id} is pending.");
                 Assert.All(_region.Nodes, node => Assert.Equal(
                     history.Final, _region.Ask<StockPosition>(id, new SmrQuery(new GetPosition(), ReadConsistency.Local), node)));
             }
@@ -162,7 +174,7 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
             var done = calls.Count(static call => call.Results.FirstOrDefault() is StockPosition);
             var refused = calls.Count(static call => call.Results.FirstOrDefault() is string);
             Assert.True(done > 100 && refused > 10 && _mayChangeHandlers, $"The run proves little: {done} replies, {refused} refusals.");
-            return $"{calls.Count} calls, {done} replies, {refused} refusals, {calls.Count(static call => call.IsUndisturbed)} undisturbed, "
+            return $"{calls.Count} calls, {done} replies, {refused} refusals, {calls.Count(static one => one.IsUndisturbed)} undisturbed, "
                 + $"{copies[0].Count} events, {plan.Groups.Count} groups, {_outdated.Count} outdated members stopped, {_world.Now}";
         }
     }

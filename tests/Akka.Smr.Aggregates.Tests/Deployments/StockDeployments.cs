@@ -13,7 +13,7 @@ internal sealed class StockDeployments(SimulatedWorld world, SimulatedRegion reg
 
     public StockRelease Current { get; private set; } = first;
 
-    /// <summary>Deploys the next release, one node at a time or all at once. Sometimes it is rolled back before it reaches all nodes.</summary>
+    /// <summary>Deploys the next release, one node at a time or all at once. Sometimes it is rolled back halfway.</summary>
     /// <param name="changesHandlers">False while the region replicates commands.</param>
     /// <param name="betweenNodes">Called after each restart.</param>
     public void Deploy(bool changesHandlers, Action betweenNodes)
