@@ -218,7 +218,7 @@ public sealed class DecisionWorldTests
 
         world.RunFor(TimeSpan.FromSeconds(2));
         wallets.AssertHealthy();
-        Assert.Contains(nameof(Tipped), Assert.IsAssignableFrom<Exception>(reply).Message, StringComparison.Ordinal);
+        Assert.Contains("has no handler", Assert.IsAssignableFrom<Exception>(reply).Message, StringComparison.Ordinal);
         wallets.AssertPayments("a");
     });
 

@@ -132,8 +132,11 @@ public sealed class DeploymentWorldTests(ITestOutputHelper output)
 
         private void TransferLeadership()
         {
-            foreach (var (node, group) in _leaders.Where(leader => _world[leader.Node].State == NodeState.Running).Order().ToList())
+            foreach (var (node, group) in _leaders.Where(IsRunning).Order().ToList())
                 _ = Smr.Get(_world[node].System).Client(group).TransferLeadership(_random.Pick(_region.Nodes));
+
+            bool IsRunning((string Node, string Group) replica) =>
+                _world[replica.Node] is { State: NodeState.Running } host && Smr.Get(host.System).HasReplica(replica.Group);
         }
 
         private void OnEvent(string node, SmrEvent published)
