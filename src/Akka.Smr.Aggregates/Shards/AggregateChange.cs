@@ -20,6 +20,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   bytes timer_answers = 11;     // what IsTimerActive returned to the event handlers
 ///   uint32 import = 12;           // 1: part of an import; 2: its last part
 ///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
+///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
 /// }
 /// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
 /// </code>
@@ -54,6 +55,8 @@ internal sealed class AggregateChange(string id)
     public bool IsEnd { get; set; }
 
     public (uint Shape, uint Value) Fingerprint { get; set; }
+
+    public uint Summary { get; set; }
 
     public ReadOnlyMemory<byte> TimerAnswers { get; set; }
 
@@ -115,6 +118,7 @@ internal sealed class AggregateChange(string id)
         writer.Bytes(11, TimerAnswers.Span);
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
+        writer.UInt64(14, Summary);
         return writer.ToArray();
     }
 
@@ -169,6 +173,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 13:
                 StartState = reader.Bytes();
+                break;
+            case 14:
+                Summary = (uint)reader.UInt64();
                 break;
         }
     }

@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
@@ -15,6 +16,8 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </content>
 internal sealed partial class ShardDecider
 {
+    private const string OtherState = "gives another state here than on the leader.";
+
     private const string EventHandlerRemedy =
         "Event handlers must be deterministic, and one that computes another state than before needs a new [StateMachineVersion].";
 
@@ -84,13 +87,24 @@ internal sealed partial class ShardDecider
     private void Verify(AggregateChange change, List<object> events, object? state)
     {
         var own = FingerprintOf(state);
-        if (own.Shape == change.Fingerprint.Shape && own.Value != change.Fingerprint.Value)
-            throw new ResultMismatchException(
-                $"{Describe(change, events)} gives another state here than on the leader. {EventHandlerRemedy}");
         if (own.Shape == change.Fingerprint.Shape)
+        {
+            if (own.Value != change.Fingerprint.Value)
+                throw new ResultMismatchException($"{Describe(change, events)} {OtherState} {EventHandlerRemedy}");
             return;
+        }
 
-        // The states have different members, so they cannot be compared. A value that this code has skipped may be part of the leader's.
+        // The states have different members, so only their summaries can be compared.
+        ThrowIfEventIsIncomplete(change, events);
+        if (change.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != change.Summary)
+            throw new ResultMismatchException(
+                $"{Describe(change, events)} {OtherState} The members of {_definition.StateType.Name} have changed too. A new member must "
+                + $"stay unset for existing events, and a removed one needs [DroppedMember]. {EventHandlerRemedy}");
+    }
+
+    /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>
+    private void ThrowIfEventIsIncomplete(AggregateChange change, List<object> events)
+    {
         foreach (var published in change.Events)
         {
             try
@@ -147,12 +161,13 @@ internal sealed partial class ShardDecider
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
-            throw StateMachineApi.Unsupported($"Its event cannot be deserialized: {thrown.Message}", thrown);
+            var type = EventTypeName.Of(EventCodec.BodyOf(published), thrown);
+            throw StateMachineApi.Unsupported($"The event {type} cannot be deserialized: {thrown.Message}", thrown);
         }
 
         return _definition.IsEvent(@event.GetType())
             ? @event
-            : throw StateMachineApi.Unsupported($"Its event {@event.GetType()} has no handler.");
+            : throw StateMachineApi.Unsupported($"The event {@event.GetType()} has no handler.");
     }
 
     /// <summary>A change with its result.</summary>

@@ -125,10 +125,13 @@ internal sealed partial class ShardDecider(
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
 
     /// <summary>
-    /// Returns no fingerprint for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
+    /// Adds no fingerprint for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
     /// </summary>
-    private (uint Shape, uint Value) LoggedFingerprintOf(object? state) =>
-        state is not null && shard.Losses.ToleratesPublicLoss(serialization, state) ? default : FingerprintOf(state);
+    private void AddFingerprint(AggregateChange change, object? state)
+    {
+        if (state is null || !shard.Losses.ToleratesPublicLoss(serialization, state))
+            (change.Fingerprint, change.Summary) = (FingerprintOf(state), FingerprintSummary.Of(state));
+    }
 
     private object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
 
@@ -159,7 +162,8 @@ internal sealed partial class ShardDecider(
             change.StartState = record?.Sequence > 0 ? default : InitialBytes;
             state = RunEventHandlers(StartOfEvents(change, record), events.Select(static read => read.Event));
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
-            (change.Sequence, change.IsEnd, change.Fingerprint) = (record?.Sequence ?? 0, decision.IsEnd, LoggedFingerprintOf(state));
+            (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
+            AddFingerprint(change, state);
             for (var i = 0; i < events.Count; i++)
                 writer.Publish(++change.Sequence, events[i], apply.UtcNow, isLast: decision.IsEnd && i == events.Count - 1);
         }
@@ -189,7 +193,8 @@ internal sealed partial class ShardDecider(
             var state = RunEventHandlers(StartOfEvents(change, record), events.Select(static imported => imported.Read.Event));
             foreach (var (sequence, at, read) in events)
                 writer.Publish(sequence, read, at, isLast: false);
-            (change.Sequence, change.Fingerprint) = (batch.Sequence, LoggedFingerprintOf(state));
+            change.Sequence = batch.Sequence;
+            AddFingerprint(change, state);
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);
         }

@@ -57,6 +57,11 @@ internal sealed partial class ReplicaIncarnation
                 Membership.OnHello(hello);
                 MemberChanges.OnHello(hello);
                 break;
+            case TransferLeadership when Requests.Decisions.IsUnresponsive:
+                // The next leader would get the retries of a stuck command before its failure is logged.
+                Host.Sender.Tell(
+                    new AdministrationDone(false, false, "A command handler is running.", null) { IsRetryable = true }, Host.Me);
+                break;
             case TransferLeadership transfer:
                 ReceiptWriter.LogNow();
                 AdminRequests.Transfer(transfer);
@@ -134,6 +139,7 @@ internal sealed partial class ReplicaIncarnation
                 Requests.Flush();
                 break;
             case ReplicaSignals.DeadlineDue:
+                Requests.Decisions.KeepAwake();
                 Step(Input.TimerFired());
                 break;
             case ReplicaSignals.TimerDue:
@@ -308,7 +314,7 @@ internal sealed partial class ReplicaIncarnation
                     ReplicaFault.MachineFailed,
                     $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} "
                     + $"Install a version that knows it, and start the node again: nothing is lost. "
-                    + $"A command's handler may be removed only once every member has a snapshot that covers its last use.",
+                    + $"A type or its handler may be removed only once every member has a snapshot that covers its last use.",
                     isPermanent: true);
                 break;
             default:

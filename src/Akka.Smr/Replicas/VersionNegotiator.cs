@@ -29,6 +29,10 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
     // The index of the last version change in the log that was recovered at start-up; zero once that no longer matters.
     private LogIndex _recorded;
 
+    // No version is proposed until this index is applied. Code that cannot run the existing log must stop before it makes a rollback
+    // impossible.
+    private LogIndex _termStart;
+
     /// <summary>The active version.</summary>
     public int ActiveVersion { get; private set; } = 1;
 
@@ -74,6 +78,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
     {
         _newestOf.Clear();
         _leadsSince = _host.Clock;
+        _termStart = incarnation.Core.LastEntry.Index;
         _announced = Math.Max(ActiveVersion, LastChange().Version);
     }
 
@@ -139,7 +144,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
 
     private void Decide()
     {
-        if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging)
+        if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging || incarnation.Core.AppliedIndex < _termStart)
             return;
         var version = Newest;
         var waitsFor = new List<string>();

@@ -54,7 +54,9 @@ internal sealed class StateMachineVersions
     /// </summary>
     public StateMachineInstance Current => CurrentOrNull ?? throw new UnknownVersionException(
         $"the group runs version {ActiveVersion} of its state machine, but the code on this node "
-        + $"{(ActiveVersion > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_instances[^1].Definition.Since}")}.");
+        + (ActiveVersion > Newest.Definition.Version
+            ? $"supports only versions up to {Newest.Definition.Version}."
+            : $"supports only versions from {_instances[^1].Definition.Since}. Declare Upgrade or Since for the older version."));
 
     /// <summary>Gives the state machines of all versions their runner.</summary>
     public void SetRunner(EntryRunner runner)

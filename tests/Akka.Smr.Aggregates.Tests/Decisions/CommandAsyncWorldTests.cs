@@ -27,6 +27,7 @@ public sealed class CommandAsyncWorldTests
         world.RunFor(TimeSpan.FromMilliseconds(100));
         Assert.True(other.IsCompleted);
         world.RunFor(TimeSpan.FromSeconds(20));
+        Assert.False(wallets.Region.StatusOf(1, wallets.Leader).IsAsleep);
         wallets.AssertPayments("a");
 
         Assert.Equal(["a", "b", "c", "d"], wallets.Release.Approvals.Select(static run => run.Approval));

@@ -30,7 +30,15 @@ public sealed class MixedReleaseRules : IDisposable
         Assert.Contains("\"Floor\"", mismatch.Message, StringComparison.Ordinal);
     }
 
-    private object? ApplyOnOlderFollower<TNewer>(int? floor)
+    [Fact]
+    public void Changed_event_handler_is_noticed_although_the_state_has_a_new_member()
+    {
+        var mismatch = Assert.Throws<ResultMismatchException>(() => ApplyOnOlderFollower<NewerWithFloors>(floor: null, number: -1));
+
+        Assert.Contains("have changed too", mismatch.Message, StringComparison.Ordinal);
+    }
+
+    private object? ApplyOnOlderFollower<TNewer>(int? floor, int number = 7)
         where TNewer : AggregateBase
     {
         var (leader, follower) = (new LoggedShard(_system, Props.Create<TNewer>(), 1), new LoggedShard(_system, Props.Create<Older>(), 1));
@@ -38,13 +46,13 @@ public sealed class MixedReleaseRules : IDisposable
         follower.Apply(EntryKind.DecisionsOn, []);
 
         // Both releases would give their types the same names.
-        var decision = Encoding.Latin1.GetString(leader.Decide("a", new Move(floor)).Encode())
+        var decision = Encoding.Latin1.GetString(leader.Decide("a", new Move(number, floor)).Encode())
             .Replace(nameof(Moved2), nameof(Moved1), StringComparison.Ordinal)
             .Replace(nameof(Home2), nameof(Home1), StringComparison.Ordinal);
         return follower.Apply(LoggedDecision.Decode(Encoding.Latin1.GetBytes(decision)));
     }
 
-    internal sealed record Move(int? Floor);
+    internal sealed record Move(int Number, int? Floor);
 
     internal sealed record Moved1(int Number);
 
@@ -52,7 +60,10 @@ public sealed class MixedReleaseRules : IDisposable
 
     internal sealed record Home1(int Number);
 
-    internal sealed record Home2(int Number, int? Floor);
+    internal sealed record Home2(int Number, int? Floor)
+    {
+        public string Country { get; init; } = "NL";
+    }
 
     internal sealed class Older : Aggregate<Home1>
     {
@@ -63,7 +74,7 @@ public sealed class MixedReleaseRules : IDisposable
     {
         public NewerWithSameState()
         {
-            Command<Move>((_, move) => Persist(new Moved2(7, move.Floor)));
+            Command<Move>((_, move) => Persist(new Moved2(move.Number, move.Floor)));
             Event<Moved2>((_, moved) => new Home1(moved.Number));
         }
     }
@@ -72,8 +83,8 @@ public sealed class MixedReleaseRules : IDisposable
     {
         public NewerWithFloors()
         {
-            Command<Move>((_, move) => Persist(new Moved2(7, move.Floor)));
-            Event<Moved2>((_, moved) => new Home2(moved.Number, moved.Floor));
+            Command<Move>((_, move) => Persist(new Moved2(move.Number, move.Floor)));
+            Event<Moved2>((_, moved) => new Home2(Math.Abs(moved.Number), moved.Floor));
         }
     }
 }

@@ -18,7 +18,9 @@ public sealed class StuckDecisionTests
     {
         var trap = new Trap();
         await using var nodes = new RegionNodes(
-            3, more: "shards = 2, replace-after = 10 m, group { stuck-handler-report-after = 4 s, stuck-handler-timeout = 5 s }")
+            3,
+            more: "shards = 2, replace-after = 10 m, group.raft.sleep-after = 2 s\n"
+                + "group { stuck-handler-report-after = 4 s, stuck-handler-timeout = 5 s }")
         {
             Aggregate = Props.Create(() => new Loan(trap)),
         }.StartInitialNodes();

@@ -17,7 +17,7 @@ public sealed class RecordedVersionTests : PeeredTest
     public void Handled_types_are_withheld_until_a_version_entry_is_applied_or_overwritten()
     {
         var replica = StartFollower();
-        Assert.NotEmpty(Described(replica).Handled);
+        AwaitCondition(() => Described(replica).Handled.Count > 0, TimeSpan.FromSeconds(30));
         N2.Append(
             1,
             EntryId.Zero,

@@ -75,6 +75,8 @@ internal sealed class CommandHandler
         _isFlushing = false;
         Decisions.Propose();
         Admission.Propose();
+        if (_incarnation.Core.IsAsleep)
+            Decisions.KeepAwake();
         Queries.Flush();
         _incarnation.SendAnswers();
     }

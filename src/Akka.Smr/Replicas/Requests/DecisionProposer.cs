@@ -23,6 +23,7 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
     private readonly HashSet<long> _refused = [];
     private readonly List<DecidedCommand> _batch = [];
     private long _round;
+    private TimeSpan? _awaitedSince;
 
     /// <summary>True while this replica is the leader and its state machine decides.</summary>
     public bool IsActive { get; private set; }
@@ -30,13 +31,16 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
     /// <summary>True if no more commands may wait in the pipeline.</summary>
     public bool IsFull => _handedOver.Count >= _host.Settings.Raft.MaxUncommittedEntries;
 
+    /// <summary>True if the state machine has not reacted to commands for a while, so that one of their handlers may be stuck.</summary>
+    public bool IsUnresponsive => IsActive && _host.Clock - _awaitedSince > _host.Settings.RetryInterval;
+
     public bool HasResults => _results.Count > 0;
 
     private LogIndex NextIndex => incarnation.Core.LastEntry.Index.Next;
 
     public void Start()
     {
-        IsActive = true;
+        (IsActive, _awaitedSince) = (true, null);
         var now = _host.Now;
         var next = new EntryId(NextIndex, incarnation.Core.Term);
         machine.Tell(
@@ -63,13 +67,25 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
     {
         foreach (var (proposal, _) in commands)
             _handedOver.Add(proposal.Waiter);
+        _awaitedSince ??= _host.Clock;
         machine.Tell(new DecideCommands(commands, NextIndex), _host.Me);
+    }
+
+    /// <summary>
+    /// Counts commands that the core has not seen yet as activity. A quiesced leader sends no heartbeats, so a follower that gets a proxy's
+    /// retry would start an election.
+    /// </summary>
+    public void KeepAwake()
+    {
+        if (_handedOver.Count > 0)
+            incarnation.Step(Input.Proposed(default));
     }
 
     public void OnDecided(CommandsDecided decided)
     {
         if (!IsActive)
             return;
+        _awaitedSince = null;
         foreach (var waiter in decided.Deferred)
         {
             if (_handedOver.Contains(waiter) && waiters.Find(waiter) is { } deferred)
@@ -144,11 +160,13 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         var waiter = stuck.Proposal.Waiter;
         var isOpen = IsActive && (stuck.Timer is not null || (!waiters.IsAdmitted(waiter) && _handedOver.Remove(waiter)));
         Stop();
-        if (!isOpen)
+
+        // After a re-election the caller is gone, but its session still needs the failure. A timer may have been replaced since.
+        if (incarnation.Role != RoleKind.Leader || (!isOpen && stuck.Timer is not null))
             return;
         var failure = (stuck.Failure with { At = new EntryId(NextIndex, incarnation.Core.Term) }).Failed(reason);
         var proposals = new List<Proposal>();
-        AddEntries(waiter, DecisionParts.OfFailure(failure, _host.Settings.Raft.MaxCommandBytes), proposals);
+        AddEntries(isOpen ? waiter : 0, DecisionParts.OfFailure(failure, _host.Settings.Raft.MaxCommandBytes), proposals);
         incarnation.Step(Input.Proposed(proposals.ToArray()));
     }
 

@@ -57,7 +57,7 @@ internal static class Fingerprint
     }
 
     // The finalizer of SplitMix64. It maps 0 to 0, so null, zero, empty and an object with only such members have the same hash.
-    private static ulong Mix(ulong value)
+    public static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;

@@ -88,6 +88,30 @@ public sealed class FingerprintTests
         Assert.NotEqual(default, Fingerprint.Of(wide[0]));
     }
 
+    [Fact]
+    public void Summary_ignores_new_unset_members_and_names_but_not_values()
+    {
+        var summary = FingerprintSummary.Of(new Before(3, ["tea"]));
+
+        Assert.Equal(1503772951u, summary);
+        Assert.Equal(summary, FingerprintSummary.Of(new After(["milk"], null, 3)));
+        Assert.NotEqual(summary, FingerprintSummary.Of(new After([], null, 3)));
+        Assert.NotEqual(summary, FingerprintSummary.Of(new After(["tea"], null, 4)));
+        Assert.NotEqual(summary, FingerprintSummary.Of(new After(["tea"], "filled", 3)));
+        Assert.NotEqual(summary, FingerprintSummary.Of(new After(["tea"], null, 3) { Currency = "" }));
+        Assert.Equal(0u, FingerprintSummary.Of(new Box<Reduced>(new(3))));
+    }
+
     private static void AssertSame<T>(params T[] values) =>
         Assert.Single(values.Select(each => Fingerprint.Of(new Box<T>(each))).Distinct());
+
+    private sealed record Before(int Count, List<string> Lines);
+
+    private sealed record After(ImmutableList<string> Items, string? Note, long Total)
+    {
+        public string Currency { get; init; } = "EUR";
+    }
+
+    [DroppedMember("Lines")]
+    private sealed record Reduced(int Count);
 }
