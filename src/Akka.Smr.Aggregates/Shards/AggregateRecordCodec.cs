@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -52,7 +51,7 @@ internal sealed class AggregateRecordCodec
 
         // States are immutable, so shared references need not be tracked. Tracking them would double the size.
         var state = UserPayload.MarkAsState(
-            _serialization, UserPayload.Encode(_serialization, record.State, PayloadUse.Request, PayloadFormatVersion.Second));
+            _serialization, UserPayload.EncodeByName(_serialization, record.State));
         _losses.Enforce(_states.FindLoss(record.State, state));
         var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length);
         writer.Int64(1, record.Sequence);
@@ -68,7 +67,7 @@ internal sealed class AggregateRecordCodec
 
     /// <summary>Returns what the initial state loses in serialization, or null. Throws if it cannot be deserialized.</summary>
     public StateLoss? FindInitialLoss() => _states.FindLoss(
-        _definition.Initial, UserPayload.Encode(_serialization, _definition.Initial, PayloadUse.Request, PayloadFormatVersion.Second));
+        _definition.Initial, UserPayload.EncodeByName(_serialization, _definition.Initial));
 
     /// <summary>Marks a serialized record as written by the previous version.</summary>
     public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];

@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -84,7 +83,7 @@ internal sealed class ChangeWriter(
 
     private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
 
-    private byte[] Encode(object message) => UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+    private byte[] Encode(object message) => UserPayload.EncodeByName(serialization, message);
 
     /// <summary>Returns the user's message in the bytes, or throws if it is not the one that was written.</summary>
     private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)

@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -32,7 +31,7 @@ internal sealed partial class ShardDecider(
     /// changing existing aggregates.
     /// </summary>
     private byte[] InitialBytes =>
-        field ??= UserPayload.Encode(serialization, _definition.Initial, PayloadUse.Request, PayloadFormatVersion.Second);
+        field ??= UserPayload.EncodeByName(serialization, _definition.Initial);
 
     public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
 

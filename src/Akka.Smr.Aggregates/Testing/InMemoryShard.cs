@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 
@@ -57,7 +56,7 @@ internal sealed class InMemoryShard
     public void SwitchTo(int version) => Runner.Upgrade(version);
 
     public byte[] Encode(object message) =>
-        UserPayload.Encode(_system.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+        UserPayload.EncodeByName(_system.Serialization, message);
 
     /// <summary>Runs a command and returns its reply or failure.</summary>
     public (object? Reply, string? WhyNot) Run(object command) => Run(Encode(command));

@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -81,7 +80,7 @@ internal sealed class InMemoryStateMachine
 
     /// <summary>Serializes a message as a client of the group would.</summary>
     public byte[] Encode(object message) =>
-        UserPayload.Encode(System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+        UserPayload.EncodeByName(System.Serialization, message);
 
     /// <summary>Switches to the given version if it is later than the active one.</summary>
     public void SwitchTo(int version)

@@ -1,9 +1,9 @@
 namespace Akka.Smr;
 
 /// <summary>
-/// Declares the name that a type, property, field or constructor parameter had before it was renamed or moved. Stored JSON with that name
-/// stays readable. The name is also still written, so nodes that run the previous code read new data, and replayed commands produce the
-/// same bytes. Keep the attribute unchanged when you rename or move the same thing again.
+/// Declares the name that a type, property, field, enum member or constructor parameter had before it was renamed or moved. Stored JSON
+/// with that name stays readable. The name is also still written, so nodes that run the previous code read new data, and replayed commands
+/// produce the same bytes. Keep the attribute unchanged when you rename or move the same thing again.
 /// </summary>
 /// <remarks>
 /// The name of a type is its full name, optionally with its assembly: <c>Billing.Deposit</c>, <c>Billing.Account+Opened</c> or

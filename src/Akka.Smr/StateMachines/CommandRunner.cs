@@ -21,6 +21,9 @@ internal sealed class CommandRunner(
     // Sessions store outcomes, so a long failure text would be stored once per session.
     private const int MaxFailureCharacters = 1024;
 
+    // The last command's reply, if other bytes stand for it in the digest.
+    private (byte[]? Sent, byte[]? Hashed) _reply;
+
     /// <summary>True if the last command's handler threw partway, which may have left the state partially modified.</summary>
     public bool NeedsRollback { get; private set; }
 
@@ -56,6 +59,8 @@ internal sealed class CommandRunner(
 
             var streamed = reply as IStreamedReply;
             var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, isChecked: entry.Kind.IsChecked);
+            if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
+                _reply = (bytes, TryEncodeInThirdFormat(reply));
             definition.Accept?.Invoke();
             ScheduledWork.Accept();
             IsDone = true;
@@ -126,7 +131,9 @@ internal sealed class CommandRunner(
             return handler.Run(query) switch
             {
                 CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),
-                var reply => new Outcome(ReplyKind.Done, position.At, Encode(reply, payload)),
+                var reply => new Outcome(
+                    ReplyKind.Done, position.At,
+                    UserPayload.EncodeByName(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.FormatOf(payload))),
             };
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
@@ -145,7 +152,14 @@ internal sealed class CommandRunner(
     public static string MessageOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
     /// <summary>Clears the results of the last command, because the current entry has not run a user command.</summary>
-    public void ClearLastCommand() => (NeedsRollback, IsDone, Unbuilt) = (false, false, null);
+    public void ClearLastCommand() => (NeedsRollback, IsDone, Unbuilt, _reply) = (false, false, null, default);
+
+    /// <summary>
+    /// Returns the bytes that stand for an outcome's payload in digests and receipts. A checked command's reply in Akka's own JSON is
+    /// hashed in the third format, in which adding a property or reordering an enum changes nothing.
+    /// </summary>
+    public ReadOnlySpan<byte> HashedFormOf(ReadOnlySpan<byte> payload) =>
+        _reply is (var sent, { } hashed) && payload == sent.AsSpan() ? hashed : payload;
 
     /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
     public static Outcome TextOutcome(ReplyKind kind, EntryId at, string text) =>
@@ -175,6 +189,19 @@ internal sealed class CommandRunner(
     /// </summary>
     private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true, bool isChecked = false) =>
         UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.ReplyFormatOf(request, isChecked), limitDepth);
+
+    private byte[]? TryEncodeInThirdFormat(object? reply)
+    {
+        try
+        {
+            return UserPayload.Encode(serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Third);
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        {
+            // Only the first format supports this reply, on every replica.
+            return null;
+        }
+    }
 
     public static object? ThrowIfTask(object? reply) => reply is Task
         ? throw new InvalidOperationException(

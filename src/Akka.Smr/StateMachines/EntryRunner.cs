@@ -80,7 +80,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         // was first produced.
         var isReply = outcome.Kind == ReplyKind.Done && outcome.At == entry.Id;
         if (TakeUnbuilt() is not { } unbuilt)
-            Chain.Append(entry, outcome.Kind, isReply ? outcome.Payload.Span : []);
+            Chain.Append(entry, outcome.Kind, isReply ? HashedFormOf(outcome.Payload.Span) : []);
         else if (unbuilt.IsSmall)
             Chain.Append(entry, ReplyKind.Done, (outcome = unbuilt.Build(entry.Id)).Payload.Span);
         else
@@ -207,6 +207,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         commands.Unbuilt = null;
         return unbuilt;
     }
+
+    private ReadOnlySpan<byte> HashedFormOf(ReadOnlySpan<byte> reply) =>
+        versions.CurrentOrNull is { } current ? current.Commands.HashedFormOf(reply) : reply;
 
     private static Outcome NoOp(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
 

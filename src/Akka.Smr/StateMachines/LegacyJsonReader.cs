@@ -33,7 +33,7 @@ internal static class LegacyJsonReader
             // Use a separate serializer instance, because its settings are modified.
             var settings = new NewtonSoftJsonSerializer(serialization.System).Settings;
             settings.SerializationBinder = new FormerNameBinder(new Binder());
-            settings.ContractResolver = new LegacyContracts(settings.ContractResolver!);
+            settings.ContractResolver = new LegacyContracts(settings);
             settings.DateParseHandling = DateParseHandling.None;
             var root = JsonConvert.DeserializeObject<JToken>(
                 Encoding.UTF8.GetString(json), new JsonSerializerSettings { DateParseHandling = DateParseHandling.None });

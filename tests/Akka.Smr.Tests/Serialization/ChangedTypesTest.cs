@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Event;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
 
 namespace Akka.Smr.Tests.Serialization;
@@ -25,6 +26,11 @@ public abstract class ChangedTypesTest(string config = "") : MachineTest(config)
         UserPayload.Encode(Sys.Serialization, value, use, (PayloadFormatVersion)format);
 
     internal object? Read(byte[] payload) => UserPayload.Decode(Sys.Serialization, payload);
+
+    internal byte[] Save<T>(T state, int format) =>
+        new StateCodec(Sys.Serialization, typeof(T)).Encode(state, (PayloadFormatVersion)format);
+
+    internal T Load<T>(byte[] stored) => (T)new StateCodec(Sys.Serialization, typeof(T)).Decode(stored)!;
 
     /// <summary>Returns the warnings that an action logs on the calling thread.</summary>
     internal List<string> WarningsOf(Action action)

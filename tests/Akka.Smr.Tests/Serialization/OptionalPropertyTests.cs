@@ -69,9 +69,13 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
         Assert.Equal(DigestOf(Checked, format, isExtended: false), DigestOf(Checked, format, isExtended: true));
 
     [Fact]
+    public void Changed_reply_in_the_first_format_changes_the_digest() =>
+        Assert.NotEqual(DigestOf(Checked, 1, isExtended: false), DigestOf(Checked, 1, isExtended: false, repliedSum: 8));
+
+    [Fact]
     public void Entries_of_version_1_0_keep_the_format_of_their_command()
     {
-        var replica = Start(Props.Create(() => new Producer(true)));
+        var replica = Start(Props.Create(() => new Producer(true, 7)));
 
         var outcome = Assert.Single(replica.Apply(Script.Write(EntryKind.VettedCommand, Write("run", 2, PayloadUse.Request))));
 
@@ -82,16 +86,16 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
     [Fact]
     public void Caller_that_sends_the_first_format_is_answered_in_it()
     {
-        var replica = Start(Props.Create(() => new Producer(true)));
+        var replica = Start(Props.Create(() => new Producer(true, 7)));
 
         var outcome = Assert.Single(replica.Apply(Script.Write(Checked, Write("run", 1, PayloadUse.Request))));
 
         Assert.Equal(Json(Write(new Produced(7) { IsExtended = true }, 1)), Json(outcome.Payload));
     }
 
-    private StateDigest DigestOf(EntryKind kind, int format, bool isExtended)
+    private StateDigest DigestOf(EntryKind kind, int format, bool isExtended, long repliedSum = 7)
     {
-        var (replica, log) = (Start(Props.Create(() => new Producer(isExtended))), new StateMachines.LogScript(Sys));
+        var (replica, log) = (Start(Props.Create(() => new Producer(isExtended, repliedSum))), new StateMachines.LogScript(Sys));
         var outcomes = replica.Apply(log.Write(kind, Write("run", format, PayloadUse.Request)));
         Assert.Equal(Protocol.Messages.ReplyKind.Done, Assert.Single(outcomes).Kind);
         return replica.Digest();
@@ -166,7 +170,7 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
         public int Count { get; set; } = 3;
     }
 
-    /// <summary>Stands for two releases of a type: the earlier one lacks the property.</summary>
+    /// <summary>Stands for two releases of a type: the earlier one lacks the properties.</summary>
     public sealed record Produced(long Sum)
     {
         public string? Note { get; init; }
@@ -174,12 +178,20 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
         [JsonIgnore]
         public bool IsExtended { get; init; }
 
+        public string Text { get; init; } = "";
+
+        public long Twice => Sum * 2;
+
         public bool ShouldSerializeNote() => IsExtended;
+
+        public bool ShouldSerializeText() => IsExtended;
+
+        public bool ShouldSerializeTwice() => IsExtended;
     }
 
     private sealed class Producer : StateMachineActor
     {
-        public Producer(bool isExtended)
+        public Producer(bool isExtended, long repliedSum)
         {
             Command<string>(_ =>
             {
@@ -187,7 +199,7 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
                 Publish(output);
                 Effects.Run(output);
                 Timers.StartSingleTimer("timer", output, TimeSpan.FromHours(1));
-                return output;
+                return output with { Sum = repliedSum };
             });
             Command<Produced>(_ => null);
             Command<EffectGivenUp>(_ => null);

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
@@ -144,10 +143,6 @@ public sealed class UnknownMemberTests : ChangedTypesTest
             return copy;
         }
     }
-
-    private byte[] Save<T>(T state, int format) => new StateCodec(Sys.Serialization, typeof(T)).Encode(state, (PayloadFormatVersion)format);
-
-    private T Load<T>(byte[] stored) => (T)new StateCodec(Sys.Serialization, typeof(T)).Decode(stored)!;
 
     public sealed record Before(decimal Sum);
 

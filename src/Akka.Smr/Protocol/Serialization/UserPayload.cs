@@ -37,6 +37,10 @@ internal static class UserPayload
     [ThreadStatic]
     private static int _nestedPayloads;
 
+    // True inside EncodeByName, so that it also covers the payloads that a serializer writes inside its own.
+    [ThreadStatic]
+    private static bool _isByName;
+
     /// <summary>The encoding of null. Must not be modified.</summary>
     public static byte[] NullPayload { get; } = [Null];
 
@@ -54,6 +58,15 @@ internal static class UserPayload
         message is null ? NullPayload : Encode(0, serialization, message, use, format, limitDepth);
 
     /// <summary>
+    /// Serializes an object with its enum values as names, including those in an envelope. Use it for bytes that a single node chooses.
+    /// Otherwise only state and the third format have names, because replicas of version 1.0 compute the same bytes with numbers.
+    /// </summary>
+    public static byte[] EncodeByName(
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use = PayloadUse.Request,
+        PayloadFormatVersion format = PayloadFormatVersion.Second) =>
+        message is null ? NullPayload : EncodeByName(0, serialization, message, use, format);
+
+    /// <summary>
     /// Serializes a client's request after <paramref name="reservedBytes"/> unused bytes. Without type names no member can read the first
     /// format, so the second is used from the start.
     /// </summary>
@@ -63,7 +76,7 @@ internal static class UserPayload
         var readable = format == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames
             ? PayloadFormatVersion.Second
             : format;
-        return Encode(reservedBytes, serialization, message, use, readable, limitDepth: true);
+        return EncodeByName(reservedBytes, serialization, message, use, readable);
     }
 
     /// <summary>Returns the format of a request, which is also the format of its reply.</summary>
@@ -83,12 +96,15 @@ internal static class UserPayload
     public static PayloadFormatVersion ReplyFormatOf(ReadOnlyMemory<byte> command, bool isChecked) =>
         OutputFormatOf(command, isChecked && FormatOf(command) != PayloadFormatVersion.First);
 
+    /// <summary>Returns true if the payload is in Akka.NET's own JSON.</summary>
+    public static bool IsAkkaJson(ReadOnlySpan<byte> payload) => payload is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, ..];
+
     /// <summary>
     /// Marks a payload as stored state, so that <see cref="Decode"/> refuses it if it has a member that its class lacks. The output of a
     /// user's serializer is returned unchanged.
     /// </summary>
     public static byte[] MarkAsState(Akka.Serialization.Serialization serialization, byte[] payload) =>
-        payload is [OfJson, ..] || (payload is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, ..] && HasAkkaJson(serialization))
+        payload is [OfJson, ..] || (IsAkkaJson(payload) && HasAkkaJson(serialization))
             ? [.. payload, UnknownMembers.StateMark]
             : payload;
 
@@ -180,6 +196,21 @@ internal static class UserPayload
         }
     }
 
+    private static byte[] EncodeByName(
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format)
+    {
+        var outer = _isByName;
+        _isByName = true;
+        try
+        {
+            return Encode(reservedBytes, serialization, message, use, format, limitDepth: true);
+        }
+        finally
+        {
+            _isByName = outer;
+        }
+    }
+
     private static byte[] Encode(
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
         bool limitDepth) =>
@@ -192,6 +223,22 @@ internal static class UserPayload
                 static to => Write(to.reservedBytes, to.serialization, to.message, to.use, to.format, to.limitDepth));
 
     private static byte[] Write(
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
+        bool limitDepth)
+    {
+        var outer = EnumConverter.WritesNames;
+        EnumConverter.WritesNames = _isByName || use == PayloadUse.State || format == PayloadFormatVersion.Third;
+        try
+        {
+            return Serialize(reservedBytes, serialization, message, use, format, limitDepth);
+        }
+        finally
+        {
+            EnumConverter.WritesNames = outer;
+        }
+    }
+
+    private static byte[] Serialize(
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
         bool limitDepth)
     {

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
@@ -184,7 +183,7 @@ internal sealed class EffectExecutor : UntypedActor
     private static Type TypeOf(object answer) => ((answer as ICommandEnvelope)?.Message ?? answer).GetType();
 
     private static byte[] Encode(object? message) =>
-        UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+        UserPayload.EncodeByName(Context.System.Serialization, message);
 
     private void OnAttemptFailed(EffectExecution call, string reason)
     {

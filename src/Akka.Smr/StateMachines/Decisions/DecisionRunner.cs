@@ -35,7 +35,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
         {
             if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
             {
-                var reply = UserPayload.Encode(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
+                var reply = UserPayload.EncodeByName(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
                 return (head with { Reply = reply, Change = draft.Change }, draft);
             }
         }

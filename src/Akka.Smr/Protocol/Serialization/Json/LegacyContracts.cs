@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
+using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>Akka.NET's contracts, with former names and the detection of unknown members.</summary>
-/// <param name="akka">The resolver of a private instance of Akka.NET's serializer. Its contracts are modified.</param>
-internal sealed class LegacyContracts(IContractResolver akka) : IContractResolver
+/// <summary>Akka.NET's contracts, with former names, enum names and the detection of unknown members.</summary>
+/// <param name="akka">The settings of a private instance of Akka.NET's serializer. The contracts of its resolver are modified.</param>
+/// <param name="isForRequests">True if the contracts only write requests.</param>
+internal sealed class LegacyContracts(JsonSerializerSettings akka, bool isForRequests = false) : IContractResolver
 {
+    private readonly IContractResolver _resolver = akka.ContractResolver!;
     private readonly ConcurrentDictionary<Type, Lazy<JsonContract>> _contracts = new();
 
     public JsonContract ResolveContract(Type type) =>
@@ -14,9 +17,12 @@ internal sealed class LegacyContracts(IContractResolver akka) : IContractResolve
 
     private JsonContract Create(Type type)
     {
-        var contract = akka.ResolveContract(type);
+        var contract = _resolver.ResolveContract(type);
+        EnumConverter.ApplyToDeclared(contract, _resolver, akka.Converters);
         if (contract is JsonObjectContract members)
         {
+            if (isForRequests && akka.DefaultValueHandling.HasFlag(DefaultValueHandling.Ignore))
+                EnumConverter.IncludeZero(members);
             FormerMemberNames.Apply(members);
             UnknownMembers.Detect(members, isFirstFormat: true);
         }

@@ -21,7 +21,7 @@ internal sealed class LegacyJsonWriter
         _settings = new JsonSerializerSettings(akkaDefaults)
         {
             SerializationBinder = _names,
-            ContractResolver = new Contracts(new LegacyContracts(akkaDefaults.ContractResolver!))
+            ContractResolver = new Contracts(new LegacyContracts(akkaDefaults, isForRequests: true))
         };
         if (!akkaDefaults.Converters.Any(converter => converter.CanConvert(typeof(DateTime))))
             _settings.Converters.Insert(0, new LocalTime.RequestDateConverter());

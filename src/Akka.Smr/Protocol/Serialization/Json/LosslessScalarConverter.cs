@@ -65,10 +65,17 @@ internal sealed class LosslessScalarConverter : JsonConverter
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
         reader.TokenType switch
         {
-            JsonToken.String => _read((string)reader.Value!),
+            JsonToken.String => Read((string)reader.Value!),
             JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
             var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
         };
+
+    private object Read(string text)
+    {
+        var value = _read(text);
+        LossyConversions.CheckText(text, value);
+        return value;
+    }
 
     private static LosslessScalarConverter Of<T>(string? format = null)
         where T : IFormattable, IParsable<T> =>

@@ -21,6 +21,9 @@ internal sealed class SkippedMembers
     private readonly Dictionary<string, (Type Type, string Member)> _objects = [];
     private readonly Dictionary<string, int> _references = [];
 
+    /// <summary>The first value that lost content in a conversion to its member's type; see <see cref="LossyConversions"/>.</summary>
+    public (Type Type, string Path, string Loss)? Conversion { get; set; }
+
     public void Add(JsonObjectContract contract, string name, JToken? value, bool isDropped)
     {
         var type = Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;

@@ -11,7 +11,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>
 /// Reports stored members that their class no longer has, unless they are unset or declared as dropped. They are an error in state that
 /// ends with <see cref="StateMark"/>. Elsewhere they are a warning: state of version 1.0.0 must keep opening, and a message from a node
-/// that already runs newer code must not stop this one.
+/// that already runs newer code must not stop this one. The same holds for <see cref="LossyConversions"/>.
 /// </summary>
 internal sealed class UnknownMembers(ActorSystem system)
 {
@@ -20,6 +20,10 @@ internal sealed class UnknownMembers(ActorSystem system)
 
     // Hostile messages can have any number of members.
     private const int MaxReportedMembers = 1024;
+    private const int MaxPathCharacters = 200;
+
+    private const string ConversionRemedy =
+        "Restore the member's previous type. To change it, add a new member, or convert the state in the upgrade to a new version.";
 
     // Json.NET passes no context to a contract's callbacks.
     [ThreadStatic]
@@ -59,6 +63,15 @@ internal sealed class UnknownMembers(ActorSystem system)
             if (!isKnown && !name.StartsWith('$'))
                 (_findings ??= new SkippedMembers()).Add(contract, name, value as JToken, dropped.Contains(name));
         };
+    }
+
+    /// <summary>Records that the value which was just read has lost content in its conversion to a type.</summary>
+    public static void AddConversion(Type type, string loss)
+    {
+        if ((_findings ??= new SkippedMembers()).Conversion is not null)
+            return;
+        var path = PayloadReader.Current?.Path.Replace(".$values", "", StringComparison.Ordinal) ?? "";
+        _findings.Conversion = (type, path.Length <= MaxPathCharacters ? path : path[..MaxPathCharacters], loss);
     }
 
     /// <summary>Runs a deserialization of <paramref name="json"/>, and reports the members that it skipped.</summary>
@@ -101,6 +114,17 @@ internal sealed class UnknownMembers(ActorSystem system)
                     $"The member \"{owner.Member}\" of {owner.Type} cannot be dropped: it stores an object to which another member "
                     + "refers. Restore the member, clear it with a command, take a snapshot, and then remove it.");
             }
+        }
+
+        if (findings.Conversion is var (type, path, loss))
+        {
+            var problem = $"\"{path}\" does not fit the type {type}: {loss}. {ConversionRemedy}";
+            if (json is [.., StateMark])
+                throw new UnknownMemberException($"The stored state's member {problem}");
+
+            // Without its indices, the path is the same for all items of a collection.
+            if (_reported.Count < MaxReportedMembers && _reported.TryAdd((type, string.Concat(path.Where(c => !char.IsDigit(c)))), true))
+                Logging.GetLogger(system, typeof(UnknownMembers)).Warning("Serialized data loses content, because its member {0}", problem);
         }
 
         foreach (var lost in losses)

@@ -36,6 +36,7 @@ internal sealed class UserContracts(
             contract.HasParameterizedCreator = true;
         }
 
+        LossyConversions.Detect(contract);
         contract.IsReference = isGraph && CollectionTypes.IsFilledAfterwards(objectType);
         return contract;
     }
@@ -93,6 +94,10 @@ internal sealed class UserContracts(
                 return converter;
         }
 
+        if (objectType.IsEnum)
+            return EnumConverter.Instance;
+        if (LossyConversions.ConverterFor(objectType) is { } checking)
+            return checking;
         if (LosslessScalarConverter.For(objectType) is { } exact)
             return exact;
         if (_surrogates.CanConvert(objectType))

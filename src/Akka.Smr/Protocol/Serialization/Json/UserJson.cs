@@ -80,7 +80,7 @@ internal sealed class UserJson
 
         _legacyReader = CreateAkkaSerializer(system);
         var (settings, serializer) = (_legacyReader.Settings, (JsonSerializer)_legacyReader.Serializer);
-        settings.ContractResolver = serializer.ContractResolver = new LegacyContracts(settings.ContractResolver!);
+        settings.ContractResolver = serializer.ContractResolver = new LegacyContracts(settings);
         _legacyOutputs = new JsonSerializerSettings(settings) { SerializationBinder = new FormerNameBinder(settings.SerializationBinder) };
         settings.SerializationBinder = serializer.SerializationBinder = new UserTypeNames(settings.SerializationBinder);
     }
@@ -158,9 +158,7 @@ internal sealed class UserJson
 
     private object? Parse(ReadOnlySpan<byte> json)
     {
-        using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
-        reader.DateParseHandling = DateParseHandling.None;
-        reader.MaxDepth = MaxNestingDepth;
+        using var reader = new PayloadReader(Encoding.UTF8.GetString(json));
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, _trees);

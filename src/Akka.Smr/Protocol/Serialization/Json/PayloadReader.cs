@@ -1,0 +1,79 @@
+using System.Collections;
+using Newtonsoft.Json;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>A JSON reader that counts the items of each array, and reports a set that has received fewer.</summary>
+internal sealed class PayloadReader : JsonTextReader
+{
+    // Json.NET passes no context to a contract's callbacks.
+    [ThreadStatic]
+    private static PayloadReader? _current;
+
+    private readonly PayloadReader? _outer = _current;
+
+    // The open arrays, by depth. Entries of other depths are meaningless.
+    private (int Items, IEnumerable? Set)[] _arrays = new (int, IEnumerable?)[8];
+
+    public PayloadReader(string json)
+        : base(new StringReader(json))
+    {
+        (DateParseHandling, MaxDepth) = (DateParseHandling.None, UserJson.MaxNestingDepth);
+        _current = this;
+    }
+
+    /// <summary>The innermost reader of the current thread that is not disposed yet.</summary>
+    public static PayloadReader? Current => _current;
+
+    /// <summary>Names the set that receives the items of the array that has just started.</summary>
+    public void Fill(IEnumerable set)
+    {
+        // Otherwise the set is read from tokens that a converter has buffered.
+        if (TokenType == JsonToken.StartArray)
+            _arrays[Depth].Set = set;
+    }
+
+    public override bool Read() => Counted(base.Read());
+
+    public override bool? ReadAsBoolean() => Counted(base.ReadAsBoolean());
+
+    public override byte[]? ReadAsBytes() => Counted(base.ReadAsBytes());
+
+    public override DateTime? ReadAsDateTime() => Counted(base.ReadAsDateTime());
+
+    public override DateTimeOffset? ReadAsDateTimeOffset() => Counted(base.ReadAsDateTimeOffset());
+
+    public override decimal? ReadAsDecimal() => Counted(base.ReadAsDecimal());
+
+    public override double? ReadAsDouble() => Counted(base.ReadAsDouble());
+
+    public override int? ReadAsInt32() => Counted(base.ReadAsInt32());
+
+    public override string? ReadAsString() => Counted(base.ReadAsString());
+
+    protected override void Dispose(bool disposing)
+    {
+        _current = _outer;
+        base.Dispose(disposing);
+    }
+
+    private T Counted<T>(T result)
+    {
+        if (TokenType is JsonToken.PropertyName or JsonToken.EndObject or JsonToken.Comment or JsonToken.None)
+            return result;
+        var depth = Depth;
+        if (depth >= _arrays.Length)
+            Array.Resize(ref _arrays, 2 * depth);
+        if (TokenType == JsonToken.EndArray)
+        {
+            if (_arrays[depth] is (var items, { } set))
+                LossyConversions.CheckCount(items, set);
+            return result;
+        }
+
+        if (depth > 0)
+            _arrays[depth - 1].Items++;
+        _arrays[depth] = default;
+        return result;
+    }
+}
