@@ -34,6 +34,12 @@ public readonly struct Effect
     /// </summary>
     public SnapshotMeta Snapshot => (SnapshotMeta)_body!;
 
+    /// <summary>
+    /// True for a <see cref="EffectKind.TakeSnapshot"/> that the log does not need. It serves a diverged follower, or
+    /// <see cref="Input.OptionalSnapshotWanted"/>. The host should fail it rather than store less than the log can rebuild.
+    /// </summary>
+    public bool IsOptional { get; private init; }
+
     /// <summary>The transfer of <see cref="EffectKind.CancelSnapshot"/>.</summary>
     public TransferId Transfer => (TransferId)_body!;
 
@@ -129,7 +135,8 @@ public readonly struct Effect
     internal static Effect TransferDone(long waiter, ChangeOutcome outcome, RefusalReason reason, Identity leader) =>
         new(EffectKind.TransferDone) { Waiter = waiter, Outcome = outcome, Reason = reason, To = leader };
 
-    internal static Effect TakeSnapshot(SnapshotMeta meta) => new(EffectKind.TakeSnapshot, meta);
+    internal static Effect TakeSnapshot(SnapshotMeta meta, bool isOptional) =>
+        new(EffectKind.TakeSnapshot, meta) { IsOptional = isOptional };
 
     internal static Effect SendSnapshot(Identity to, SnapshotMeta meta) => new(EffectKind.SendSnapshot, meta) { To = to };
 

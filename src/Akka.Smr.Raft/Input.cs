@@ -105,6 +105,9 @@ public readonly struct Input
     /// <summary>Requests a snapshot as soon as there is anything new to save, regardless of the thresholds.</summary>
     public static Input SnapshotWanted() => new(InputKind.SnapshotWanted);
 
+    /// <summary>Like <see cref="SnapshotWanted"/>, for a snapshot that the host may decline; see <see cref="Effect.IsOptional"/>.</summary>
+    public static Input OptionalSnapshotWanted() => new(InputKind.SnapshotWanted, flag: 1);
+
     /// <summary>The transfer requested by <see cref="EffectKind.StageSnapshot"/> is complete, durable and verified.</summary>
     public static Input SnapshotStaged(TransferId transfer) => new(InputKind.SnapshotStaged, body: transfer);
 

@@ -147,6 +147,9 @@ public sealed partial class RaftReplica
             case InputKind.SnapshotDamaged:
                 _state.OnSnapshotCorrupt((TransferId)input.Body!);
                 break;
+            case InputKind.SnapshotWanted when input.Flag != 0:
+                _state.RequestOptionalSnapshot();
+                break;
             case InputKind.SnapshotWanted:
                 _state.RequestSnapshot();
                 break;

@@ -39,7 +39,7 @@ internal sealed partial class RaftState
         writer.Write(TakingSnapshot?.Value ?? -1);
         writer.Write(
             (IsSnapshotRequested ? 1 : 0) + (NeedsLogSpace ? 2 : 0) + (IsSnapshotBackingOff ? 4 : 0) + (SnapshotFailures > 0 ? 8 : 0)
-                + (IsSnapshotCorrupt ? 16 : 0));
+                + (IsSnapshotCorrupt ? 16 : 0) + (IsOptionalSnapshotRequested ? 32 : 0) + (WasSnapshotOptional ? 64 : 0));
         writer.Write(PinnedAt?.Value ?? -1);
         writer.Write(Installing?.Value ?? -1);
         writer.Write(IsCompactionDeferred ? 1 : 0);

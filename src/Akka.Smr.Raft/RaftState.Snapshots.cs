@@ -22,6 +22,12 @@ internal sealed partial class RaftState
     /// </summary>
     public bool IsSnapshotCorrupt { get; private set; }
 
+    /// <summary>True if an optional snapshot is to be taken, unless a required one comes first.</summary>
+    private bool IsOptionalSnapshotRequested { get; set; }
+
+    /// <summary>True if the snapshot that was last requested from the host is optional. Its failure delays no required one.</summary>
+    private bool WasSnapshotOptional { get; set; }
+
     /// <summary>The applied index at the last failed snapshot. The next attempt waits for more entries or for the backoff.</summary>
     private LogIndex SnapshotFailedAt { get; set; }
 
@@ -104,15 +110,17 @@ internal sealed partial class RaftState
     /// <summary>Requests a snapshot when the log after the last one has grown enough (§5.1).</summary>
     public void ConsiderSnapshot()
     {
-        if (TakingSnapshot is not null || !(HasUnsavedEntries || IsSnapshotCorrupt) || IsSnapshotBackingOff)
+        if (TakingSnapshot is not null || !(HasUnsavedEntries || IsSnapshotCorrupt) || (IsSnapshotBackingOff && !WasSnapshotOptional))
             return;
         if (IsDiverged)
             return;
-        if (!IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries
-            && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
+        var isOptional = !IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries
+            && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes;
+        if (isOptional && (!IsOptionalSnapshotRequested || IsSnapshotBackingOff))
             return;
 
         IsSnapshotRequested = false;
+        (IsOptionalSnapshotRequested, WasSnapshotOptional) = (false, isOptional);
         var meta = DescribeSnapshot(ApplyIssued);
         if (Kind == MemberKind.Witness)
         {
@@ -123,7 +131,7 @@ internal sealed partial class RaftState
         }
 
         TakingSnapshot = meta.Id.Index;
-        Effects.Add(Effect.TakeSnapshot(meta));
+        Effects.Add(Effect.TakeSnapshot(meta, isOptional));
     }
 
     /// <summary>Requests a snapshot, provided there are entries that neither the last snapshot nor the one in progress covers.</summary>
@@ -132,6 +140,10 @@ internal sealed partial class RaftState
         if (HasUnsavedEntries && ApplyIssued > (TakingSnapshot ?? LogIndex.Zero))
             IsSnapshotRequested = true;
     }
+
+    /// <summary>Like <see cref="RequestSnapshot"/>, for a snapshot that the host may decline.</summary>
+    public void RequestOptionalSnapshot() =>
+        IsOptionalSnapshotRequested |= HasUnsavedEntries && ApplyIssued > (TakingSnapshot ?? LogIndex.Zero);
 
     /// <summary>
     /// Records that a snapshot cannot be read. If it is the latest one, a replacement is needed; a snapshot in progress will do.

@@ -13,7 +13,7 @@ internal static class StateReplacement
     public static void OnHeartbeatResponse(RaftState state, Progress follower, HeartbeatResponse message)
     {
         if (message.IsDiverged && !follower.IsDiverged)
-            state.RequestSnapshot();
+            state.RequestOptionalSnapshot();
         follower.IsDiverged = message.IsDiverged;
 
         // A follower that still asks long after the transfer has lost the chunks, or never got them all.
@@ -31,7 +31,7 @@ internal static class StateReplacement
         if (state.Snapshot is not { } snapshot || snapshot.Id.Index < message.WantedSnapshot || state.IsSnapshotCorrupt)
         {
             if (state.TakingSnapshot is null)
-                state.RequestSnapshot();
+                state.RequestOptionalSnapshot();
             return;
         }
 

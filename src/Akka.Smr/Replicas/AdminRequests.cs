@@ -30,9 +30,9 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
 
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
-    public void Transfer(TransferLeadership transfer) =>
+    public void Transfer(TransferLeadership transfer, IActorRef requester) =>
         incarnation.Step(
-            Input.TransferRequested(Register(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
+            Input.TransferRequested(Register(requester), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
     public void RedirectToLeader()
@@ -45,9 +45,9 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
     }
 
     /// <summary>Transfers leadership to another member because this node is shutting down.</summary>
-    public void TransferBeforeShutdown()
+    public void TransferBeforeShutdown(IActorRef requester)
     {
-        _shutdownRequester = _host.Sender;
+        _shutdownRequester = requester;
         incarnation.Step(Input.TransferRequested(Register(_shutdownRequester), MemberId.None));
     }
 

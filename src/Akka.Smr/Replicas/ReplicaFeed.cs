@@ -63,7 +63,12 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         if (applied.IsRestored)
             _unconfirmed.Clear();
         if (applied.Feed is { } update)
+        {
+            if (update.IsRestored && _host.Health.Divergence is not null)
+                update = update with { ReplacesDivergedState = true };
             _unconfirmed.Enqueue((_reportedUpTo, _lastUpdateAt = applied.UpTo, update));
+        }
+
         while (_unconfirmed.TryPeek(out var next) && next.UpTo <= confirmed)
             OnUpdate(_unconfirmed.Dequeue().Update);
         _reportedUpTo = applied.UpTo;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -21,6 +22,14 @@ internal sealed partial class ReplicaIncarnation
 
     private FinalSnapshot FinalSnapshot { get; }
 
+    private TransferGate Transfers { get; }
+
+    private void Transfer(TransferLeadership transfer, IActorRef requester) =>
+        Transfers.WhenRecorded(() => AdminRequests.Transfer(transfer, requester));
+
+    private void TransferBeforeShutdown(IActorRef requester) =>
+        Transfers.WhenRecorded(() => AdminRequests.TransferBeforeShutdown(requester));
+
     /// <summary>Handles the results of entries that the core already knows to be applied.</summary>
     private void OnResults(EntriesApplied applied)
     {
@@ -34,6 +43,7 @@ internal sealed partial class ReplicaIncarnation
         Confirmations.OnApplied(applied);
         Divergence.OnApplied(applied);
         Accepting.OnApplied(applied);
+        Transfers.Check();
         ReceiptWriter.LogWhenDue();
     }
 
@@ -43,6 +53,9 @@ internal sealed partial class ReplicaIncarnation
         {
             case ReceiptDue:
                 ReceiptWriter.OnDue();
+                return true;
+            case TransferDue:
+                Transfers.Open();
                 return true;
             case CheckDivergence:
                 Divergence.Check();

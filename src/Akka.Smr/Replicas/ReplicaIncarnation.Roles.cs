@@ -63,15 +63,13 @@ internal sealed partial class ReplicaIncarnation
                     new AdministrationDone(false, false, "A command handler is running.", null) { IsRetryable = true }, Host.Me);
                 break;
             case TransferLeadership transfer:
-                ReceiptWriter.LogNow();
-                AdminRequests.Transfer(transfer);
+                Transfer(transfer, Host.Sender);
                 break;
             case ResumeScheduledWork:
                 ScheduledWork.Resume(Host.Sender);
                 break;
             case PrepareToLeave:
-                ReceiptWriter.LogNow();
-                AdminRequests.TransferBeforeShutdown();
+                TransferBeforeShutdown(Host.Sender);
                 break;
             case DisassociatedEvent lost:
                 Requests.Admission.MarkOutdated(Host.Peers.MemberAt(lost.RemoteAddress));
@@ -294,6 +292,8 @@ internal sealed partial class ReplicaIncarnation
 
     private void OnMachineFailed(MachineFailed failed)
     {
+        if (Accepting.OnMachineFailed(failed))
+            return;
         switch (failed.Cause)
         {
             case ResultMismatchException:

@@ -95,6 +95,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Confirmations = new ConfirmationGate(this, Feed, Snapshots);
         Divergence = new DivergenceHandler(this, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
+        Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
         Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries, Confirmations);
     }
@@ -208,6 +209,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Divergence.Stop();
         Accepting.Stop();
         FinalSnapshot.Stop();
+        Transfers.Open();
         AdminRequests.FailPending();
         MemberChanges.FailPendingAdditions("The replica has stopped.", tryAgain: false);
         Snapshots.ReplyToRequesters(new AdministrationDone(false, false, "The replica has stopped.", null));

@@ -48,7 +48,13 @@ internal sealed class ReplicaSnapshots(
             case EffectKind.TakeSnapshot:
                 (_taking, _takingSince) = (effect.Snapshot.Id, _host.Clock);
                 store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
-                machine.Tell(new TakeSnapshot(effect.Snapshot, store) { FormatVersion = _host.Replies.FormatVersion }, _host.Me);
+                machine.Tell(
+                    new TakeSnapshot(effect.Snapshot, store)
+                    {
+                        FormatVersion = _host.Replies.FormatVersion,
+                        IsOptional = effect.IsOptional,
+                    },
+                    _host.Me);
                 break;
             case EffectKind.InstallSnapshot:
                 Install(effect.Snapshot);
@@ -102,10 +108,10 @@ internal sealed class ReplicaSnapshots(
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>
-    public void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex);
+    public void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex, isOptional: false);
 
     /// <summary>Takes a snapshot, and replies once a durable one covers this index.</summary>
-    public void TakeFor(IActorRef requester, LogIndex index)
+    public void TakeFor(IActorRef requester, LogIndex index, bool isOptional)
     {
         if (index <= incarnation.Core.SnapshotId.Index)
         {
@@ -114,7 +120,7 @@ internal sealed class ReplicaSnapshots(
         }
 
         _requesters.Add((requester, index));
-        incarnation.Step(Input.SnapshotWanted());
+        incarnation.Step(isOptional ? Input.OptionalSnapshotWanted() : Input.SnapshotWanted());
     }
 
     /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>

@@ -51,6 +51,7 @@ internal sealed class CommandRunner(
         ScheduledWork.Enter(
             entry, UserPayload.OutputFormatOf(payload, entry.Kind.IsChecked), serialization, entry.Kind.IsChecked ? _reader : null);
         definition.Watch.Enter(command);
+        CanonicalOrder.IsEnabled = entry.Kind.IsChecked;
         try
         {
             var reply = handler.Run(command);
@@ -74,6 +75,7 @@ internal sealed class CommandRunner(
         }
         finally
         {
+            CanonicalOrder.IsEnabled = false;
             definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();

@@ -129,4 +129,7 @@ internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> C
 {
     /// <summary>True if the state comes from a snapshot. It may then refer to chunks whose events this replica never had.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>True if that snapshot replaces a diverged state, whose stored chunks may hold other events.</summary>
+    public bool ReplacesDivergedState { get; init; }
 }

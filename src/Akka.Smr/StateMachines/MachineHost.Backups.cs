@@ -84,13 +84,18 @@ internal sealed partial class MachineHost
         {
             // A recorded result may depend on the id of the group that computed it.
             var own = _entries.Group;
-            foreach (var old in backup.Entries.TakeWhile(old => old.Index.Value <= last))
+            try
             {
-                _entries.Group = _entries.Results.ExpectsReceipts ? backup.Header.Snapshot.Group : own;
-                RunRestored(old);
+                foreach (var old in backup.Entries.TakeWhile(old => old.Index.Value <= last))
+                {
+                    _entries.Group = _entries.Results.ExpectsReceipts ? backup.Header.Snapshot.Group : own;
+                    RunRestored(old);
+                }
             }
-
-            _entries.Group = own;
+            finally
+            {
+                _entries.Group = own;
+            }
         });
 
         // This group's own session limits apply. Timers and effects stay suspended until an operator resumes them.

@@ -91,6 +91,9 @@ internal sealed record TakeSnapshot(SnapshotMeta Snapshot, IActorRef Store) : IL
 {
     /// <summary>The format version that all members can read, because any of them may receive this snapshot.</summary>
     public PayloadFormatVersion FormatVersion { get; init; } = PayloadFormatVersion.First;
+
+    /// <summary>True if the log can be kept instead, so that every serialization loss must fail the snapshot.</summary>
+    public bool IsOptional { get; init; }
 }
 
 /// <summary>

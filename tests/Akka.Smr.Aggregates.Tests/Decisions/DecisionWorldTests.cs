@@ -242,6 +242,24 @@ public sealed class DecisionWorldTests
     });
 
     [Fact]
+    public void Acceptance_fails_with_the_cause_if_an_event_handler_throws() => SimulatedWorld.Run(1, world =>
+    {
+        var wallets = new WalletRegion(world);
+        wallets.Region.Ask<int>("a", new Pay(10));
+        var follower = wallets.Follower;
+        wallets.Deploy(new WalletRelease { IsBroken = true }, follower);
+        var member = wallets.Region.StatusOf(1, follower).Members.Single(one => one.Name == follower);
+
+        var accepted = world.RunUntil(
+            Smr.Get(world[follower].System).Client("orders.1").AcceptChangedResults(member), TimeSpan.FromMinutes(2));
+
+        Assert.Equal(SmrOutcome.Rejected, accepted.Outcome);
+        Assert.Contains("The handler is broken.", accepted.Detail, StringComparison.Ordinal);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Contains("stopped applying", wallets.Region.StatusOf(1, follower).Fault, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void Decision_larger_than_an_entry_is_applied_whole_at_the_index_that_its_handler_saw() => SimulatedWorld.Run(1, world =>
     {
         var wallets = new WalletRegion(world);

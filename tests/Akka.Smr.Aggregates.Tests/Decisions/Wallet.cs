@@ -60,6 +60,9 @@ internal sealed class WalletRelease
 
     public int Fee { get; init; }
 
+    /// <summary>True if the handler of <see cref="Paid"/> throws.</summary>
+    public bool IsBroken { get; init; }
+
     public bool HasTips { get; init; }
 
     /// <summary>The payments in the initial state.</summary>
@@ -130,7 +133,9 @@ internal sealed class Wallet : Aggregate<Purse>
 
     private void DeclareEvents(WalletRelease release)
     {
-        Event<Paid>((purse, paid) => Add(purse, paid.Amount - release.Fee));
+        Event<Paid>((purse, paid) => release.IsBroken
+            ? throw new InvalidOperationException("The handler is broken.")
+            : Add(purse, paid.Amount - release.Fee));
         Event<Noted>(static (purse, _) => Add(purse, 1));
         Event<WalletClosed>(static (purse, _) => purse);
         Event<Drawn>((purse, drawn) =>

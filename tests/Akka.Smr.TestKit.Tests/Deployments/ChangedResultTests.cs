@@ -129,6 +129,9 @@ public sealed class ChangedResultTests
         wallets.Redeploy(Wallet.Strict, changed);
         var chosen = changed.Select(wallets.AwaitDiverged).ToArray().MaxBy(status => wallets.StatusOf(status.Node).LastLogIndex)!.Node;
 
+        // The request is sent only once, so the connection to the restarted node must be up.
+        wallets.AwaitStatus(chosen, status => !hasLeader || status.Leader == wallets.Group.Members.Except(changed).Single());
+
         var accepted = wallets.Await(wallets.Client("n1").AcceptChangedResults(wallets.Member(chosen)));
 
         Assert.True(accepted.IsDone, accepted.Detail);
@@ -137,13 +140,52 @@ public sealed class ChangedResultTests
         wallets.Redeploy(Wallet.Strict, wallets.Group.Members);
         Assert.All(wallets.Group.Members, node => Assert.Equal(121, wallets.LocalFunds(node)));
         Assert.Equal([.. StrictAmounts, 1], wallets.LocalEvents(chosen));
-        foreach (var node in wallets.Group.Members)
-        {
-            // A member finds an outdated chunk when it reads it, and then fetches the right one.
-            for (var attempt = 0; attempt < 5 && wallets.LocalEvents(node).Count <= StrictAmounts.Length; attempt++)
-                world.RunFor(TimeSpan.FromSeconds(1));
-            Assert.Equal([.. StrictAmounts, 1], wallets.LocalEvents(node));
-        }
+
+        // Every member has replaced its outdated chunks before any read, so the accepted member is no longer needed.
+        Assert.All(wallets.Group.Members, node => wallets.AwaitStatus(node, status => status.MissingEvents == 0));
+        world[chosen].Kill();
+        Assert.All(wallets.Group.Members.Except([chosen]), node => Assert.Equal([.. StrictAmounts, 1], wallets.LocalEvents(node)));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Leader_logs_the_receipt_of_commands_in_flight_before_it_transfers(bool isLeaving) => SimulatedWorld.Run(12, world =>
+    {
+        var wallets = Deployment.Funded(world);
+        var leader = wallets.Leader;
+        var before = wallets.StatusOf(leader);
+        world.Network.Around(leader).Partition();
+        var inFlight = wallets.Client(leader).Execute<long>(new TopUp(2000));
+        wallets.AwaitStatus(leader, status => status.LastLogIndex > before.LastLogIndex);
+
+        Task transfer = isLeaving ? world[leader].Leave() : wallets.Client(leader).TransferLeadership("");
+        world.RunFor(TimeSpan.FromMilliseconds(50));
+        world.Network.All.Heal();
+        world.RunUntil(transfer, Deployment.Soon);
+
+        Assert.Equal(7120, wallets.Await(inFlight).Value);
+        var follower = wallets.Group.Members.First(node => node != leader);
+        var log = wallets.Await(wallets.Client(follower).Log(before.LastLogIndex + 1, long.MaxValue));
+        Assert.Contains(log, line => line.Kind == "receipt" && line.Term == before.Term);
+    });
+
+    [Fact]
+    public void Rollback_of_a_diverged_member_with_the_longest_log_gives_the_group_a_leader() => SimulatedWorld.Run(13, world =>
+    {
+        var wallets = Deployment.Funded(world);
+        var (leader, diverged, healthy) = (wallets.Leader, wallets.Followers[0], wallets.Followers[1]);
+        wallets.Redeploy(Wallet.Strict, diverged);
+        wallets.AwaitDiverged(diverged);
+        world[healthy].Kill();
+        wallets.TopUp(leader, 1);
+        world[leader].Kill();
+        wallets.Group.Start(healthy, Wallet.Generous);
+        Assert.Throws<InvalidOperationException>(() => wallets.Leader);
+
+        wallets.Redeploy(Wallet.Generous, diverged);
+
+        Assert.Equal(5121, wallets.LocalFunds(healthy));
     });
 
     [Fact]

@@ -82,6 +82,28 @@ public sealed class ReplayCheckTests : IDisposable
         });
     }
 
+    [Fact]
+    public void Member_that_diverges_during_a_restore_keeps_the_id_of_its_own_group()
+    {
+        Backup(_ => { });
+        SimulatedWorld.Run(3, world =>
+        {
+            var wallets = new Deployment(world, $"akka.smr.group.restore-from = \"{_file.Replace('\\', '/')}\"");
+            foreach (var node in wallets.Group.Members)
+                wallets.Group.Start(node, node == "n3" ? Wallet.Strict : Wallet.Generous);
+            wallets.AwaitDiverged("n3");
+            wallets.TopUp("n1", 1);
+
+            Assert.True(wallets.Await(wallets.Client("n1").ReplaceDivergedState(wallets.Member("n3"))).IsDone);
+
+            Assert.Equal(5121, wallets.LocalFunds("n3"));
+            Assert.Equal(GroupIdOn("n1"), GroupIdOn("n3"));
+
+            string? GroupIdOn(string node) =>
+                wallets.Await(wallets.Client(node).Query<string>(new GetGroupId(), ReadConsistency.Local)).Value;
+        });
+    }
+
     private void Backup(Action<Deployment> before, string config = "") => SimulatedWorld.Run(1, world =>
     {
         var wallets = Deployment.Funded(world, config, members: 1);

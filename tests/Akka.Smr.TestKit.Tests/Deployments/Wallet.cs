@@ -9,6 +9,8 @@ public sealed record DrawVoucher;
 
 public sealed record GetFunds;
 
+public sealed record GetGroupId;
+
 public sealed record ToppedUp(long Amount, string Note);
 
 /// <summary>Refuses amounts above a limit, which stands for a rule in the code. Its events are long, so that few fill a chunk.</summary>
@@ -27,6 +29,10 @@ public sealed class Wallet : StateMachineActor
         });
         Command<DrawVoucher>(_ => draw());
         Query<GetFunds>(_ => _funds);
+
+        // The id's type belongs to the Raft core, which this project does not reference.
+        var api = new StateMachineApi(this);
+        Query<GetGroupId>(_ => $"{typeof(StateMachineApi).GetProperty("Group")!.GetValue(api)}");
         Snapshot(() => _funds, saved => _funds = saved);
     }
 

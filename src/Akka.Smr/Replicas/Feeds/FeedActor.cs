@@ -110,6 +110,12 @@ internal sealed class FeedActor : UntypedActor
         var isTrimmed = update.State.First != _state.First;
         _state = update.State;
         _chunks.DeleteBelow(_state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number);
+        if (update.ReplacesDivergedState)
+        {
+            _unsaved.Clear();
+            _chunks.Verify(_state.Closed);
+        }
+
         if (update.IsRestored)
             _chunks.Expect(_state.Closed, OnChunksCounted);
         foreach (var filled in update.Closed)

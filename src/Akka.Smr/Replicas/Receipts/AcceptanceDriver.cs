@@ -93,6 +93,22 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
         incarnation.Step(Input.SnapshotWanted());
     }
 
+    /// <summary>Fails a pending acceptance, because the replay cannot continue. Returns true if that has ended the incarnation.</summary>
+    public bool OnMachineFailed(MachineFailed failed)
+    {
+        if (_host.Acceptance is null)
+            return false;
+        var why = $"Member {_host.Settings.NodeName} cannot apply entry {failed.At}, so it has no result to accept. "
+            + $"{failed.Cause.Message} Deploy code that can apply the entry.";
+        Reject(why);
+        if (failed.Cause is not ResultMismatchException)
+            return false;
+
+        // This state machine would not compare results even after a snapshot has replaced its state.
+        Restart($"The changed results were not accepted. {why}");
+        return true;
+    }
+
     /// <summary>Called when the incarnation ends.</summary>
     public void Stop() => Finish(new AdministrationDone(
         false, true, "The replica has stopped before it could save the accepted state. Repeat the call if it reports Diverged.", null));
@@ -116,9 +132,14 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
 
         var why = $"Member {_host.Settings.NodeName} did not become the leader. Make sure that a majority of the members is running, and "
             + "choose the diverged voter with the highest LastLogIndex.";
+        Reject(why);
+        Restart($"The changed results were not accepted. {why}");
+    }
+
+    private void Reject(string why)
+    {
         _host.Acceptance!.Requester.Tell(new AdministrationDone(false, _loggedIn > Term.Zero, why, null), _host.Me);
         _host.Acceptance = null;
-        Restart($"The changed results were not accepted. {why}");
     }
 
     private void Restart(string detail)

@@ -83,7 +83,7 @@ internal sealed class FinalSnapshot(
             || !HasCommandsToReplay())
             requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
         else
-            snapshots.TakeFor(requester, index);
+            snapshots.TakeFor(requester, index, isOptional: true);
     }
 
     private void ScheduleCheck()

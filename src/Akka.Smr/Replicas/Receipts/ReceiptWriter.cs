@@ -33,6 +33,9 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
     private bool _isReady;
     private bool _isScheduled;
 
+    /// <summary>True if commands that are not applied yet may need a receipt.</summary>
+    public bool IsRecording => IsEnabled && !_replicatesDecisions && (_expectsReceipts || _switchedIn == incarnation.Core.Term);
+
     private bool IsEnabled => _host.Settings.DigestIntervalEntries > 0;
 
     // Changed results must not be recorded before their acceptance.

@@ -59,6 +59,9 @@ internal sealed class CommandAdmission
         bool IsOutOfMemory = false,
         bool IsTypeForbidden = false);
 
+    /// <summary>True while the leader holds back commands before a leadership transfer.</summary>
+    public bool IsHeld { get; set; }
+
     private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
     // A new leader waits briefly for each member's first reply. A silent member may run any version.
@@ -92,7 +95,7 @@ internal sealed class CommandAdmission
         }
 
         // A state machine that has not started yet triggers another attempt when it has.
-        if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined)
+        if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));

@@ -90,7 +90,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         if (NeedsSnapshot)
         {
             _hasWarned = true;
-            incarnation.Step(Input.SnapshotWanted());
+            var acceptsLoss = _host.Settings.LossyState == LossyStateHandling.Warn;
+            incarnation.Step(acceptsLoss ? Input.SnapshotWanted() : Input.OptionalSnapshotWanted());
             CheckLater(Backoff.Doubled(ElectionTimeout, Math.Min(_snapshotRequests++, MaxDoublings)));
         }
         else if (IsOn && _hasWarned)

@@ -16,6 +16,7 @@ internal sealed class LossPolicy
     private LossyStateHandling _handling = LossyStateHandling.Block;
     private Action<string>? _report;
     private bool _isGroupChecked = true;
+    private volatile StateLoss? _tolerated;
 
     /// <summary>
     /// Set by a state machine whose state may come from other groups. It returns false if that state may date from release 1.0.0.
@@ -53,6 +54,22 @@ internal sealed class LossPolicy
         ReportState(loss);
         if (Refuses(loss))
             throw new LossyStateException(loss);
+        _tolerated = loss;
+    }
+
+    /// <summary>
+    /// Like <see cref="Enforce"/>, for an optional snapshot, which every loss blocks. That includes a loss that was tolerated earlier,
+    /// because a state machine may put the bytes of that time into the snapshot, as a shard does.
+    /// </summary>
+    public void EnforceLossless(StateLoss? loss)
+    {
+        if ((loss ?? _tolerated) is not { } found)
+            return;
+        if (Refuses(found))
+            Enforce(found);
+        const string Consequence = "The log is kept instead of a snapshot. Call TakeSnapshot to store the state without this content.";
+        Report(found, Consequence);
+        throw new LossyStateException(found with { Description = $"{found.Description} {Consequence}" });
     }
 
     /// <summary>Reports that the state cannot be stored without a loss.</summary>

@@ -18,7 +18,7 @@ internal sealed class SnapshotTaker
     private readonly FrameCutter _pieces;
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
-    private readonly LossPolicy _losses;
+    private readonly Action<StateLoss?> _enforce;
 
     // The checks of the parts that were serialized since the last piece was sent.
     private List<Func<StateLoss?>> _unverified = [];
@@ -27,7 +27,9 @@ internal sealed class SnapshotTaker
         TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap indexGap)
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
-        (_codec, _losses) = (codec, versions.Current.Definition.Losses);
+        var losses = versions.Current.Definition.Losses;
+        _codec = codec;
+        _enforce = request.IsOptional ? losses.EnforceLossless : losses.Enforce;
         Snapshot = request.Snapshot;
         Store = request.Store;
         _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
@@ -68,9 +70,9 @@ internal sealed class SnapshotTaker
     {
         var piece = _pieces.Next(out var isLast);
         IsComplete = isLast;
-        var (losses, checks) = (_losses, _unverified);
+        var (enforce, checks) = (_enforce, _unverified);
         _unverified = [];
-        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(losses, checks) };
+        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(enforce, checks) };
     }
 
     /// <summary>Releases the user's view of the state.</summary>
@@ -81,12 +83,12 @@ internal sealed class SnapshotTaker
     /// The store calls it, so that it does not delay commands. The user's restore callback is not tested: faulty code can be fixed,
     /// whereas unreadable bytes are lost state.
     /// </summary>
-    private static string? ReadBack(LossPolicy losses, List<Func<StateLoss?>> checks)
+    private static string? ReadBack(Action<StateLoss?> enforce, List<Func<StateLoss?>> checks)
     {
         try
         {
             foreach (var check in checks)
-                losses.Enforce(check());
+                enforce(check());
             return null;
         }
         catch (LossyStateException lossy)

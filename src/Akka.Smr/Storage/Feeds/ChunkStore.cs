@@ -89,6 +89,24 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
     });
 
+    /// <summary>Reads the stored copies of these chunks, and marks those that differ as missing.</summary>
+    public void Verify(IReadOnlyList<FeedChunk> chunks)
+    {
+        foreach (var chunk in chunks)
+        {
+            Enqueue(end => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
+            {
+                var failure = outcome.IsCorrupt ? null : outcome.Failure;
+                if (failure is null && !IsCopyOf(chunk, outcome) && chunk.Number >= _deletedBelow)
+                    _missing.Add(chunk.Number);
+                end(failure);
+            }));
+        }
+
+        if (chunks.Count > 0)
+            WriteListLater();
+    }
+
     /// <summary>Writes a chunk unless it is already stored, as when the log is replayed after a restart.</summary>
     public void Put(FilledChunk filled, Action done) => Enqueue(end =>
     {
@@ -150,7 +168,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) =>
         store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
     {
-        var isStored = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
+        var isStored = IsCopyOf(chunk, outcome);
         if (!isStored && (outcome.Failure is null || outcome.IsCorrupt) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
             WriteListLater();
         done(isStored ? ((SnapshotPiece)outcome.Found!).Bytes : default);
@@ -178,6 +196,9 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     /// <summary>Checks events against the length and digest of a chunk.</summary>
     public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) =>
         events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
+
+    private static bool IsCopyOf(in FeedChunk chunk, StoreOutcome outcome) =>
+        ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
 
     private void WriteListLater() => Enqueue(WriteList);
 

@@ -36,6 +36,27 @@ public sealed class LossyStateTests : MachineTest
     }
 
     [Fact]
+    public void Private_loss_blocks_an_optional_snapshot_in_a_group_of_the_first_release()
+    {
+        var replica = Start<Cart>(isNew: false);
+        replica.Apply(Script.Command(new Add("tea", 1)));
+
+        Assert.Contains("The log is kept", Snapshot(replica, isOptional: true)(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Loss_that_was_tolerated_while_parts_were_prepared_blocks_an_optional_snapshot()
+    {
+        var losses = new LossPolicy();
+        losses.Attach(LossyStateHandling.Auto, isGroupChecked: false, static _ => { });
+        losses.EnforceLossless(null);
+
+        losses.Enforce(new StateLoss("A field is lost.", "Make it public.", IsPrivate: true));
+
+        Assert.Throws<LossyStateException>(() => losses.EnforceLossless(null));
+    }
+
+    [Fact]
     public void Public_loss_blocks_the_snapshot_in_a_group_of_the_first_release_too()
     {
         var replica = Start<Agenda>(isNew: false);
@@ -134,10 +155,11 @@ public sealed class LossyStateTests : MachineTest
     }
 
     /// <summary>Takes a snapshot, and returns the store's verification of it.</summary>
-    private Func<string?> Snapshot(Replica replica)
+    private Func<string?> Snapshot(Replica replica, bool isOptional = false)
     {
         var (at, pieces) = (Script.All[^1].Id, new List<AppendSnapshot>());
-        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Probe.Ref) { FormatVersion = PayloadFormatVersion.Second });
+        replica.Tell(
+            new TakeSnapshot(MetaOf(at), replica.Probe.Ref) { FormatVersion = PayloadFormatVersion.Second, IsOptional = isOptional });
         pieces.Add(replica.Probe.ExpectMsg<AppendSnapshot>());
         while (!pieces[^1].IsLast)
         {

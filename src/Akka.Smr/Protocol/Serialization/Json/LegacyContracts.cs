@@ -7,7 +7,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>Akka.NET's contracts, with former names, enum names and the detection of unknown members.</summary>
 /// <param name="akka">The settings of a private instance of Akka.NET's serializer. The contracts of its resolver are modified.</param>
 /// <param name="isForRequests">True if the contracts only write requests.</param>
-internal sealed class LegacyContracts(JsonSerializerSettings akka, bool isForRequests = false) : IContractResolver
+/// <param name="sorts">If true, applies <see cref="CanonicalOrder"/>. Such contracts are for writing only.</param>
+internal sealed class LegacyContracts(JsonSerializerSettings akka, bool isForRequests = false, bool sorts = false) : IContractResolver
 {
     private readonly IContractResolver _resolver = akka.ContractResolver!;
     private readonly ConcurrentDictionary<Type, Lazy<JsonContract>> _contracts = new();
@@ -27,6 +28,8 @@ internal sealed class LegacyContracts(JsonSerializerSettings akka, bool isForReq
             UnknownMembers.Detect(members, isFirstFormat: true);
         }
 
+        if (sorts)
+            CanonicalOrder.Apply(contract);
         return contract;
     }
 }

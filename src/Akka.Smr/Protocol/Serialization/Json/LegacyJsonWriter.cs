@@ -35,12 +35,37 @@ internal sealed class LegacyJsonWriter
     /// </param>
     public static string Serialize(object value, JsonSerializerSettings settings, bool limitDepth)
     {
+        var json = Serialize(value, settings, limitDepth, out var hasUnsorted);
+        if (!hasUnsorted)
+            return json;
+        try
+        {
+            // Readers do not need reference ids, which prevent the canonical order.
+            var asTree = new JsonSerializerSettings(settings)
+            {
+                PreserveReferencesHandling = PreserveReferencesHandling.None,
+                ReferenceLoopHandling = ReferenceLoopHandling.Error,
+                EqualityComparer = ReferenceEqualityComparer.Instance,
+            };
+            return Serialize(value, asTree, limitDepth, out _);
+        }
+        catch (JsonSerializationException)
+        {
+            // The object contains a cycle.
+            return json;
+        }
+    }
+
+    private static string Serialize(object value, JsonSerializerSettings settings, bool limitDepth, out bool hasUnsorted)
+    {
         var serializer = JsonSerializer.CreateDefault(settings);
         serializer.Formatting = Formatting.None;
         var maxDepth = limitDepth ? serializer.MaxDepth ?? settings.MaxDepth : null;
         var text = new StringWriter(CultureInfo.InvariantCulture);
+        using var order = CanonicalOrder.Begin(text.GetStringBuilder());
         using (var writer = new DepthLimitedWriter(text, maxDepth ?? int.MaxValue))
             writer.Write(serializer, value);
+        hasUnsorted = order?.HasSkippedReferences == true;
         return text.ToString();
     }
 

@@ -10,8 +10,9 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
 /// <param name="omitsUnset">If true, applies <see cref="UnsetMembers"/>.</param>
+/// <param name="sorts">If true, applies <see cref="CanonicalOrder"/>. Such contracts are for writing only.</param>
 internal sealed class UserContracts(
-    ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool omitsUnset = false)
+    ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool omitsUnset = false, bool sorts = false)
     : DefaultContractResolver
 {
     private readonly PolymorphicValueConverter _polymorphic = new(system);
@@ -22,6 +23,8 @@ internal sealed class UserContracts(
         var contract = base.CreateContract(CollectionTypes.ConcreteType(objectType));
         if (contract is JsonDictionaryContract && CollectionTypes.ItemOfPairs(contract.CreatedType) is not null)
             contract = CreateArrayContract(contract.CreatedType);
+        if (sorts)
+            CanonicalOrder.Apply(contract);
         return contract;
     }
 

@@ -54,6 +54,7 @@ internal sealed class UserJson
     private readonly IReadOnlyList<string>? _allowedNames;
     private readonly PolymorphicValueConverter _root;
     private readonly JsonSerializer _trees;
+    private readonly JsonSerializer _sortedTrees;
     private readonly JsonSerializer _treesWithoutUnset;
     private readonly JsonSerializerSettings _graphs;
 
@@ -67,8 +68,9 @@ internal sealed class UserJson
         _boundNames = akka.Settings.SerializationBinder is { } binder ? new UserTypeNames(binder) : null;
         _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
-        _treesWithoutUnset =
-            JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true)));
+        _sortedTrees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, sorts: true)));
+        _treesWithoutUnset = JsonSerializer.Create(
+            Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
@@ -81,7 +83,11 @@ internal sealed class UserJson
         _legacyReader = CreateAkkaSerializer(system);
         var (settings, serializer) = (_legacyReader.Settings, (JsonSerializer)_legacyReader.Serializer);
         settings.ContractResolver = serializer.ContractResolver = new LegacyContracts(settings);
-        _legacyOutputs = new JsonSerializerSettings(settings) { SerializationBinder = new FormerNameBinder(settings.SerializationBinder) };
+        _legacyOutputs = new JsonSerializerSettings(settings)
+        {
+            SerializationBinder = new FormerNameBinder(settings.SerializationBinder),
+            ContractResolver = new LegacyContracts(CreateAkkaSerializer(system).Settings, sorts: true),
+        };
         settings.SerializationBinder = serializer.SerializationBinder = new UserTypeNames(settings.SerializationBinder);
     }
 
@@ -112,7 +118,7 @@ internal sealed class UserJson
         {
             return omitUnset
                 ? WriteWithoutUnset(value, use, formatByte, reservedBytes)
-                : Write(_trees, value, use, formatByte, reservedBytes);
+                : Write(CanonicalOrder.IsEnabled ? _sortedTrees : _trees, value, use, formatByte, reservedBytes);
         }
         catch (JsonSerializationException)
         {
@@ -124,7 +130,7 @@ internal sealed class UserJson
     /// <summary>Writes a request for members that read only Akka.NET's JSON format.</summary>
     public byte[] WriteLegacy(object request, bool limitDepth) => _legacyWriter.Write(request, limitDepth);
 
-    /// <summary>Writes a reply or a state exactly as Akka.NET's serializer does, except for former names.</summary>
+    /// <summary>Writes a reply or a state as Akka.NET's serializer does, except for former names and the order.</summary>
     public byte[] WriteLegacyOutput(object value, bool limitDepth) =>
         Encoding.UTF8.GetBytes(LegacyJsonWriter.Serialize(value, _legacyOutputs, limitDepth));
 
@@ -206,6 +212,7 @@ internal sealed class UserJson
         _spare = null;
         try
         {
+            using (CanonicalOrder.Begin(text))
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
                 PolymorphicValueConverter.Write(writer, value, serializer);
             return Bytes(text, formatByte, reservedBytes);
