@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Aggregates.Routing;
 
 namespace Akka.Smr.Aggregates;
 

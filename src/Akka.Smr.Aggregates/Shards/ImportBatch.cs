@@ -1,4 +1,3 @@
-using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;

@@ -128,6 +128,9 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
             return true;
         throw new ResultMismatchException(
             $"The command {nameOf(result.Command)} has another result than the leader recorded: its success or failure, its reply, or its "
-            + "events, timers or effects differ.") { Index = result.Index };
+            + "events, timers or effects differ.")
+        {
+            Index = result.Index,
+        };
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;
 

@@ -31,7 +31,7 @@ internal sealed record BookAsync(Book Booking, int Milliseconds);
 internal sealed record GetPosition;
 
 /// <summary>An event, with the <see cref="Tally.Chain"/> of the state that it was decided on.</summary>
-internal record Booked(string Id, BookingKind Kind, int Amount, Guid Token, long ChainBefore)
+internal sealed record Booked(string Id, BookingKind Kind, int Amount, Guid Token, long ChainBefore)
 {
     /// <summary>The booking whose pending timer or effect this one has completed or cancelled.</summary>
     public string? Target { get; init; }
