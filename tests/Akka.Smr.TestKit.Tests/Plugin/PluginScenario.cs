@@ -18,6 +18,9 @@ internal sealed record PluginScenario
     /// <summary>Returns the state machine for a node name.</summary>
     public Func<string, Props> Machine { get; init; } = static _ => Props.Create(() => new Store());
 
+    /// <summary>If false, the plugin does not compare the replicas' results, so only the run's own checks can find a difference.</summary>
+    public bool ComparesResults { get; init; } = true;
+
     /// <summary>If true, the trace keeps its text.</summary>
     public bool KeepsText { get; init; }
 

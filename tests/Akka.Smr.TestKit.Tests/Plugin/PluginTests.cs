@@ -79,11 +79,14 @@ public sealed class PluginTests(ITestOutputHelper output)
 
     [Fact]
     public void State_machine_that_differs_on_one_node_is_detected() =>
-        SomeSeedFails(
-            new PluginScenario { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) },
-            "do not agree",
-            "digests differ",
-            "the history of key");
+        SomeSeedFails(OneNodeDiffers with { ComparesResults = false }, "do not agree", "digests differ", "the history of key");
+
+    [Fact]
+    public void State_machine_that_differs_on_one_node_is_stopped_by_the_plugin() =>
+        SomeSeedFails(OneNodeDiffers, "has another result than the leader recorded");
+
+    private static PluginScenario OneNodeDiffers =>
+        new() { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) };
 
     private static void SomeSeedFails(PluginScenario scene, params string[] verdicts)
     {

@@ -105,7 +105,7 @@ internal sealed class PluginWorld
               read = {{_scene.ReadUnder(World.Seed).ToString().ToLowerInvariant()}}
               lease.duration = {{(_scene.ReadUnder(World.Seed) == ReadConsistency.Lease ? "1500 ms" : "0 s")}}
               raft { snapshot-after-entries = 60, trailing-entries = 10, sleep-after = {{(World.Seed % 4 == 1 ? "50 ms" : "0 s")}} }
-              digest-interval-entries = 100
+              digest-interval-entries = {{(_scene.ComparesResults ? 100 : 0)}}
               past-entries = {{(World.Seed % 2 == 0 ? 0 : 100)}}
               snapshot-chunk-bytes = 1 KiB
               snapshot-window-chunks = 2
