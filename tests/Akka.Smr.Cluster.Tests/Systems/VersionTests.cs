@@ -50,7 +50,8 @@ public sealed class VersionTests
     [Fact]
     public async Task Downgraded_member_stops_at_an_unknown_command_and_recovers_after_an_upgrade()
     {
-        await using var nodes = new TestNodes("remote", isDurable: true);
+        // Without a snapshot at the stop, the downgraded member has to replay the command.
+        await using var nodes = new TestNodes("remote", isDurable: true, extraConfig: "akka.smr.stop-snapshot-timeout = 0 s");
         foreach (var node in nodes.Members)
             node.StartReplica(Newer);
         await nodes.AwaitLeader(nodes.Members);
