@@ -83,8 +83,9 @@ public sealed class ClusterBarrier
             if (present[0].CreateRevision < queueEntry.Token)
                 _capacityCheck.Verify(present[0]);
 
-            // The last party of a round admits the whole round.
-            if (present.Count >= Parties && present[0].CreateRevision > last && queueEntry.Matches(present[Parties - 1]))
+            // The last party of a round admits the whole round. A party with another count is about to fail, so it does not count.
+            if (present.Count >= Parties && present[0].CreateRevision > last && queueEntry.Matches(present[Parties - 1])
+                && present.Take(Parties).All(_capacityCheck.Matches))
                 await Open(queueEntry, present.Take(Parties), open?.ModRevision ?? 0, cancellationToken).ConfigureAwait(false);
             await _coordination.RetryingKeys.WaitForChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
         }

@@ -17,10 +17,13 @@ internal sealed class CapacityCheck(string description, int number)
     /// <summary>The key value that represents this count.</summary>
     public ReadOnlyMemory<byte> Value { get; } = Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 
+    /// <summary>Returns true if the participant has specified this count.</summary>
+    public bool Matches(KeyEntry entry) => entry.Text == _text;
+
     /// <summary>Throws if an earlier participant has a different count.</summary>
     public void Verify(KeyEntry entry)
     {
-        if (entry.Text != _text)
+        if (!Matches(entry))
             throw new InvalidOperationException(
                 $"{description} is in use with a count of {entry.Text}, but this caller specified {_text}. "
                 + $"All concurrent users must specify the same count.");

@@ -1,5 +1,6 @@
 using Akka.Smr.Coordination.Barriers;
 using Akka.Smr.Coordination.Tests.Simulated;
+using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Barriers;
@@ -49,6 +50,7 @@ public sealed class ClusterBarrierTests
     {
         using var givesUp = new CancellationTokenSource();
         var two = Task.WhenAll(Enter(world, "n1"), Enter(world, "n2"));
+        world.AwaitKeys("x.barrier/in/", 2);
         var third = world["n3"].Barrier("x", 4).Enter(givesUp.Token);
         Assert.Throws<InvalidOperationException>(() => world.Await(third));
 
@@ -57,6 +59,23 @@ public sealed class ClusterBarrierTests
         world.ExpectToWait(two);
         world.Await(Enter(world, "guest"));
         world.Await(two);
+    });
+
+    [Fact]
+    public void Party_with_another_count_does_not_complete_a_round() => CoordinationWorld.Run(5, world =>
+    {
+        var first = Enter(world, "n1");
+        world.AwaitKeys("x.barrier/in/", 1);
+
+        // The slow links keep the mistaken party's key in place while the next party arrives.
+        world.World.Network.Around(CoordinationWorld.Guest).Delay(Latency.Of(TimeSpan.FromMilliseconds(200)));
+        var mistaken = world[CoordinationWorld.Guest].Barrier("x", 4).Enter();
+        world.AwaitKeys("x.barrier/in/", 2);
+        var second = Enter(world, "n2");
+
+        Assert.Contains("same count", Assert.Throws<InvalidOperationException>(() => world.Await(mistaken)).Message);
+        world.ExpectToWait(Task.WhenAny(first, second));
+        world.Await(Task.WhenAll(first, second, Enter(world, "n3")));
     });
 
     private static Task<BarrierRound> Enter(CoordinationWorld world, string node) => world[node].Barrier("x", 3).Enter();
