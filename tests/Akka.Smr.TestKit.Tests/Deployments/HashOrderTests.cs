@@ -21,7 +21,7 @@ public sealed class HashOrderTests
         var group = new Deployment(world);
         var seed = 0;
         foreach (var node in group.Group.Members)
-            group.Group.Start(node, Props.Create(typeof(Shelf), ++seed));
+            group.Group.Start(node, Props.Create<Shelf>(++seed));
 
         // A proxy's first request has the first payload format.
         Assert.True(group.Group.Ask<ImmutableHashSet<string>>("n1", new TopUp(1), Deployment.Soon).SetEquals(Keys));
