@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Smr.Aggregates.Hosting.Health;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Startup;
@@ -81,7 +80,5 @@ public static class AkkaSmrAggregatesHostingExtensions
         PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
-        if (options.HealthChecks)
-            builder.WithHealthCheck(RegionLivenessCheck.For(region)).WithHealthCheck(RegionReadinessCheck.For(region));
     }
 }

@@ -82,7 +82,8 @@ internal static class NodeHost
     {
         try
         {
-            return ActorSystem.Create(NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)));
+            return ActorSystem.Create(
+                NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)).And(UnreachableNodes.Setup()));
         }
         catch (Exception failure)
         {

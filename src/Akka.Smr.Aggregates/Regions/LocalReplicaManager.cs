@@ -16,7 +16,6 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
-    private readonly RestoreSource _restore = new(settings, smr.System.Log);
     private bool _isRegistered;
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
@@ -122,6 +121,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         if (number == 0)
             smr.StartReplica(replica, Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups));
         else
-            smr.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
+            smr.StartReplica(replica, actors.Machine(number, plan), actors.Effects);
     }
 }

@@ -25,7 +25,6 @@ internal static class StoreParts
                 MaxHistoryRevisions = state.Limits.Revisions,
                 MaxHistoryBytes = state.Limits.Bytes,
                 TimerAt = state.TimerAt,
-                StartsWithJump = state.Compacted > 1 && state.History.First > state.Compacted,
             },
         };
         var bytes = 0;
@@ -60,7 +59,7 @@ internal static class StoreParts
                 Compacted = head.CompactRevision,
                 Limits = new HistoryLimits(head.MaxHistoryRevisions, head.MaxHistoryBytes),
                 TimerAt = head.TimerAt,
-                History = History.From(Math.Max(state.History.First, head.CompactRevision + (head.StartsWithJump ? 1 : 0))),
+                History = History.From(Math.Max(state.History.First, head.CompactRevision)),
             };
         }
 

@@ -65,8 +65,7 @@ internal sealed class NodeMonitor
         return (system, traffic, events);
     }
 
-    /// <summary>Returns the monitor of a started group.</summary>
-    public GroupMonitor Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
+    private GroupMonitor Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
         new GroupMonitor(
             group,
             Smr.Get(System).Client(group.Name),

@@ -21,7 +21,7 @@ internal sealed class RunningGroup
         (_requestedSettings, _system, _guardian) = (requested, system, guardian);
         Description = description;
         Proxy = proxy;
-        Client = new SmrClient(requested.Name, proxy, system) { BackupSettings = requested.Backup };
+        Client = new SmrClient(requested.Name, proxy, system);
     }
 
     /// <summary>The ref that users get.</summary>
@@ -45,10 +45,9 @@ internal sealed class RunningGroup
         var proxy = system.SystemActorOf(
             GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
-        var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
-        var group = new RunningGroup(requested, description, proxy, system, guardian) { _replica = replica };
-        BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
-        return group;
+        return new RunningGroup(requested, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system,
+            guardian)
+        { _replica = replica };
     }
 
     /// <summary>

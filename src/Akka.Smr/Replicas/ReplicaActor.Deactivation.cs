@@ -32,8 +32,7 @@ internal sealed partial class ReplicaActor
     {
         ReleaseIncarnation();
         _host.Health.Recover();
-        _host.Metrics.Dispose();
-        _host.Log.Write(_host.RoutineLevel, "Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
+        _host.Log.Info("Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
         Become(Stopped);
     }
 
@@ -44,7 +43,7 @@ internal sealed partial class ReplicaActor
         _settings = settings;
         _host = new ReplicaContext(Context, settings, _host.EffectExecutor);
         _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
-        (_expected, _change) = (null, null);
+        _expected = null;
 
         // The children of the previous incarnation may still be stopping.
         _isBackoffOver = true;

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
@@ -29,7 +28,7 @@ internal sealed partial class MachineHost
     private readonly ILoggingAdapter _log;
     private readonly UserJson _json;
     private readonly EntryRunner _entries;
-    private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap) _reported;
+    private (int Version, bool AwaitsBackup) _reported;
     private MachineMode _mode = new MachineMode.Running();
 
     public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
@@ -56,7 +55,7 @@ internal sealed partial class MachineHost
     public void ReportVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
-        var current = (_versions.ActiveVersion, awaitsBackup, _indexGap);
+        var current = (_versions.ActiveVersion, awaitsBackup);
         if (_reported == current)
             return;
         _reported = current;
@@ -139,9 +138,6 @@ internal sealed partial class MachineHost
                 return true;
             case RestoreSnapshot restore:
                 OnRestoreSnapshot(restore);
-                return true;
-            case PrepareSuccessor prepare:
-                OnPrepareSuccessor(prepare);
                 return true;
             case SnapshotRead read:
                 OnSnapshotRead(read);

@@ -148,8 +148,7 @@ public partial class ReferenceTests
 
     private static bool IsSection(PropertyInfo property) =>
         property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions)
-            || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions)
-            || property.PropertyType == typeof(BackupSettings);
+            || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions);
 
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();

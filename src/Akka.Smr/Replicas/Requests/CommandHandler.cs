@@ -73,10 +73,7 @@ internal sealed class CommandHandler
     public void Flush()
     {
         _isFlushing = false;
-
-        // An asynchronous handler may have seen a shard that is already past its cut, so its decision waits for the pause too.
-        if (!Admission.IsPaused)
-            Decisions.Propose();
+        Decisions.Propose();
         Admission.Propose();
         if (_incarnation.Core.IsAsleep)
             Decisions.KeepAwake();

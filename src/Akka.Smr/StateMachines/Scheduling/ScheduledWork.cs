@@ -188,9 +188,6 @@ internal sealed partial class ScheduledWork
         return answer;
     }
 
-    /// <summary>Returns a pending timer. The answer is not recorded for a replay, so only queries may depend on it.</summary>
-    public PendingTimer? FindTimer(string key) => _timers.Find(key);
-
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);

@@ -230,8 +230,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (_replay is null || _mark.Saved < _last)
             return;
-        Context.Parent.Tell(
-            new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self) { Fence = _replay.Fence });
+        Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self));
         _replay = null;
         _recovered = null;
         TellGrown(force: true);
@@ -246,10 +245,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 + $"{_writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
-        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record)
-        {
-            Fence = write.Fence,
-        };
+        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record);
         PersistAsync(JournalRecord.ToStore(_writing), Written);
     }
 
