@@ -7,7 +7,7 @@ namespace Akka.Smr.TestKit;
 
 /// <summary>
 /// Checks the current code against a backup from production, before it is deployed. It decodes the stored state, replays the log after it,
-/// and compares each command's result with the one that the leader recorded.
+/// and compares each command's result with the leader's recorded result.
 /// <code>
 /// ReplayCheck.Of&lt;Account&gt;("backups/accounts.backup");
 /// </code>

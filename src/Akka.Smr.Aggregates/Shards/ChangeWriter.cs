@@ -85,7 +85,7 @@ internal sealed class ChangeWriter(
 
     private byte[] Encode(object message) => UserPayload.EncodeByName(serialization, message);
 
-    /// <summary>Returns the user's message in the bytes, or throws if it is not the one that was written.</summary>
+    /// <summary>Deserializes the user's message. Throws if it is unreadable, or has a loss that the group refuses.</summary>
     private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)
     {
         var original = Unwrap(written)!;

@@ -1,6 +1,6 @@
 namespace Akka.Smr;
 
-/// <summary>What a replay of a backup has checked.</summary>
+/// <summary>The number of entries and states that a replay of a backup has checked.</summary>
 /// <param name="ComparedEntries">The number of entries whose results were compared with the recorded ones, and were equal.</param>
 /// <param name="UncomparedEntries">
 /// The number of commands that were replayed but have no recorded result, for example because version 1.0.0 logged them.

@@ -53,7 +53,7 @@ internal sealed class StateMachineInstance
     /// <summary>Creates the reader with which the replica actor validates commands.</summary>
     public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _failureClassifier);
 
-    /// <summary>What the initial state loses in serialization; null if nothing.</summary>
+    /// <summary>The serialization loss of the initial state; null if there is none.</summary>
     public StateLoss? InitialLoss => _initial.Loss;
 
     /// <summary>

@@ -131,9 +131,9 @@ public sealed class UnknownMemberTests : ChangedTypesTest
         Assert.IsNotType<CorruptSnapshotException>(cause);
         Assert.Contains($"\"Sum\" in {typeof(Second)}", cause.Message, StringComparison.Ordinal);
 
-        var repaired = Start(Props.Create<Keeper<Mended>>());
-        repaired.Restore(at, [InPlace(piece, nameof(Mended))]);
-        Assert.Equal(new Mended(700), repaired.Value("state"));
+        var repaired = Start(Props.Create<Keeper<Mapped>>());
+        repaired.Restore(at, [InPlace(piece, nameof(Mapped))]);
+        Assert.Equal(new Mapped(700), repaired.Value("state"));
 
         // The names have the same length, so the frames keep theirs.
         static byte[] InPlace(byte[] piece, string name)
@@ -150,7 +150,7 @@ public sealed class UnknownMemberTests : ChangedTypesTest
 
     public sealed record Second(decimal Balance);
 
-    public sealed record Mended([FormerName("Sum")] decimal Balance);
+    public sealed record Mapped([FormerName("Sum")] decimal Balance);
 
     public sealed record Declared([FormerName("Sum")] decimal Balance);
 

@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>What a receipt entry states.</summary>
+/// <summary>The kind of a receipt entry.</summary>
 internal enum ReceiptKind : byte
 {
     /// <summary>The leader's results for a range of entries. From here on, all commands get a receipt. The range may be empty.</summary>
@@ -20,7 +20,7 @@ internal enum ReceiptKind : byte
 /// The payload of an <see cref="EntryKind.Receipt"/>: the kind (one byte), a number (int64), and one hash (uint32) for each entry of a
 /// range, all little-endian. The hash is zero for an entry that ran no command.
 /// </summary>
-/// <param name="Kind">What the receipt states.</param>
+/// <param name="Kind">The kind of the receipt.</param>
 /// <param name="Number">The first index of the range, or the random id of an acceptance.</param>
 /// <param name="Hashes">The encoded hashes.</param>
 internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyMemory<byte> Hashes)
