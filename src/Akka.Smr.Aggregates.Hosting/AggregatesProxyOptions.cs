@@ -29,6 +29,22 @@ public class AggregatesProxyOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <summary>The directory to which this node writes scheduled backups. Nodes that share the directory take each backup once.</summary>
+    public string? BackupDirectory { get; set; }
+
+    /// <summary>The interval of scheduled backups; 1 s to 366 d. The default is one day.</summary>
+    public TimeSpan? BackupInterval { get; set; }
+
+    /// <summary>The number of scheduled backups to keep. The default is 7.</summary>
+    public int? BackupsToKeep { get; set; }
+
+    /// <summary>
+    /// Enables two health checks. <c>akka.smr.regions.NAME.live</c>, tagged "live", fails if the process should be restarted.
+    /// <c>akka.smr.regions.NAME.ready</c>, tagged "ready", passes if the coordinator group has a leader, and every replica on this node has
+    /// a leader and is up to date. The application must call <c>AddHealthChecks()</c> to expose them. The default is true.
+    /// </summary>
+    public bool HealthChecks { get; set; } = true;
+
     /// <summary>Converts the options to HOCON under the region's name.</summary>
     internal virtual Config ToConfig(string region)
     {
@@ -37,6 +53,9 @@ public class AggregatesProxyOptions
         section.Add("expect-nodes", ExpectNodes);
         section.Add("role", Role);
         section.Add("group.request-timeout", RequestTimeout);
+        section.Add("group.backup.directory", BackupDirectory);
+        section.Add("group.backup.interval", BackupInterval);
+        section.Add("group.backup.keep", BackupsToKeep);
         WriteTo(section);
         return section.ToConfig();
     }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Smr.Aggregates.Hosting.Health;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Startup;
@@ -80,5 +81,7 @@ public static class AkkaSmrAggregatesHostingExtensions
         PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
+        if (options.HealthChecks)
+            builder.WithHealthCheck(RegionLivenessCheck.For(region)).WithHealthCheck(RegionReadinessCheck.For(region));
     }
 }

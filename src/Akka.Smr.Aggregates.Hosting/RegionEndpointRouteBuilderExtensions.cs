@@ -9,8 +9,8 @@ namespace Akka.Smr.Aggregates.Hosting;
 public static class RegionEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Exposes a <see cref="RegionClient"/> as JSON: <c>plan</c>, <c>load</c>, <c>token</c>, and the changes <c>admin/hold</c>,
-    /// <c>admin/release</c>, <c>admin/dismiss</c>, <c>admin/recall</c>, <c>admin/move</c>, <c>admin/split</c> and <c>admin/merge</c>.
+    /// Exposes a <see cref="RegionClient"/> as JSON: the plan, the status of the shards, aggregates, events, backups, and changes such
+    /// as <c>admin/move</c> and <c>admin/split</c>. <c>MapSmr</c> serves the same routes for all regions, under <c>regions/NAME</c>.
     /// <para>
     /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request gets status 403. A change needs an
     /// antiforgery token unless <c>DisableAntiforgery</c> is called on the result.
@@ -29,7 +29,7 @@ public static class RegionEndpointRouteBuilderExtensions
     {
         ArgumentException.ThrowIfNullOrEmpty(region);
         var (routes, responder) = SmrEndpointRouteBuilderExtensions.CreateRouteGroup(endpoints, pattern, nameof(MapSmrRegion));
-        new RegionRoutes(responder, region).Map(routes);
+        new RegionRoutes(responder, _ => region).Map(routes);
         return routes;
     }
 }

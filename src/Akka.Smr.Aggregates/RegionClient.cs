@@ -21,9 +21,13 @@ public sealed partial class RegionClient
     private readonly Smr _smr;
     private readonly string _region;
     private readonly SmrClient _coordinator;
+    private readonly RegionGroups _groups;
 
-    internal RegionClient(Smr smr, string region) =>
+    internal RegionClient(Smr smr, string region)
+    {
         (_smr, _region, _coordinator) = (smr, region, smr.Client(RegionGroups.NameOf(region, 0)));
+        _groups = RegionExtension.Of(smr.System).GroupsOf(region);
+    }
 
     /// <summary>Returns the current placement plan.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>

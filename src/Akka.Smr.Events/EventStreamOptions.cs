@@ -6,6 +6,11 @@ public sealed record EventStreamOptions
     internal static EventStreamOptions Default { get; } = new();
 
     /// <summary>
+    /// The stream's name in the metric <c>smr.projection.lag</c>. Null uses the name of its subscription, if it has one.
+    /// </summary>
+    public string? Name { get; init; }
+
+    /// <summary>
     /// If true, a stream that starts from the beginning or with a new subscription fails with <see cref="SmrEventsGoneException"/> if
     /// events were trimmed. By default it logs a warning and starts at the oldest retained event. A resumed stream always fails if events
     /// that it needs were trimmed.

@@ -79,7 +79,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
     {
         try
         {
-            if (await client.ReadEntries(after - 1).ConfigureAwait(false) is [var found, ..])
+            if (await client.ReadEntries(after - 1).ConfigureAwait(false) is [{ EndsGap: false } found, ..])
             {
                 return found.UtcTicks == timestamp ? true : throw new SmrInvalidPositionException(
                     client.Group, after, $"the event there has the timestamp {found.UtcTicks}, but the reader expects {timestamp}");

@@ -93,6 +93,9 @@ public static class SmrEvents
         new FeedReader(client, options).From(start)
             .Where(static entry => entry.Event is not null || entry.Failure is not null)
             .Select(entry => (Envelope(client.Group, entry), entry.Failure))
+            .Via(new LagStage<EventEnvelope>(
+                Smr.Get(client.System), client.Group, client.Group, options.Name ?? start.Subscription ?? "",
+                static read => read.Timestamp))
             .Via(FeedReader.Deliver<EventEnvelope>());
 
     private static EventEnvelope? Envelope(string group, FeedEntry entry) =>

@@ -44,6 +44,15 @@ public class ReplicatedActorProxyOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <summary>The directory to which this node writes scheduled backups. Nodes that share the directory take each backup once.</summary>
+    public string? BackupDirectory { get; set; }
+
+    /// <summary>The interval of scheduled backups; 1 s to 366 d. The default is one day.</summary>
+    public TimeSpan? BackupInterval { get; set; }
+
+    /// <summary>The number of scheduled backups to keep. The default is 7.</summary>
+    public int? BackupsToKeep { get; set; }
+
     /// <summary>The consistency of queries that do not specify one. The default is linearizable.</summary>
     public ReadConsistency? Read { get; set; }
 
@@ -69,6 +78,9 @@ public class ReplicatedActorProxyOptions
         section.Add("bootstrap-expect", BootstrapExpect);
         section.Add("role", Role);
         section.Add("request-timeout", RequestTimeout);
+        section.Add("backup.directory", BackupDirectory);
+        section.Add("backup.interval", BackupInterval);
+        section.Add("backup.keep", BackupsToKeep);
         section.Add("read", Read);
     }
 }

@@ -4,6 +4,7 @@ using Akka.Hosting.Coordination;
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Hosting.Defaults;
+using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Hosting;
@@ -45,6 +46,12 @@ public sealed class SmrLeaseOption : LeaseOptionBase
     /// <summary>The time for which a lease operation is retried before it fails with an unknown outcome. The default is 8 s.</summary>
     public TimeSpan? LeaseOperationTimeout { get; set; }
 
+    /// <summary>
+    /// Enables the health checks <c>akka.smr.coordination.live</c> and <c>akka.smr.coordination.ready</c>; see
+    /// <see cref="ReplicatedActorProxyOptions.HealthChecks"/>. The default is true.
+    /// </summary>
+    public bool HealthChecks { get; set; } = true;
+
     /// <inheritdoc />
     public override void Apply(AkkaConfigurationBuilder builder, Setup? setup = null)
     {
@@ -69,5 +76,7 @@ public sealed class SmrLeaseOption : LeaseOptionBase
         // A member serves the other nodes even if it never requests a lease itself.
         builder.WithExtension<CoordinationProvider>();
         FallbackConfig.AddTo(builder);
+        if (HealthChecks)
+            CoordinationCheck.AddTo(builder);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Akka.Smr.Packages.Tests;
@@ -11,9 +12,12 @@ internal static class Cli
     /// <summary>
     /// Runs a command to completion and returns its output. If it fails, throws an exception with the command and its output.
     /// </summary>
-    public static async Task<string> Run(string folder, params string[] arguments)
+    public static Task<string> Run(string folder, params string[] arguments) => RunProgram("dotnet", folder, arguments);
+
+    /// <summary>Like <see cref="Run"/>, for an installed tool.</summary>
+    public static async Task<string> RunProgram(string program, string folder, params string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet",
+        var start = new ProcessStartInfo(program,
             arguments)
         { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
         // Do not inherit the MSBuild variables of the build that runs these tests.
@@ -21,6 +25,7 @@ internal static class Cli
             start.Environment.Remove(name);
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_NOLOGO"] = "1";
+        start.Environment["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
         start.Environment["UseSharedCompilation"] = "false";
 
         var printed = new StringBuilder();
@@ -38,12 +43,12 @@ internal static class Cli
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"dotnet {string.Join(' ', arguments)} has not ended in {CommandTimeout}:\n{Printed()}");
+            throw new TimeoutException($"{program} {string.Join(' ', arguments)} has not ended in {CommandTimeout}:\n{Printed()}");
         }
 
         return process.ExitCode == 0
             ? Printed()
-            : throw new InvalidOperationException($"dotnet {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{Printed()}");
+            : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{Printed()}");
 
         void Keep(string? line)
         {

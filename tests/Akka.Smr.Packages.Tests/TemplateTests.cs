@@ -6,22 +6,28 @@ namespace Akka.Smr.Packages.Tests;
 [Collection("Packages")]
 public sealed class TemplateTests(Feed feed)
 {
-    [Fact]
-    public async Task A_new_project_passes_its_own_test()
+    [Theory]
+    [InlineData("Shop.Orders", "false", "StateMachineActor")]
+    [InlineData("Shop.Accounts", "true", "Aggregate<Balance>")]
+    public async Task A_new_project_passes_its_own_test(string name, string aggregates, string baseClass)
     {
-        var folder = feed.NewFolder("Shop.Orders");
+        var folder = feed.NewFolder(name);
         // A separate template hive leaves the user's installed templates untouched.
-        var hive = feed.NewFolder("templates");
+        var hive = feed.NewFolder($"templates-{name}");
         await Cli.Run(
             folder, "new", "install", Path.Combine(feed.Packages, $"Akka.Smr.Templates.{feed.Version}.nupkg"), "--debug:custom-hive", hive);
-        await Cli.Run(folder, "new", "smr", "--debug:custom-hive", hive);
+        await Cli.Run(folder, "new", "smr", "--aggregates", aggregates, "--debug:custom-hive", hive);
 
         var output = await Cli.Run(folder, "test", "-warnaserror");
 
         Assert.Contains("Passed:     1", output, StringComparison.Ordinal);
         Assert.Contains(
-            "namespace Shop.Orders.Tests;",
-            await File.ReadAllTextAsync(Path.Combine(folder, "Shop.Orders.Tests", "AccountTests.cs")),
+            $"namespace {name}.Tests;",
+            await File.ReadAllTextAsync(Path.Combine(folder, $"{name}.Tests", "AccountTests.cs")),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            $"class Account : {baseClass}",
+            await File.ReadAllTextAsync(Path.Combine(folder, name, "Account.cs")),
             StringComparison.Ordinal);
     }
 }

@@ -22,7 +22,7 @@ internal static class Program
             (over, under) => over.WithFallback(under));
         config = config.WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(
             LogPersistence.DefaultConfig);
-        var system = ActorSystem.Create("bank", DurableSqlite.Setup(config).And(UnreachableNodes.Setup()));
+        var system = ActorSystem.Create("bank", DurableSqlite.Setup(config));
         new Thread(BlockThreadPoolOnInput) { IsBackground = true }.Start();
         await system.WhenTerminated.ConfigureAwait(false);
     }

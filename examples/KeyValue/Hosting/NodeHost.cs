@@ -82,8 +82,7 @@ internal static class NodeHost
     {
         try
         {
-            return ActorSystem.Create(
-                NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)).And(UnreachableNodes.Setup()));
+            return ActorSystem.Create(NodeConfiguration.SystemName, DurableSqlite.Setup(NodeConfiguration.Create(options)));
         }
         catch (Exception failure)
         {

@@ -86,6 +86,9 @@ internal sealed class JournalFile : IDisposable
         }
     }
 
+    /// <summary>All persistence ids that have ever been written.</summary>
+    public IReadOnlyCollection<string> Ids => _streams.Keys;
+
     /// <summary>Starts a transaction. All changes until <see cref="Commit"/> are atomic.</summary>
     public void Begin() => _begin.Run();
 

@@ -10,6 +10,9 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(RegionAdminRequest))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
+[JsonSerializable(typeof(RegionDecisions))]
+[JsonSerializable(typeof(ShardsView))]
+[JsonSerializable(typeof(AggregateView))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>

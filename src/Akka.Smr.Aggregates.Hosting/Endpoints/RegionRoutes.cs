@@ -1,41 +1,56 @@
+using System.Collections.Concurrent;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
-/// <summary>The JSON endpoints with which operators inspect and change one region.</summary>
-internal sealed class RegionRoutes(JsonResponder responder, string name)
+/// <summary>The JSON endpoints with which operators inspect and change a region.</summary>
+internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, string> nameOf)
 {
-    private RegionClient Region => Smr.Get(responder.Node.System) is var smr
-        && smr.Groups.Any(group => group.Name == RegionGroups.NameOf(name, 0))
-        ? smr.Region(name)
-        : throw new BadRequestException(
-            $"The region \"{name}\" was not started on this node: call WithAggregates or WithAggregatesProxy.",
-            StatusCodes.Status404NotFound);
+    private readonly ConcurrentDictionary<string, ShardSurvey> _surveys = new(StringComparer.Ordinal);
+
+    private delegate Task<SmrResult<RegionPlan>> Change(RegionClient region, RegionAdminRequest request, CancellationToken aborted);
+
+    private Smr Smr => Smr.Get(responder.Node.System);
 
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet("/plan", responder.Handle(http => Respond(Region.Plan(http.RequestAborted), PlanView.Of)));
-        routes.MapGet("/load", responder.Handle(http => Respond(Region.GetLoad(http.RequestAborted), static load => load)));
-        routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region.PauseRebalancing(http.RequestAborted), PlanView.Of)));
-        routes.MapPost("/admin/release", responder.Handle(http => Respond(Region.ResumeRebalancing(http.RequestAborted), PlanView.Of)));
+        routes.MapGet("/plan", responder.Handle(http => Respond(Region(http).Plan(http.RequestAborted), PlanView.Of)));
+        routes.MapGet("/load", responder.Handle(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
+        routes.MapGet("/shards", responder.Handle(Shards));
+        routes.MapGet("/decisions", responder.Handle(async http =>
+            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
         routes.MapPost(
-            "/admin/dismiss", WithBody((request, cancellationToken) => Region.Drain(Node(request.Node, "node"), cancellationToken)));
+            "/admin/replicate-decisions",
+            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
+        routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
+        routes.MapGet("/events", responder.HandleProtected(Events));
+        routes.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
+        routes.MapGet("/survivors", responder.HandleProtected(http =>
+            RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
+        routes.MapPost("/admin/recover", responder.HandleProtected(http =>
+            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
+        routes.MapPost("/admin/resume", responder.HandleProtected(async http =>
+            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
+        routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region(http).PauseRebalancing(http.RequestAborted), PlanView.Of)));
         routes.MapPost(
-            "/admin/recall", WithBody((request, cancellationToken) => Region.Undrain(Node(request.Node, "node"), cancellationToken)));
+            "/admin/release", responder.Handle(http => Respond(Region(http).ResumeRebalancing(http.RequestAborted), PlanView.Of)));
+        routes.MapPost("/admin/dismiss", WithBody(static (region, request, aborted) => region.Drain(Node(request.Node, "node"), aborted)));
+        routes.MapPost("/admin/recall", WithBody(static (region, request, aborted) => region.Undrain(Node(request.Node, "node"), aborted)));
         routes.MapPost(
-            "/admin/move", WithBody((request, cancellationToken) =>
-                Region.Move(Number(request.Group, "group"), Node(request.From, "from"), Node(request.To, "to"), cancellationToken)));
+            "/admin/move", WithBody(static (region, request, aborted) =>
+                region.Move(Number(request.Group, "group"), Node(request.From, "from"), Node(request.To, "to"), aborted)));
         routes.MapPost(
-            "/admin/split", WithBody((request, cancellationToken) => Region.Split(Number(request.Shard, "shard"), cancellationToken)));
+            "/admin/split", WithBody(static (region, request, aborted) => region.Split(Number(request.Shard, "shard"), aborted)));
         routes.MapPost(
-            "/admin/merge", WithBody((request, cancellationToken) =>
-                Region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), cancellationToken)));
+            "/admin/merge", WithBody(static (region, request, aborted) =>
+                region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), aborted)));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)
@@ -52,10 +67,55 @@ internal sealed class RegionRoutes(JsonResponder responder, string name)
             ? (int)number
             : throw new BadRequestException($"{field} must be the number of a group in the plan");
 
-    private RequestDelegate WithBody(Func<RegionAdminRequest, CancellationToken, Task<SmrResult<RegionPlan>>> change) =>
-        responder.Handle(async http =>
+    private string Name(HttpContext http)
+    {
+        var (name, started) = (nameOf(http), RegionInspector.NamesOn(Smr));
+        return started.Contains(name)
+            ? name
+            : throw new BadRequestException(
+                $"The region \"{name}\" was not started on this node: "
+                + (started.Count == 0 ? "call WithAggregates or WithAggregatesProxy." : $"choose one of {string.Join(", ", started)}."),
+                StatusCodes.Status404NotFound);
+    }
+
+    private RegionClient Region(HttpContext http) => Smr.Region(Name(http));
+
+    private RequestDelegate WithBody(Change change) => responder.Handle(async http =>
     {
         var request = await Json.Read(http, RegionJson.Default.RegionAdminRequest).ConfigureAwait(false);
-        return await Respond(change(request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
+        return await Respond(change(Region(http), request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
+
+    private async Task<IResult> Shards(HttpContext http)
+    {
+        var name = Name(http);
+        var inspector = new RegionInspector(Smr, name);
+        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
+        if (!plan.IsDone)
+            return Json.NotDone(plan);
+        var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
+        return Results.Json(await survey.Run(plan.Value!, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
+    }
+
+    private async Task<IResult> Aggregate(HttpContext http)
+    {
+        var inspector = new RegionInspector(Smr, Name(http));
+        if (http.Request.Query["id"] is not [{ Length: > 0 } id])
+            throw new BadRequestException("id is missing");
+        var report = await inspector.Inspect(id, http.RequestAborted).ConfigureAwait(false);
+        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
+        var slice = Slices.Of(id);
+        var shard = plan is { IsDone: true, Value.IsFounded: true } ? plan.Value.Slices[slice] : (int?)null;
+        return Results.Json(AggregateView.Of(id, slice, shard, report), RegionJson.Default);
+    }
+
+    private async Task<IResult> Events(HttpContext http)
+    {
+        var name = Name(http);
+        var plan = await Smr.Region(name).Plan(http.RequestAborted).ConfigureAwait(false);
+        return plan.IsDone
+            ? await new RegionEvents(responder.Node.System, name, new RegionInspector(Smr, name)).Serve(plan.Value!, http)
+                .ConfigureAwait(false)
+            : Json.NotDone(plan);
+    }
 }

@@ -137,6 +137,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         handlers.Add(new Handler<ImportEvents>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<AdaptedImport>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
+        handlers.Add(new Handler<InspectAggregate>(HandledByShard, isQuery: true));
         return handlers;
 
         static object HandledByShard(object _) =>

@@ -22,6 +22,9 @@ internal sealed class FeedMerger(
 
     private readonly List<FeedPage> _blocked = [];
 
+    // An event may depend on a position that another shard lost when it was recovered. That position is in a gap, and never comes.
+    private readonly Dictionary<int, long> _gapEnds = [];
+
     /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
     public Exception? Failure { get; private set; }
 
@@ -56,7 +59,8 @@ internal sealed class FeedMerger(
             var aggregateEvent = (AggregateEvent?)entry.Event;
             foreach (var dependency in aggregateEvent?.Follows ?? [])
             {
-                if (_positions.GetValueOrDefault(dependency.Shard) < dependency.Offset)
+                if (Math.Max(_positions.GetValueOrDefault(dependency.Shard), _gapEnds.GetValueOrDefault(dependency.Shard))
+                    < dependency.Offset)
                     return;
             }
 
@@ -65,6 +69,12 @@ internal sealed class FeedMerger(
             {
                 Failure ??= entry.Failure;
                 return;
+            }
+
+            if (entry.EndsGap)
+            {
+                _gapEnds[shard] = entry.Sequence;
+                continue;
             }
 
             // A skipped event advances the position too: events in other shards may be waiting for it.

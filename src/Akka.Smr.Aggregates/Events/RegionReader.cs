@@ -11,6 +11,7 @@ internal sealed class RegionReader
     private const int PageEvents = 512;
 
     private readonly Smr _smr;
+    private readonly string _region;
     private readonly ShardsOfRegion _shards;
     private readonly EventStreamOptions _options;
     private readonly Dictionary<int, long> _after;
@@ -26,7 +27,7 @@ internal sealed class RegionReader
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentNullException.ThrowIfNull(options);
-        (_smr, _shards, _options) = (smr, new ShardsOfRegion(smr, region), options);
+        (_smr, _region, _shards, _options) = (smr, region, new ShardsOfRegion(smr, region), options);
         _after = after?.ToDictionary() ?? [];
         _timestamps = timestamps?.Where(pair => _after.ContainsKey(pair.Key)).ToDictionary() ?? [];
         foreach (var position in _after.Values)
@@ -41,7 +42,11 @@ internal sealed class RegionReader
     public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
         .Lazily(() => ReadOnce(isWanted))
         .MapMaterializedValue(static _ => NotUsed.Instance)
+        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt))
         .Via(FeedReader.Deliver<RegionEvent>());
+
+    // The event's own time is older than its place in the feed if it was imported.
+    private static long PublishedAt(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
 
     private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
     {

@@ -109,7 +109,8 @@ internal sealed class HandoverDriver : UntypedActor
     {
         var log = Context.GetLogger();
         if (outcome.Slices.Count > 0)
-            log.Info(
+            log.Write(
+                outcome.Slices.Count < _handover.Slices.Count ? LogLevel.InfoLevel : LogLevel.DebugLevel,
                 "Region {0}: {1} of {2} slices have moved from shard {3} to {4}.",
                 _settings.Name,
                 outcome.Slices.Count,

@@ -39,6 +39,21 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     public IReadOnlyList<RegionHandover> Handovers { get; init; } = [];
 
+    /// <summary>The <see cref="BackupInfo.Id"/> of the backup from which the region was restored; null if it was not restored.</summary>
+    [OmittedWhileEmpty]
+    public string? RestoredFrom { get; init; }
+
+    /// <summary>
+    /// True from a restore until <c>RegionClient.ResumeAfterRestore</c>. Timers and effects are suspended meanwhile, and no split or merge
+    /// starts, because it could move them to a shard that is not suspended.
+    /// </summary>
+    [OmittedWhileEmpty]
+    public bool IsSuspended { get; init; }
+
+    /// <summary>True from the start of a recovery until <c>RegionClient.Recover</c> completes. Nothing moves meanwhile.</summary>
+    [OmittedWhileEmpty]
+    public bool IsRecovering { get; init; }
+
     /// <summary>The initial shard count. Zero until the first handover, because it can be derived from the groups until then.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]
@@ -88,6 +103,11 @@ public sealed record RegionNode(string Name, string Address, string Zone)
 
     /// <summary>The time of the node's last heartbeat, in the cluster time of the coordinator group.</summary>
     public TimeSpan HeardAt { get; init; }
+
+    /// <summary>Until the region is bootstrapped, the id of the backup that the node restores; empty if it cannot read the file.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal string? Backup { get; init; }
 }
 
 /// <summary>One group of a region.</summary>
@@ -108,6 +128,11 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal bool IsUnused { get; init; }
+
+    /// <summary>True if the group is bootstrapped from the backup <see cref="RegionPlan.RestoredFrom"/>.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsRestored { get; init; }
 
     internal bool IsMoving => Joining is not null || Leaving is not null;
 

@@ -22,6 +22,12 @@ public sealed record RegionSettings
     /// </summary>
     public int ExpectNodes { get; init; }
 
+    /// <summary>
+    /// The backup file from which the region is bootstrapped. It must exist on every node that bootstraps the region. Empty for a new
+    /// region. Ignored once the region exists.
+    /// </summary>
+    public string RestoreFrom { get; init; } = "";
+
     /// <summary>Only cluster nodes with this role host aggregates. Empty means all nodes.</summary>
     public string Role { get; init; } = "";
 

@@ -32,6 +32,7 @@ internal static class RegionSettingsParser
             Name = name,
             Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
+            RestoreFrom = reader.FilePath("restore-from"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
@@ -93,7 +94,8 @@ internal static class RegionSettingsParser
             if (group.IsObject() && group.GetObject().Items.ContainsKey(key))
                 throw new ConfigurationException(
                     $"{path}.group.{key} is not a valid setting: a region configures the members, bootstrap and state machine of its "
-                    + $"groups itself. Remove the key.");
+                    + $"groups itself. Remove the key."
+                    + (key == "restore-from" ? $" To restore the region, set {path}.restore-from." : ""));
         }
 
         KnownKeys.Check(group, knownOfGroups, $"{path}.group");

@@ -29,12 +29,14 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
                 failed.Message is RunHandover effect
                     ? RetryHandover(state, effect.Handover.Number)
                     : OnEffectGivenUp(state, failed.Message)));
-        Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
+        Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : OnReplicaLost(state, lost)));
         Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<EnableDecisions>(SwitchToDecisions);
         Command<DismissNode>(Dismiss);
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
+        DeclareRecovery();
+        DeclareRestore();
         Snapshot(static state => state, static state => state);
     }
 
@@ -60,7 +62,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
 
     private (PlanState Next, object? Reply) OnHeartbeat(PlanState state, NodeHeartbeat node)
     {
-        var next = Advance(state.WithHeartbeat(node, Apply.ClusterTime).RemoveGoneNodes(Apply.ClusterTime));
+        var next = Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
         return (next, UpdateSince(next, node.Known));
     }
 
@@ -78,6 +80,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     {
         var group = state.Plan.Find(command.Group);
         var reason = group is null ? $"there is no group {command.Group}"
+            : state.Plan.IsRecovering ? "the region is being recovered"
             : group.IsMoving ? $"group {command.Group} already has a move in progress"
             : !group.Members.Contains(command.From)
                 ? $"{command.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
@@ -93,6 +96,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     /// <summary>Starts as many moves and handovers as the limits allow, and chooses the preferred leaders of the other groups.</summary>
     private PlanState Advance(PlanState state)
     {
+        if (state.Plan.IsRecovering)
+            return state;
         var now = Apply.ClusterTime;
         state = SplitMerge(state).RemoveUnusedShards();
         while (state is { Parameters: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }

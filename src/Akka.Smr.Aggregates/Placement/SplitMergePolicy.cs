@@ -123,6 +123,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     }
 
     private string? RegionRefusal() => !Plan.IsFounded ? "the region is not initialized yet"
+        : Plan.IsRecovering ? "the region is being recovered"
+        : Plan.IsSuspended ? "the region was restored, and its timers and effects are suspended. Call ResumeAfterRestore first"
         : Plan.Nodes.FirstOrDefault(node => state.Growth?.Able.Contains(node.Name) != true) is { } silent
             ? $"{silent.Name} has not reported the load of its shards yet. "
                 + $"Try again when it has started, and all nodes run this version of Akka.Smr"

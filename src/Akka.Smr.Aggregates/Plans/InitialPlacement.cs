@@ -22,7 +22,8 @@ internal static class InitialPlacement
     /// <summary>Places one additional shard on some of the given nodes.</summary>
     public static RegionGroup Of(RegionPlan plan, int number, IReadOnlyList<RegionNode> nodes) => Place(plan, [number], nodes).Single();
 
-    private static IEnumerable<RegionGroup> Place(RegionPlan plan, IEnumerable<int> numbers, IReadOnlyList<RegionNode> nodes)
+    /// <summary>Places additional shards with the given numbers.</summary>
+    public static IEnumerable<RegionGroup> Place(RegionPlan plan, IEnumerable<int> numbers, IReadOnlyList<RegionNode> nodes)
     {
         var members = nodes.ToDictionary(
             static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);

@@ -17,6 +17,10 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     /// <summary>True if the node is a member of the coordinator group.</summary>
     [JsonPropertyName("IsKeeper")]
     public bool IsCoordinatorMember { get; init; }
+
+    /// <summary>The backup from which the node is to bootstrap the region; null for none, and once the node knows the region.</summary>
+    [OmittedWhileEmpty]
+    public BackupSeed? Backup { get; init; }
 }
 
 /// <summary>

@@ -15,11 +15,17 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public GrowthState? Growth { get; init; }
 
+    /// <summary>The current or last recovery; null if there was none.</summary>
+    [OmittedWhileEmpty]
+    public RecoveryState? Recovery { get; init; }
+
     /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
     public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {
         var known = Plan.Find(node.Name);
         var updated = new RegionNode(node.Name, node.Address, node.Zone) { IsLeaving = known?.IsLeaving ?? false, HeardAt = now };
+        if (!Plan.IsFounded)
+            updated = updated with { Backup = node.Backup?.Id };
         var hasChanged = known is null || updated with { HeardAt = known.HeardAt } != known;
         var plan = Plan with
         {
@@ -50,14 +56,15 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
     }
 
-    /// <summary>Creates the initial placement once the required number of nodes has registered.</summary>
+    /// <summary>Creates the initial placement once the required number of nodes has registered, all with the same backup.</summary>
     private static RegionPlan TryBootstrap(RegionPlan plan, NodeHeartbeat node)
     {
         var coordinator = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);
         if (node.IsCoordinatorMember && !coordinator.Members.Contains(node.Name))
             coordinator = coordinator with { Members = [.. coordinator.Members, node.Name] };
         plan = plan with { Groups = [coordinator] };
-        return plan.Nodes.Count >= node.Parameters.Nodes && coordinator.Members.Count > 0
+        var agreeOnBackup = node.Backup?.Id != "" && plan.Nodes.All(other => other.Backup == node.Backup?.Id);
+        return agreeOnBackup && plan.Nodes.Count >= node.Parameters.Nodes && coordinator.Members.Count > 0
             ? InitialPlacement.Of(plan with { Replicas = node.Parameters.Replicas }, node.Parameters.Shards)
             : plan;
     }

@@ -37,6 +37,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     /// <summary>The decision on the last incoming batch. Chunks of that batch and of earlier ones are no longer accepted.</summary>
     public TransferDecision? Decided { get; init; }
 
+    /// <summary>True from the shard's recovery until its slices were compared with those of the others. It serves none meanwhile.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnconfirmed { get; init; }
+
     /// <summary>True if this shard was added to a region whose states have always been checked for serialization loss.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasCheckedSource { get; init; }

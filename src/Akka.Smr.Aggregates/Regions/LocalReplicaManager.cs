@@ -16,6 +16,7 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
+    private readonly RestoreSource _restore = new(settings, smr.System.Log);
     private bool _isRegistered;
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
@@ -121,6 +122,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         if (number == 0)
             smr.StartReplica(replica, Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups));
         else
-            smr.StartReplica(replica, actors.Machine(number, plan), actors.Effects);
+            smr.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
     }
 }

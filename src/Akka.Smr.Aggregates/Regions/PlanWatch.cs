@@ -23,6 +23,7 @@ internal sealed class PlanWatch
     private readonly IActorRef _region;
     private readonly IActorRef _coordinator;
     private readonly ILoggingAdapter _log;
+    private readonly RestoreSource _restore;
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
@@ -35,6 +36,7 @@ internal sealed class PlanWatch
     {
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, hasAggregates);
         _log = context.System.Log;
+        _restore = new RestoreSource(settings, _log);
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         _mayBeCoordinator = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
@@ -74,6 +76,8 @@ internal sealed class PlanWatch
             ? found
             : null;
         RecordError(completed.Result);
+        if (newer is not null && _hasAggregates)
+            _restore.Check(newer);
         if (completed.About is SmrQuery)
             _isRefreshing = false;
         else if (completed.About is GetStatus)
@@ -143,7 +147,7 @@ internal sealed class PlanWatch
         };
         Ask(new NodeHeartbeat(
             _settings.NodeName, _address, _settings.Zone, parameters, plan.Version)
-        { IsCoordinatorMember = isCoordinator },
+        { IsCoordinatorMember = isCoordinator, Backup = _restore.SeedFor(plan) },
             MessageKind.Command);
     }
 

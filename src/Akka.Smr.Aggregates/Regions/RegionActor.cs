@@ -26,6 +26,8 @@ internal sealed class RegionActor : UntypedActor
     private readonly ShardStatsCollector? _stats;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly RoutingTable _routes;
+    private readonly RegionMetrics _metrics;
+    private readonly IActorRef _log;
     private long _requestCount;
 
     // The due time of the timer that expires buffered requests; null if it is not set.
@@ -39,14 +41,17 @@ internal sealed class RegionActor : UntypedActor
         EntityMessageExtractor extractor,
         RegionGroups groups,
         IActorRef coordinator,
-        LocalReplicaManager? replicas)
+        LocalReplicaManager? replicas,
+        RegionMetrics metrics,
+        IActorRef log)
     {
+        (_metrics, _log) = (metrics, log);
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
         _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
-        _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator);
+        _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -62,19 +67,28 @@ internal sealed class RegionActor : UntypedActor
     /// <param name="groups">The region's groups.</param>
     /// <param name="coordinator">The proxy of the coordinator group.</param>
     /// <param name="replicas">Manages this node's replicas; null for a proxy.</param>
+    /// <param name="metrics">The region's metrics on this node.</param>
+    /// <param name="log">The region's <see cref="RegionLog"/>.</param>
     public static Props Props(
         RegionSettings settings,
         EntityMessageExtractor extractor,
         RegionGroups groups,
         IActorRef coordinator,
-        LocalReplicaManager? replicas) =>
-        Actor.Props.Create(() => new RegionActor(settings, extractor, groups, coordinator, replicas));
+        LocalReplicaManager? replicas,
+        RegionMetrics metrics,
+        IActorRef log) =>
+        Actor.Props.Create(() => new RegionActor(settings, extractor, groups, coordinator, replicas, metrics, log));
 
-    protected override void PreStart() => _watch.Poll(Plan);
+    protected override void PreStart()
+    {
+        _metrics.StartReporting();
+        _watch.Poll(Plan);
+    }
 
     protected override void PostStop()
     {
         _timers.CancelAll();
+        _metrics.StopReporting();
         foreach (var request in _waiting.RemoveWhere(static _ => true))
             Reject(request, SmrRejection.Unavailable, "The region has stopped on this node.");
     }
@@ -128,6 +142,8 @@ internal sealed class RegionActor : UntypedActor
                 Route(message);
                 break;
         }
+
+        _metrics.Buffering(_waiting.Count);
     }
 
     private void Route(object message)
@@ -191,6 +207,8 @@ internal sealed class RegionActor : UntypedActor
         _replicas?.ApplyPlan(Plan, plan);
         _routes.ApplyPlan(plan, Now);
         _stats?.StartIfDue(plan, Now);
+        _metrics.Plan = plan;
+        _log.Tell(new RegionLog.PlanApplied(plan));
     }
 
     private void RejectOverdue()

@@ -7,6 +7,7 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -28,7 +29,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var running = _running.GetOrAdd(settings.Name, mine);
         try
         {
-            var (region, requested, _, isProxy) = running.Value;
+            var (region, requested, _, isProxy, _) = running.Value;
             if (actors is null)
                 return region;
             if (isProxy)
@@ -49,12 +50,23 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         }
     }
 
+    /// <summary>The names of the regions that were started on this node, sorted.</summary>
+    public IReadOnlyList<string> Names =>
+        [.. _running.Where(static region => region.Value.IsValueCreated).Select(static region => region.Key).Order(StringComparer.Ordinal)];
+
     /// <summary>Returns the groups of a region that was started on this node.</summary>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionGroups GroupsOf(string region) => _running.TryGetValue(region, out var running)
         ? new RegionGroups(Smr.Get(system), running.Value.Settings)
         : throw new InvalidOperationException(
             $"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
+
+    /// <summary>Returns this node's view of a region; null if the region has not started here.</summary>
+    public static RegionMetrics? Find(ActorSystem system, string region) =>
+        system.TryGetExtension<RegionExtension>(out var regions) && regions._running.TryGetValue(region, out var running)
+            && running.IsValueCreated
+            ? running.Value.Metrics
+            : null;
 
     private Running Run(RegionSettings requested, ShardActors? actors, IMessageExtractor? extractor)
     {
@@ -76,12 +88,16 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             ? smr.Start(groups.ForCoordinator(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
             : smr.StartProxy(groups.ForCoordinator());
         var replicas = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
-        var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas);
+        var metrics = new RegionMetrics(settings.Name, settings.NodeName) { HostsReplicas = replicas is not null };
+        var log = RegionLog.Start(system, settings);
+        var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas, metrics, log);
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
-        return new Running(region, requested, settings, isProxy);
+        var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
+        BackupScheduler.Start(system, $"smr-region-backups-{settings.Name}", settings.Group, backup.ToFile);
+        return new Running(region, requested, settings, isProxy, metrics);
     }
 
-    private sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy);
+    private sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy, RegionMetrics Metrics);
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>
     {

@@ -23,6 +23,9 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     // No shard can split until the coordinator has a report from this node, so the first report is retried with each heartbeat.
     private bool _hasReported;
 
+    /// <summary>Receives each measurement.</summary>
+    public required RegionMetrics Metrics { get; init; }
+
     /// <summary>Starts the next measurement if it is due.</summary>
     public void StartIfDue(RegionPlan plan, TimeSpan now)
     {
@@ -74,6 +77,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         if (_pendingReplies > 0)
             return;
         var report = new ShardStatsReport(settings.NodeName, settings.Growth, [.. _loads]);
+        Metrics.Measured([.. _loads]);
         _loads.Clear();
         Ask(coordinator, report, report);
     }

@@ -32,6 +32,13 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         return group;
     }
 
+    /// <summary>Returns a group's client after updating its member addresses from a plan.</summary>
+    public SmrClient ClientOf(int number, RegionPlan plan)
+    {
+        Connect(number, plan.AddressesOf(number));
+        return smr.Client(NameOf(number));
+    }
+
     /// <summary>
     /// Returns the settings of a local replica. The members of a group that has never moved bootstrap it together, and the preferred leader
     /// campaigns first. Any other replica waits to be added. The bootstrap mode has no effect on storage that already has data.
@@ -65,14 +72,18 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         };
 
     private GroupSettings Of(int number) => number > 0
-        ? settings.Group with { Name = NameOf(number) }
+        ? settings.Group with { Name = NameOf(number), IsShard = true, Backup = Unscheduled }
         : settings.Group with
         {
+            Backup = Unscheduled,
             Name = NameOf(0),
             Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero },
             Effects = MoveOptions,
             StateMachineVersionLimit = 0
         };
+
+    /// <summary>The backup schedule applies to the region as a whole, and not to each of its groups.</summary>
+    private BackupSettings Unscheduled => settings.Group.Backup with { Directory = "" };
 
     /// <summary>The effect options for moves. A new member may take long to catch up, and a failed move is retried later.</summary>
     private static EffectOptions MoveOptions =>

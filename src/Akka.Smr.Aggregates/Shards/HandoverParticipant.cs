@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// or rejects the batch permanently, at one entry of its log. The source drops the slices or resumes serving them only on the decision
 /// about that same batch. Any message may be duplicated or arbitrarily delayed.
 /// </remarks>
-internal sealed class HandoverParticipant(
+internal sealed partial class HandoverParticipant(
     StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
 {
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.

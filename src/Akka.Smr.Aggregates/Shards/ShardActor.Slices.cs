@@ -30,12 +30,16 @@ internal sealed partial class ShardActor
         DeclareShardCommand<AdvanceHandover>(_slices.Advance);
         DeclareShardCommand<TransferChunk>(_slices.Receive);
         DeclareShardCommand<RejectTransferBatch>(_slices.Reject);
-        DeclareShardCommand<GetSliceOwner>(request => new WrongShard(_slices.ShardOf(request.Slice)));
+        DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
+        DeclareShardCommand<AssignSlices>(_slices.Assign);
+        _api.Declare(new Handler<GetHoldings>(_ => _slices.Describe(), isQuery: true));
+        _api.DeclareSuccession(_slices.OnSuccession);
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
         _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));
     }
 
-    private WrongShard? Redirect(int slice) => _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));
+    private WrongShard? Redirect(int slice) => _slices.Ownership.IsUnconfirmed ? new WrongShard(0)
+        : _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));
 
     /// <summary>Shifts the index and time to those of an aggregate's slice. Returns a redirect if the slice is not served here.</summary>
     private WrongShard? Enter(string id)

@@ -194,6 +194,8 @@ internal sealed partial class ShardActor : StateMachineBase
             return redirect with { IsQuery = true };
         if (query.Message is GetEndedImport)
             return _store.EndedImports.Find(query.Id);
+        if (query.Message is InspectAggregate)
+            return Inspect(query.Id);
         var record = _store.Find(query.Id);
         EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, Apply, _api));
         if (record is not null)

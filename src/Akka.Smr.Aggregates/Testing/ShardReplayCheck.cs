@@ -1,16 +1,19 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Testing;
 
 /// <summary>
-/// Checks the current code of an aggregate against the backup of a shard from production, before it is deployed. It decodes the state of
+/// Checks the current code of an aggregate against the backup of a region from production, before it is deployed. It decodes the state of
 /// every aggregate, passivated or not, replays the log after the snapshot, and compares the results with the recorded ones.
 /// <code>
-/// ShardReplayCheck.Of&lt;Order&gt;("backups/orders-3.backup", shard: 3, initialShards: 8);
+/// ShardReplayCheck.OfRegion&lt;Order&gt;("backups/orders.backup");
 /// </code>
 /// </summary>
 public static class ShardReplayCheck
@@ -18,9 +21,53 @@ public static class ShardReplayCheck
     private static readonly Config Quiet = ConfigurationFactory.ParseString(
         "akka { actor.provider = local, loglevel = ERROR, stdout-loglevel = ERROR }");
 
+    /// <summary>Replays every shard in the backup of a region with the current code, and returns the totals.</summary>
+    /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
+    /// <param name="backup">The path of the region's backup.</param>
+    /// <param name="config">The configuration of any serializers that are bound to the aggregate's messages or state.</param>
+    /// <inheritdoc cref="Of{TAggregate}" path="/exception" />
+    public static ReplayReport OfRegion<TAggregate>(string backup, Config? config = null)
+        where TAggregate : AggregateBase =>
+        OfRegion(Props.Create<TAggregate>(), backup, config);
+
+    /// <summary>Replays every shard in the backup of a region with an aggregate whose constructor needs arguments.</summary>
+    /// <inheritdoc cref="OfRegion{TAggregate}" />
+    public static ReplayReport OfRegion(Props aggregate, string backup, Config? config = null)
+    {
+        ArgumentNullException.ThrowIfNull(aggregate);
+        ArgumentException.ThrowIfNullOrEmpty(backup);
+        var manifest = BackupArchive.Open(ValueText.ExpandHome(backup)).Manifest;
+        var plan = manifest.Region is not null
+            ? PackedPlan.Read(manifest.Plan)
+            : throw new InvalidDataException("The file is the backup of a single group. Check it with ShardReplayCheck.Of.");
+        using var system = StartSystem(config);
+        var total = new ReplayReport(0, 0, 0);
+        foreach (var (shard, group) in plan.Groups.Zip(manifest.Groups))
+        {
+            try
+            {
+                var options = new ShardOptions { Number = shard.Number, InitialShards = plan.InitialShards };
+                var (compared, uncompared, decoded) = Replay(system, aggregate, backup, options, group.Name);
+                total = new(total.ComparedEntries + compared, total.UncomparedEntries + uncompared, total.DecodedStates + decoded);
+            }
+            catch (ReplayException failure) when (!failure.HasNothingToCheck)
+            {
+                throw new ReplayException($"Shard {shard.Number}: {failure.Message}", failure.Index, failure);
+            }
+            catch (ReplayException)
+            {
+                // An unused shard has nothing to check. The region as a whole must have something.
+            }
+        }
+
+        return total.ComparedEntries + total.DecodedStates > 0
+            ? total
+            : throw new ReplayException("Nothing was checked: no shard has an aggregate or a recorded result. Use a later backup.");
+    }
+
     /// <summary>Replays the backup of a shard with the current code.</summary>
     /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
-    /// <param name="backup">The path of the shard's backup.</param>
+    /// <param name="backup">The path of a backup of the shard or of its region.</param>
     /// <param name="shard">The shard's number, starting at 1.</param>
     /// <param name="initialShards">The number of shards that the region was created with.</param>
     /// <param name="config">The configuration of any serializers that are bound to the aggregate's messages or state.</param>
@@ -39,11 +86,22 @@ public static class ShardReplayCheck
         ArgumentException.ThrowIfNullOrEmpty(backup);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(shard);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(initialShards);
-        using var system = ActorSystem.Create(
-            "replay", Quiet.WithFallback(config ?? Config.Empty).WithFallback(BackupReplay.NodeSerializers));
+        var region = SmrBackups.Describe(backup).Region;
+        using var system = StartSystem(config);
+        return Replay(system, aggregate, backup, new ShardOptions { Number = shard, InitialShards = initialShards }, $"{region}.{shard}");
+    }
+
+    private static ActorSystem StartSystem(Config? config)
+    {
+        var system = ActorSystem.Create("replay", Quiet.WithFallback(config ?? Config.Empty).WithFallback(BackupReplay.NodeSerializers));
         AggregateSerializer.Bind(system);
-        var machine = ShardMachine.Props(aggregate, new ShardOptions { Number = shard, InitialShards = initialShards });
-        var replay = system.ActorOf(BackupReplay.Props(machine, backup, static restored => ((ShardActor)restored).DecodeAll()));
+        return system;
+    }
+
+    private static ReplayReport Replay(ActorSystem system, Props aggregate, string backup, ShardOptions shard, string group)
+    {
+        var machine = ShardMachine.Props(aggregate, shard);
+        var replay = system.ActorOf(BackupReplay.Props(machine, backup, static restored => ((ShardActor)restored).DecodeAll(), group));
         return BackupReplay.ReportIn(replay.Ask<object>("replay", Timeout.InfiniteTimeSpan).GetAwaiter().GetResult());
     }
 }

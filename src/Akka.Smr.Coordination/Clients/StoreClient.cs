@@ -97,9 +97,9 @@ internal sealed class StoreClient
         {
             return (await Query<T>(query, ReadBound.AtLeast(seen), cancellationToken).ConfigureAwait(false)).Answer;
         }
-        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.StateTooOld)
+        catch (SmrRejectedException rejected) when (rejected.Reason is SmrRejection.StateTooOld or SmrRejection.NotHandled)
         {
-            // The group may have been restored from a backup, and then its log is shorter than what was seen.
+            // The group may have been recovered or restored from a backup, and then its log lacks the index that was seen.
             var (answer, index) = await Ask<T, (T, long)>(
                 new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query, static (read, at) => (read, at), cancellationToken)
                 .ConfigureAwait(false);

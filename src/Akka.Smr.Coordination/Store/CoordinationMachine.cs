@@ -43,6 +43,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 
         Snapshot<StorePart>(StoreParts.Split, StoreState.Initial, StoreParts.Add);
         Digest(StoreParts.Write);
+        DeclareSuccession((state, succession) => StoreSuccession.Continue(state, succession, Log));
     }
 
     private delegate (StoreState Next, object Reply) CommandHandler<in T>(StoreState state, T command, in CommandContext now);

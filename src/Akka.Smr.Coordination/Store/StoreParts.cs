@@ -25,6 +25,7 @@ internal static class StoreParts
                 MaxHistoryRevisions = state.Limits.Revisions,
                 MaxHistoryBytes = state.Limits.Bytes,
                 TimerAt = state.TimerAt,
+                StartsWithJump = state.Compacted > 1 && state.History.First > state.Compacted,
             },
         };
         var bytes = 0;
@@ -59,7 +60,7 @@ internal static class StoreParts
                 Compacted = head.CompactRevision,
                 Limits = new HistoryLimits(head.MaxHistoryRevisions, head.MaxHistoryBytes),
                 TimerAt = head.TimerAt,
-                History = History.From(Math.Max(state.History.First, head.CompactRevision)),
+                History = History.From(Math.Max(state.History.First, head.CompactRevision + (head.StartsWithJump ? 1 : 0))),
             };
         }
 

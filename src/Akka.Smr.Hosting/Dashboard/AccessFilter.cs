@@ -1,3 +1,4 @@
+using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
@@ -5,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Smr.Hosting.Dashboard;
 
 /// <summary>
-/// Guards the admin endpoints. Authorization itself is up to the application. This filter only rejects all requests until the application
-/// has configured authorization, and protects changes against cross-site request forgery.
+/// Guards the admin endpoints. It rejects all requests until the application has configured authorization or a bearer token, checks
+/// that token, and protects changes against cross-site request forgery. ASP.NET's middleware evaluates authorization policies.
 /// </summary>
 /// <param name="antiforgery">
 /// The application's antiforgery service, if any. Without one a custom header is required, which a page from another origin cannot set.
@@ -18,24 +19,30 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
     /// <summary>The header name used if the application has no antiforgery service.</summary>
     public const string FallbackHeader = "Smr-Change";
 
+    private const string NoToken = "The application has passed no token to RequireBearerToken. Configure one and restart the node.";
+
     /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
-    public async Task<IResult?> Check(HttpContext http)
+    /// <param name="http">The request.</param>
+    /// <param name="isProtected">True for a route that returns the application's data or can discard it.</param>
+    public async Task<IResult?> Check(HttpContext http, bool isProtected)
     {
-        var metadata = http.GetEndpoint()?.Metadata;
-        var isConfigured = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
-            ?? metadata.GetMetadata<AuthorizationPolicy>() ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is not null;
-        if (!isConfigured)
+        var metadata = http.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty;
+        var tokens = metadata.GetMetadata<BearerTokens>();
+        if ((tokens is null ? WhyClosed(metadata, isProtected) : tokens.IsEmpty ? NoToken : null) is { } reason)
+            return Json.Failed(StatusCodes.Status403Forbidden, "closed", reason);
+
+        var proof = tokens?.Find(http.Request);
+        if (proof == TokenProof.None)
         {
+            http.Response.Headers.WWWAuthenticate = BearerTokens.Challenge;
             return Json.Failed(
-                StatusCodes.Status403Forbidden,
-                "closed",
-                $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() in the application, or "
-                + $".AllowAnonymous() if every client that can reach it may administer its groups."
-                + " AllowAnonymous on an outer route group does not count.");
+                StatusCodes.Status401Unauthorized,
+                "unauthorized",
+                "The token is missing or wrong. Send the one that the application passes to RequireBearerToken.");
         }
 
         var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
-        return !isChange || metadata!.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false }
+        return !isChange || proof == TokenProof.Bearer || metadata.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false }
             || await HasToken(http).ConfigureAwait(false)
             ? null
             : Json.Failed(
@@ -48,6 +55,25 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
     /// <summary>Issues the header name and token that a change request must send.</summary>
     public TokenView Issue(HttpContext http) =>
         new(header, antiforgery?.GetAndStoreTokens(http).RequestToken ?? "yes");
+
+    private string? WhyClosed(EndpointMetadataCollection metadata, bool isProtected)
+    {
+        if (metadata.GetMetadata<IAllowAnonymous>() is not null)
+        {
+            return isProtected && metadata.GetMetadata<AnonymousFullAccess>() is null
+                ? "This route returns the application's data or can discard it, so AllowAnonymous does not open it. Call "
+                    + $"{mapMethod}(...).RequireBearerToken(token) or .RequireAuthorization() instead, or .AllowAnonymousFullAccess() "
+                    + "in development."
+                : null;
+        }
+
+        return (metadata.GetMetadata<IAuthorizeData>() ?? metadata.GetMetadata<AuthorizationPolicy>()
+            ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is null
+            ? $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() or "
+                + ".RequireBearerToken(token) in the application, or .AllowAnonymous() if every client that can reach it may administer "
+                + "its groups. AllowAnonymous on an outer route group does not count."
+            : null;
+    }
 
     private async Task<bool> HasToken(HttpContext http)
     {

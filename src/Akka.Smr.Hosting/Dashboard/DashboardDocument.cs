@@ -9,12 +9,11 @@ internal static class DashboardDocument
 {
     private const string Folder = "Akka.Smr.Hosting.Dashboard.Web.";
 
+    private static readonly string[] Scripts = ["elements", "words", "group", "members", "changes", "overview", "region", "data", "page"];
+
     private static readonly string Template = Text("page.html")
-        .Replace("/*style*/", Text("page.css"), StringComparison.Ordinal)
-        .Replace(
-            "/*script*/",
-            string.Concat(new[] { "elements.js", "words.js", "group.js", "members.js", "changes.js", "page.js" }.Select(Text)),
-            StringComparison.Ordinal);
+        .Replace("/*style*/", Text("page.css") + Text("overview.css"), StringComparison.Ordinal)
+        .Replace("/*script*/", string.Concat(Scripts.Select(name => Text($"{name}.js"))), StringComparison.Ordinal);
 
     /// <summary>Returns the document for one request. Its styles and scripts carry a fresh Content-Security-Policy nonce.</summary>
     public static IResult For(HttpContext http)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Microsoft.AspNetCore.Builder;
@@ -31,9 +32,25 @@ internal static class GroupRoutes
         routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, responder.Node.System, http)));
         routes.MapPost("/admin/lease", With(ChangeLease));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
+        routes.MapGet("/events", Protected(GroupEvents.Serve));
+        routes.MapGet("/backup", Protected(Backup));
+        routes.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
+        routes.MapPost(
+            "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
+        routes.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
+        routes.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
+        routes.MapPost("/admin/resume", Protected(Resume));
 
         RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
+
+        RequestDelegate Protected(RouteHandler handler) =>
+            responder.HandleProtected(http => handler(responder.Node.Group(groupOf(http)).Client, http));
     }
+
+    private static Task<IResult> Backup(SmrClient client, HttpContext http) => BackupDownload.Serve(http, client.Group, client.Backup);
+
+    private static async Task<IResult> Resume(SmrClient client, HttpContext http) =>
+        Json.Of(await client.ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false));
 
     private static async Task<IResult> Status(SmrClient client, HttpContext http) =>
         Json.Of(StatusView.Of(await client.Status(http.RequestAborted).ConfigureAwait(false)));
@@ -67,11 +84,25 @@ internal static class GroupRoutes
     {
         if (http.Request.Query["on"].ToString() is not { Length: > 0 } name)
             return Json.Of(await client.TakeSnapshot(http.RequestAborted).ConfigureAwait(false));
+        var member = await FindMember(client, http, name).ConfigureAwait(false);
+        return Json.Of(await client.TakeSnapshotOn(member, http.RequestAborted).ConfigureAwait(false));
+    }
+
+    /// <summary>Makes a call for the member that the request's body names.</summary>
+    private static async Task<IResult> OnMember(
+        SmrClient client, HttpContext http, Func<GroupMember, CancellationToken, Task<SmrResult<bool>>> call)
+    {
+        var request = await Json.Read(http, DashboardJson.Default.NamedMember).ConfigureAwait(false);
+        var member = await FindMember(client, http, Required(request.Name, "name")).ConfigureAwait(false);
+        return Json.Of(await call(member, http.RequestAborted).ConfigureAwait(false));
+    }
+
+    private static async Task<GroupMember> FindMember(SmrClient client, HttpContext http, string name)
+    {
         var members = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Members;
-        var member = members.FirstOrDefault(member => member.Name == name)
+        return members.FirstOrDefault(member => member.Name == name)
             ?? throw new BadRequestException(
                 $"No member is called {name}: choose one of {string.Join(", ", members.Select(member => member.Name))}.");
-        return Json.Of(await client.TakeSnapshotOn(member, http.RequestAborted).ConfigureAwait(false));
     }
 
     private static async Task<IResult> ChangeMembers(SmrClient client, ActorSystem system, HttpContext http)

@@ -83,4 +83,5 @@ internal static class Json
 [JsonSerializable(typeof(LogView))]
 [JsonSerializable(typeof(GroupsView))]
 [JsonSerializable(typeof(GroupView))]
+[JsonSerializable(typeof(Overview))]
 internal sealed partial class DashboardJson : JsonSerializerContext;

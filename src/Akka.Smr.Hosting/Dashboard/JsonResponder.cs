@@ -8,12 +8,24 @@ internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
     public NodeMonitor Node => node;
 
     /// <summary>Wraps a route's handler with the access check and error handling.</summary>
-    public RequestDelegate Handle(Func<HttpContext, Task<IResult>> handler) => async http =>
+    public RequestDelegate Handle(Func<HttpContext, Task<IResult>> handler) => http => Respond(http, handler, isProtected: false);
+
+    /// <summary>As <see cref="Handle"/>, for a route that returns the application's data or can discard it.</summary>
+    public RequestDelegate HandleProtected(Func<HttpContext, Task<IResult>> handler) => http => Respond(http, handler, isProtected: true);
+
+    /// <summary>Returns the token that a change request must send.</summary>
+    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(accessFilter.Issue(http)));
+
+    /// <summary>Returns a summary of each group on this node.</summary>
+    public async Task<IResult> Groups(HttpContext http) =>
+        Json.Of(new GroupsView(await Task.WhenAll(node.Groups.Select(group => group.Summarize())).ConfigureAwait(false)));
+
+    private async Task Respond(HttpContext http, Func<HttpContext, Task<IResult>> handler, bool isProtected)
     {
         IResult response;
         try
         {
-            response = await accessFilter.Check(http).ConfigureAwait(false) ?? await handler(http).ConfigureAwait(false);
+            response = await accessFilter.Check(http, isProtected).ConfigureAwait(false) ?? await handler(http).ConfigureAwait(false);
         }
         catch (BadRequestException invalid)
         {
@@ -23,15 +35,18 @@ internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
         {
             response = Json.Failed(StatusCodes.Status503ServiceUnavailable, rejected.Message);
         }
+        catch (SmrCommandFailedException failed)
+        {
+            response = Json.Failed(StatusCodes.Status409Conflict, "failed", failed.Message);
+        }
+        catch (SmrUnknownOutcomeException unknown)
+        {
+            response = Json.Failed(StatusCodes.Status504GatewayTimeout, "unknown", unknown.Message);
+        }
 
-        http.Response.Headers.CacheControl = "no-store";
+        // A handler that streams a backup has sent its response already.
+        if (!http.Response.HasStarted)
+            http.Response.Headers.CacheControl = "no-store";
         await response.ExecuteAsync(http).ConfigureAwait(false);
-    };
-
-    /// <summary>Returns the token that a change request must send.</summary>
-    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(accessFilter.Issue(http)));
-
-    /// <summary>Returns a summary of each group on this node.</summary>
-    public async Task<IResult> Groups(HttpContext http) =>
-        Json.Of(new GroupsView(await Task.WhenAll(node.Groups.Select(group => group.Summarize())).ConfigureAwait(false)));
+    }
 }

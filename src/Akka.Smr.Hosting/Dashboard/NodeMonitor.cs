@@ -65,7 +65,8 @@ internal sealed class NodeMonitor
         return (system, traffic, events);
     }
 
-    private GroupMonitor Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
+    /// <summary>Returns the monitor of a started group.</summary>
+    public GroupMonitor Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
         new GroupMonitor(
             group,
             Smr.Get(System).Client(group.Name),

@@ -150,7 +150,7 @@ internal sealed record MemberReport(
 internal sealed record ReplicaView(
     string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes,
     bool Healthy, string? Fault, string? SnapshotFault,
-    long? MissingEvents)
+    long? MissingEvents, string? HandlerChangeWarning, string? ScheduledWorkFault)
 {
     public static ReplicaView Of(GroupStatus status) => new(
         status.Role,
@@ -165,7 +165,9 @@ internal sealed record ReplicaView(
         status.IsHealthy,
         status.Fault,
         status.SnapshotFault,
-        MissingOf(status));
+        MissingOf(status),
+        status.HandlerChangeWarning,
+        status.ScheduledWorkFault);
 
     /// <summary>Returns the number of missing events; null while it is not known.</summary>
     public static long? MissingOf(GroupStatus status) => status.IsCountingEvents ? null : status.MissingEvents;

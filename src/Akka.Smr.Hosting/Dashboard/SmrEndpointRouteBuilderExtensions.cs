@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -14,10 +16,12 @@ public static class SmrEndpointRouteBuilderExtensions
 {
     /// <summary>
     /// Serves a dashboard that shows this node's groups with all their members, and lets operators change them. The same data is available
-    /// as JSON at <c>PATTERN/groups</c>, and at <c>PATTERN/GROUP/…</c> as described for <see cref="MapSmrGroup"/>.
+    /// as JSON at <c>PATTERN/groups</c>, and at <c>PATTERN/GROUP/…</c> as described for <see cref="MapSmrGroup"/>. If the application
+    /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>. The <c>smr</c> tool uses these routes.
     /// <para>
-    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request gets status 403.
-    /// <c>AllowAnonymous</c> on an outer route group has no effect on these routes.
+    /// Call <c>RequireAuthorization</c>, <see cref="SmrAccessExtensions.RequireBearerToken"/> or <c>AllowAnonymous</c> on the result;
+    /// otherwise every request gets status 403. <c>AllowAnonymous</c> does not open backups, events, aggregates or disaster recovery, and
+    /// has no effect on an outer route group.
     /// </para>
     /// </summary>
     /// <param name="endpoints">
@@ -34,6 +38,12 @@ public static class SmrEndpointRouteBuilderExtensions
         routes.MapGet("", responder.Handle(http => Task.FromResult(DashboardDocument.For(http))));
         routes.MapGet("/groups", responder.Handle(responder.Groups));
         GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
+
+        var regions = IRegionEndpoints.Load();
+        routes.MapGet("/regions", responder.Handle(_ =>
+            Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
+        routes.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
+        regions?.Map(routes.MapGroup("/regions/{region}"), responder);
         return routes;
     }
 
@@ -78,6 +88,7 @@ public static class SmrEndpointRouteBuilderExtensions
                 + $"Set it to a header name.");
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
+        routes.WithMetadata(new OperatorRoute());
         return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), NodeMonitor.In(services)));
     }
 

@@ -1,11 +1,11 @@
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The permanently unique id of a Raft group, with its epoch. A group that is restored from a backup keeps its id and increments its epoch.
-/// Every message carries both, so that two groups with the same name ignore each other's messages.
+/// The permanently unique id of a Raft group, with its epoch. The successor of a group that lost its majority keeps the id and has a higher
+/// epoch. Every message carries both, so that two groups with the same name ignore each other's messages.
 /// </summary>
 /// <param name="Id">Chosen at random when the group is bootstrapped.</param>
-/// <param name="Epoch">Counts how often a group with this id has been bootstrapped.</param>
+/// <param name="Epoch">Distinguishes the groups that were founded with this id. A later one has a higher epoch.</param>
 public readonly record struct GroupId(Guid Id, long Epoch)
 {
     /// <inheritdoc />

@@ -1,48 +1,59 @@
-using System.Security.Cryptography;
+using Akka.Actor;
+using Akka.Event;
 using Akka.Shared;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Writes a backup to a file, part by part as a replica delivers it.</summary>
+/// <summary>Writes a backup to a file, which appears only when it is complete and on the disk.</summary>
+[ExtensionApi]
 internal static class BackupWriter
 {
-    // A newer snapshot may replace the one that is being read, which forces a new attempt.
+    // The replica that is being read may restart, which forces a new attempt.
     private const int Attempts = 3;
 
     private const string WalSuffix = "-wal";
 
-    /// <summary>
-    /// Writes the file and returns the last index in the backup. Each part is requested by its cursor, from the node that delivered the
-    /// previous part.
-    /// </summary>
-    public static async Task<long> Write(
-        string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
+    /// <summary>Writes the file and logs the result.</summary>
+    public static Task<BackupInfo> ToFile(ActorSystem system, string file, Func<Stream, Task<BackupInfo>> write) =>
+        Logged(system, $"\"{file}\"", Write(file, write));
+
+    /// <summary>Logs one line when a backup has succeeded.</summary>
+    public static async Task<BackupInfo> Logged(ActorSystem system, string destination, Task<BackupInfo> backup)
+    {
+        var info = await backup.ConfigureAwait(false);
+        var what = info.Region is null
+            ? $"Group {info.Groups[0].Group} was backed up at index {info.Groups[0].Index}"
+            : $"Region {info.Region} was backed up with {info.Groups.Count} shards";
+        Logging.GetLogger(system, typeof(SmrClient)).Info(
+            "{0} to {1}: {2} bytes in {3:F1} s, id {4}.",
+            what, destination, info.FileBytes, (system.Scheduler.Now - info.TakenAt).TotalSeconds, info.Id);
+        return info;
+    }
+
+    /// <summary>Writes the file. If the backup is rejected after it has written data, it starts over.</summary>
+    public static async Task<BackupInfo> Write(string file, Func<Stream, Task<BackupInfo>> write)
     {
         file = Path.GetFullPath(ValueText.ExpandHome(file));
         ThrowIfOtherData(file);
         var unfinished = $"{file}.part";
-        ReadOnlyMemory<byte> startCursor = default;
+
+        // This fails if another backup is writing the same file, which must then not be deleted.
+        var stream = File.Create(unfinished);
         try
         {
-            for (var attempt = 1; ; attempt++)
+            BackupInfo info;
+            using (stream)
             {
-                try
-                {
-                    var index = await WriteOnce(unfinished, startCursor, readPart, cancellationToken).ConfigureAwait(false);
-                    DurableFiles.Replace(unfinished, file);
-                    DurableFiles.FlushFolder(Path.GetDirectoryName(file)!);
-                    return index;
-                }
-                catch (SmrRejectedException rejected) when (attempt < Attempts)
-                {
-                    // Start over. If the group has lost its majority, a backup of what one replica still has is better than none.
-                    if (rejected.Reason == SmrRejection.NoLeader)
-                        startCursor = BackupCursor.StartFromLocalState;
-                }
+                info = await WriteWithRetries(stream, write).ConfigureAwait(false);
+                DurableFiles.Flush(stream);
             }
+
+            DurableFiles.Replace(unfinished, file);
+            DurableFiles.FlushFolder(Path.GetDirectoryName(file)!);
+            return info;
         }
         finally
         {
@@ -65,29 +76,18 @@ internal static class BackupWriter
     private static bool IsOpenDatabase(string file) =>
         File.Exists(file + WalSuffix) || (file.EndsWith(WalSuffix, StringComparison.Ordinal) && File.Exists(file[..^WalSuffix.Length]));
 
-    private static async Task<long> WriteOnce(
-        string file,
-        ReadOnlyMemory<byte> startCursor,
-        Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart,
-        CancellationToken cancellationToken)
+    private static async Task<BackupInfo> WriteWithRetries(FileStream stream, Func<Stream, Task<BackupInfo>> write)
     {
-        var stream = File.Create(file);
-        await using (stream.ConfigureAwait(false))
+        for (var attempt = 1; ; attempt++)
         {
-            using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            var part = await readPart(startCursor, null).ConfigureAwait(false);
-            while (true)
+            try
             {
-                digest.AppendData(part.Bytes.Span);
-                await stream.WriteAsync(part.Bytes, cancellationToken).ConfigureAwait(false);
-                if (part.Next.IsEmpty)
-                    break;
-                part = await readPart(part.Next, part.Address).ConfigureAwait(false);
+                return await write(stream).ConfigureAwait(false);
             }
-
-            await stream.WriteAsync(digest.GetHashAndReset(), cancellationToken).ConfigureAwait(false);
-            DurableFiles.Flush(stream);
-            return part.Index;
+            catch (SmrRejectedException) when (attempt < Attempts && stream.Position > 0)
+            {
+                stream.SetLength(0);
+            }
         }
     }
 }

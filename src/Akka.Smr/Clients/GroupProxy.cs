@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Remote;
+using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
@@ -76,6 +77,8 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
+    private static TimeSpan PreciseNow => Context.System.Scheduler.HighResMonotonicClock;
+
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
@@ -139,6 +142,9 @@ internal sealed partial class GroupProxy : UntypedActor
                 Context.ActorOnSameDispatcher(AdministrationCall.Props(
                     request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
                 break;
+            case SurveyRequest request:
+                Context.ActorOnSameDispatcher(SurveyCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas));
+                break;
             case HistoricalQueryRequest request:
                 Context.ActorOnSameDispatcher(
                     HistoricalQueryCall.Props(
@@ -197,6 +203,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private void Add(PendingRequest request)
     {
         request.Activity = SmrTracing.StartRequest(_settings.Name, request.Intent == MessageKind.Query, _callersSpan);
+        request.ArrivedAt = PreciseNow;
         _pending.Add(request);
         _metrics.Pending = _pending.Count;
         if (_description.Classifier is null)
@@ -366,7 +373,6 @@ internal sealed partial class GroupProxy : UntypedActor
         _metrics.Pending = _pending.Count;
         SmrTracing.EndRequest(request.Activity, result.Outcome, result.Index);
         if (request.Kind != RequestKind.Opening)
-            _metrics.RequestCompleted(
-                request.Kind == RequestKind.Query, result.Outcome, result.Rejection, Now - (request.Deadline - _settings.RequestTimeout));
+            _metrics.RequestCompleted(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, PreciseNow - request.ArrivedAt);
     }
 }

@@ -37,6 +37,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The time by which the request is completed.</summary>
     public TimeSpan Deadline { get; } = deadline;
 
+    /// <summary>The arrival time on the high-resolution clock, for metrics.</summary>
+    public TimeSpan ArrivedAt { get; set; }
+
     /// <summary>The user's message, until it is serialized.</summary>
     public object? Message { get; private set; } = message;
 

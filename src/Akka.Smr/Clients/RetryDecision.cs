@@ -127,7 +127,7 @@ internal static class RetryDecision
                     "The request was never sent: it timed out while queued after too many other requests.",
                     leader,
                     retryAfter),
-            _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault}".TrimEnd(), leader),
+            _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault ?? RecoveryAdvice.Text}", leader),
         };
     }
 

@@ -10,8 +10,8 @@ namespace Akka.Smr;
 public sealed partial class SmrClient
 {
     /// <summary>
-    /// Reads the next published events from any replica, in order and without gaps. If there are none, it waits briefly and then returns an
-    /// empty list; call it again.
+    /// Reads the next published events from any replica, in order and omitting none. If there are none, it waits briefly and then returns
+    /// an empty list; call it again. Sequence numbers are consecutive, except where the group was restored.
     /// </summary>
     /// <param name="after">
     /// The sequence number of the last event that the caller has; zero for none. Null starts at the oldest retained event, and logs a
@@ -31,6 +31,7 @@ public sealed partial class SmrClient
         if (after is { } sequence)
             ArgumentOutOfRangeException.ThrowIfNegative(sequence, nameof(after));
         var entries = await ReadEntries(after, cancellationToken).ConfigureAwait(false);
+        entries.RemoveAll(static entry => entry.EndsGap);
         if (entries is [{ Failure: { } failure }, ..])
             throw failure;
         return [.. entries.TakeWhile(static entry => entry.Failure is null).Select(static entry => entry.ToEvent())];
@@ -70,7 +71,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<long>> Unsubscribe(string subscription, CancellationToken cancellationToken = default) =>
         ExecuteFeedCommand(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
-    /// <summary>As <see cref="ReadEvents"/>, but returns unreadable events as entries with a failure.</summary>
+    /// <summary>As <see cref="ReadEvents"/>, but also returns entries for unreadable events and for gaps.</summary>
     internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default)
     {
         var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
@@ -79,9 +80,14 @@ public sealed partial class SmrClient
             throw new SmrEventsGoneException(Group, after ?? 0, page.First);
         if (page.Kind == EventsAnswer.BeyondEnd)
             throw new SmrInvalidPositionException(Group, position, $"the feed ends at {page.First - 1}");
-        if (after is null && !page.Events.IsEmpty)
+        if (page.Kind == EventsAnswer.NotRestored)
+            throw new SmrInvalidPositionException(Group, position, $"the group was restored to event {page.First} and lost later ones");
+        if (after is null && !page.Events.IsEmpty && !page.StartsAfterGap)
             WarnIfTrimmed(page.First);
-        return FeedEntry.Decode(Group, page, System.Serialization);
+        var entries = FeedEntry.Decode(Group, page, System.Serialization);
+        if (after is null ? page.StartsAfterGap : page.First - 1 > after)
+            entries.Insert(0, new FeedEntry(page.First - 1, 0, null, null) { EndsGap = true });
+        return entries;
     }
 
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>
@@ -92,7 +98,7 @@ public sealed partial class SmrClient
             caller =>
                 new EventsRequest(Protocol.Messages.ReadEvents.FromOldest, caller) { IsImmediate = true, Subscription = subscription },
             cancellationToken).ConfigureAwait(false);
-        return (page.First, page.Kind == EventsAnswer.NotSubscribed);
+        return (page.StartsAfterGap ? 1 : page.First, page.Kind == EventsAnswer.NotSubscribed);
     }
 
     /// <summary>As <see cref="Subscribe"/>, for a caller that has probed the feed itself.</summary>

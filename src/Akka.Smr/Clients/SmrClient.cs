@@ -197,28 +197,6 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Writes a backup of the group to a file. It contains the state with all sessions, timers and effects, and the replica's log, so that
-    /// earlier indexes can be restored too. It includes every command that was acknowledged before the call. If the group has no leader for
-    /// <c>request-timeout</c>, the backup instead holds the replica's whole log, including entries that may not have been committed. The
-    /// data is read from this node's replica, or from any other, while the group keeps running. Use <c>restore-from</c> to bootstrap a new
-    /// group from the file.
-    /// </summary>
-    /// <param name="file">
-    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.
-    /// A leading <c>~</c> is the home directory.
-    /// </param>
-    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>The last index in the backup.</returns>
-    /// <exception cref="SmrRejectedException">No replica could deliver the backup.</exception>
-    /// <exception cref="IOException">The file can't be written, or it exists and is not a backup.</exception>
-    public Task<long> Backup(string file, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(file);
-        return BackupWriter.Write(
-            file, (cursor, at) => AdminQuery<BackupPart>(new ReadBackup(cursor), cancellationToken, at), cancellationToken);
-    }
-
-    /// <summary>
     /// Resumes timers and effects in a group that was restored from a backup. They are suspended until this call, so that the group does
     /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
     /// </summary>
@@ -333,12 +311,7 @@ public sealed partial class SmrClient
     {
         var result = await Administer<T>(message, cancellationToken, at).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        if (result.IsDone)
-            return result.Value!;
-
-        // The backup writer needs the real reason, so that it can continue without a leader.
-        var reason = message is ReadBackup && result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable;
-        throw new SmrRejectedException(reason, result.Detail ?? "");
+        return result.IsDone ? result.Value! : throw new SmrRejectedException(SmrRejection.Unavailable, result.Detail ?? "");
     }
 
     /// <summary>The former name of <see cref="WaitForIndexAfter"/>.</summary>

@@ -125,19 +125,25 @@ public sealed record GroupSettings
     public EffectOptions Effects { get; init; } = new();
 
     /// <summary>
-    /// The backup file from which the group is bootstrapped; see <see cref="SmrClient.Backup"/>. The file must exist on each bootstrapping
-    /// member. Empty for a new group. Ignored if the member's storage already has data.
+    /// The backup file from which the group is bootstrapped; see <see cref="SmrClient.Backup(string, CancellationToken)"/>. The file must
+    /// exist on each bootstrapping member. Empty for a new group. Ignored if the member's storage already has data.
     /// </summary>
     public string RestoreFrom { get; init; } = "";
 
     /// <summary>The log index to restore, within the range that the backup covers; zero for the last index.</summary>
     public long RestoreAt { get; init; }
 
+    /// <summary>For a restore of the coordination group, see <see cref="RecoveryOptions.Revision"/>.</summary>
+    public long RestoreRevision { get; init; }
+
     /// <summary>
     /// The highest state machine version that this node accepts; zero for the highest that its code supports. The group does not move to a
     /// version until every member accepts it. See <see cref="StateMachines.StateMachineVersionAttribute"/>.
     /// </summary>
     public int StateMachineVersionLimit { get; init; }
+
+    /// <summary>The schedule and the limits of backups.</summary>
+    public BackupSettings Backup { get; init; } = new();
 
     /// <summary>The retention of published events. The leader's settings apply.</summary>
     public FeedOptions Feed { get; init; } = new();
@@ -247,6 +253,9 @@ public sealed record GroupSettings
     /// requests before singletons and shards stop, but those actors must still release the leases that they hold in this group.
     /// </summary>
     internal bool AnswersWhileLeaving { get; init; }
+
+    /// <summary>If true, the group is a shard of a region, which logs one line for many shards instead of one for each.</summary>
+    internal bool IsShard { get; init; }
 
     /// <summary>This node's entry in the member list; null if it has none.</summary>
     internal MemberAddress? OwnEntry => Members.FirstOrDefault(member => member.Name == NodeName);

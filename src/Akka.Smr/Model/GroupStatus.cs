@@ -165,4 +165,10 @@ public enum ReplicaFault : byte
     /// when it returns.
     /// </summary>
     HandlerStuck = 9,
+
+    /// <summary>The replica has stopped for a recovery of its group that has not finished.</summary>
+    Fenced = 20,
+
+    /// <summary>The group was recovered without this replica. It keeps its data, and never takes part again.</summary>
+    Superseded = 21,
 }

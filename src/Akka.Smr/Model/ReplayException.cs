@@ -12,4 +12,7 @@ public sealed class ReplayException : Exception
 
     /// <summary>The log index of the first entry that differs or cannot be run; null if no entry is at fault.</summary>
     public long? Index { get; }
+
+    /// <summary>True if the only fault is that the backup contains nothing to check, as is normal for an unused shard.</summary>
+    internal bool HasNothingToCheck { get; init; }
 }

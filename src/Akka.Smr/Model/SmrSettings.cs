@@ -40,6 +40,9 @@ public sealed record SmrSettings
     /// <summary>A node that does not reply to liveness probes for this long is considered failed.</summary>
     public TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Akka.Remote's messages about one unreachable node are logged at most once in this time. Zero logs all of them.</summary>
+    public TimeSpan UnreachableLogInterval { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// If true, the JSON of commands and queries may name only types that the state machine declares, and
     /// <see cref="AllowedPayloadTypes"/>. A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
@@ -77,6 +80,7 @@ public sealed record SmrSettings
             FormClusterAfter = reader.Time("form-cluster-after"),
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),
+            UnreachableLogInterval = reader.Time("unreachable-log-interval"),
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
     }

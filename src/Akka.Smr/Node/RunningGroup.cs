@@ -21,7 +21,7 @@ internal sealed class RunningGroup
         (_requestedSettings, _system, _guardian) = (requested, system, guardian);
         Description = description;
         Proxy = proxy;
-        Client = new SmrClient(requested.Name, proxy, system);
+        Client = new SmrClient(requested.Name, proxy, system) { BackupSettings = requested.Backup };
     }
 
     /// <summary>The ref that users get.</summary>
@@ -45,9 +45,10 @@ internal sealed class RunningGroup
         var proxy = system.SystemActorOf(
             GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
-        return new RunningGroup(requested, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system,
-            guardian)
-        { _replica = replica };
+        var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
+        var group = new RunningGroup(requested, description, proxy, system, guardian) { _replica = replica };
+        BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
+        return group;
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
+using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
@@ -30,6 +31,7 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
+        UnreachableNodeLogLimiter.Install(system, Settings.UnreachableLogInterval);
         _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Guardian);
         var highThroughput = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);
         _batchActor = system.SystemActorOf(MessageBatchActor.Props().OnDispatcher(highThroughput), GroupPaths.Batcher);

@@ -1,3 +1,5 @@
+using Akka.Smr.Protocol.Records;
+
 namespace Akka.Smr.Observability;
 
 /// <summary>The metrics of one group's replica or proxy on one node. The actor writes them, and listeners of the meter read them.</summary>
@@ -9,6 +11,7 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     private long _appliedIndex;
     private long _lastLogIndex;
     private long _pending;
+    private long _fault;
 
     public KeyValuePair<string, object?> GroupTag { get; } = new("smr.group", group);
 
@@ -42,6 +45,55 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     {
         get => Volatile.Read(ref _lastLogIndex);
         set => Volatile.Write(ref _lastLogIndex, value);
+    }
+
+    /// <summary>The size of the retained log entries, in bytes.</summary>
+    public long LogBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>True if the replica knows a leader.</summary>
+    public bool HasLeader
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The number of voters in the configuration.</summary>
+    public long Voters
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>On the leader: the number of members that do not respond.</summary>
+    public long UnreachableMembers
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The number of published events that must be fetched from other replicas.</summary>
+    public long MissingEvents
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The state of the feed; null until an event is published or a subscription is created.</summary>
+    public FeedState? Feed
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The replica's current fault.</summary>
+    public ReplicaFault Fault
+    {
+        get => (ReplicaFault)Volatile.Read(ref _fault);
+        set => Volatile.Write(ref _fault, (long)value);
     }
 
     /// <summary>The number of pending requests in the proxy.</summary>
@@ -113,6 +165,13 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
             SmrMetrics.SnapshotBytes.Add(bytes, GroupTag, NodeTag);
         if (SmrMetrics.SnapshotDuration.Enabled)
             SmrMetrics.SnapshotDuration.Record(duration.TotalSeconds, GroupTag, NodeTag);
+    }
+
+    /// <summary>Records that this replica has received a snapshot from the leader.</summary>
+    public void SnapshotInstalled()
+    {
+        if (SmrMetrics.SnapshotInstalls.Enabled)
+            SmrMetrics.SnapshotInstalls.Add(1, GroupTag, NodeTag);
     }
 
     /// <summary>Records a dropped message.</summary>

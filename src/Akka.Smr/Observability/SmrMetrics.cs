@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Observability;
 
@@ -12,9 +12,22 @@ internal static class SmrMetrics
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Akka.Smr";
 
-    private static readonly Meter Meter = new(MeterName, typeof(SmrMetrics).Assembly.GetName().Version?.ToString());
-    private static readonly ConcurrentDictionary<GroupMetrics, bool> Replicas = new();
-    private static readonly ConcurrentDictionary<GroupMetrics, bool> Proxies = new();
+    /// <summary>The meter.</summary>
+    public static readonly Meter Meter = new(MeterName, typeof(SmrMetrics).Assembly.GetName().Version?.ToString());
+
+    private static readonly GaugeSet<GroupMetrics> Replicas = new();
+    private static readonly GaugeSet<GroupMetrics> Proxies = new();
+
+    // OpenTelemetry's default buckets are made for milliseconds: the first one ends at 5.
+    private static readonly InstrumentAdvice<double> ShortDurations = new()
+    {
+        HistogramBucketBoundaries = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
+    };
+
+    private static readonly InstrumentAdvice<double> LongDurations = new()
+    {
+        HistogramBucketBoundaries = [0.001, 0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300],
+    };
 
     static SmrMetrics()
     {
@@ -25,14 +38,34 @@ internal static class SmrMetrics
         Gauge(Replicas, "smr.replica.applied_index", "{entry}", "The last entry that the state machine has applied.", static group =>
             group.AppliedIndex);
         Gauge(Replicas, "smr.replica.last_log_index", "{entry}", "The index of the last log entry.", static group => group.LastLogIndex);
+        Gauge(Replicas, "smr.replica.log.size", "By", "The size of the retained log entries.", static group => group.LogBytes);
+        Gauge(Replicas, "smr.replica.has_leader", "", "1 if the replica knows a leader, otherwise 0.",
+            static group => group.HasLeader ? 1 : 0);
+        Gauge(Replicas, "smr.replica.fault", "", "The value of the replica's ReplicaFault; 0 for none.", static group => (long)group.Fault);
+        Gauge(Replicas, "smr.replica.voters", "{member}", "Voters in the replica's configuration.", static group => group.Voters);
+        Gauge(Replicas, "smr.replica.unreachable_members", "{member}", "On the leader, the members that do not respond; otherwise 0.",
+            static group => group.Role == ReplicaRole.Leader ? group.UnreachableMembers : 0);
+        Gauge(Replicas, "smr.feed.missing", "{event}", "Published events that the replica must still fetch from other members.",
+            static group => group.MissingEvents);
+        FeedGauge("smr.feed.last_sequence", "{event}", "The sequence number of the last published event.",
+            static feed => feed.LastPublished);
+        FeedGauge("smr.feed.retained", "{event}", "Events that the feed retains.", static feed => feed.CountAfter(feed.First - 1));
+        FeedGauge("smr.feed.size", "By", "The size of the feed's full chunks, to which feed.max-bytes applies.",
+            static feed => feed.ClosedBytes);
+        Replicas.Define(
+            "smr.feed.subscription.lag", "{event}", "Events that a named subscription has not committed yet.",
+            static groups => FeedsOfLeaders(groups).SelectMany(static led => led.Feed.Subscriptions.Select(position =>
+                new Measurement<long>(
+                    led.Feed.CountAfter(position.Value), led.Group.GroupTag, led.Group.NodeTag, new("smr.subscription", position.Key)))));
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
+        BackupMetrics.CreateGauges(Meter);
     }
 
     public static Counter<long> Requests { get; } = Meter.CreateCounter<long>(
         "smr.requests", "{request}", "Requests answered by the proxy, by kind, outcome and, if refused, reason.");
 
     public static Histogram<double> RequestDuration { get; } = Meter.CreateHistogram<double>(
-        "smr.request.duration", "s", "Time from the arrival of a request at the proxy to its reply.");
+        "smr.request.duration", "s", "Time from the arrival of a request at the proxy to its reply.", tags: null, ShortDurations);
 
     public static Counter<long> Batches { get; } = Meter.CreateCounter<long>(
         "smr.batches", "{batch}", "Batches of requests that the proxy has sent.");
@@ -44,7 +77,7 @@ internal static class SmrMetrics
         "smr.journal.bytes", "By", "Bytes of entries in the records made durable.");
 
     public static Histogram<double> JournalDuration { get; } = Meter.CreateHistogram<double>(
-        "smr.journal.duration", "s", "Time from the start of a journal write until the record is durable.");
+        "smr.journal.duration", "s", "Time from the start of a journal write until the record is durable.", tags: null, ShortDurations);
 
     public static Counter<long> ReplicationBytes { get; } = Meter.CreateCounter<long>(
         "smr.replication.bytes", "By", "Bytes of entries sent to other members.");
@@ -62,7 +95,10 @@ internal static class SmrMetrics
         "smr.snapshot.bytes", "By", "Bytes of the snapshots that this replica took and stored.");
 
     public static Histogram<double> SnapshotDuration { get; } = Meter.CreateHistogram<double>(
-        "smr.snapshot.duration", "s", "Time from the start of a snapshot until it is durable.");
+        "smr.snapshot.duration", "s", "Time from the start of a snapshot until it is durable.", tags: null, LongDurations);
+
+    public static Counter<long> SnapshotInstalls { get; } = Meter.CreateCounter<long>(
+        "smr.snapshot.installs", "{snapshot}", "Snapshots that this replica received from the leader.");
 
     public static Counter<long> Dropped { get; } = Meter.CreateCounter<long>(
         "smr.dropped", "{message}", "Messages dropped as invalid or misaddressed, by reason.");
@@ -76,20 +112,30 @@ internal static class SmrMetrics
     /// <summary>Removes the metrics from the gauges.</summary>
     public static void Unregister(GroupMetrics metrics)
     {
-        Replicas.TryRemove(metrics, out _);
-        Proxies.TryRemove(metrics, out _);
+        Replicas.Remove(metrics);
+        Proxies.Remove(metrics);
     }
 
-    private static GroupMetrics Add(ConcurrentDictionary<GroupMetrics, bool> registry, string group, string node)
+    private static GroupMetrics Add(GaugeSet<GroupMetrics> registry, string group, string node)
     {
         var metrics = new GroupMetrics(group, node);
-        registry[metrics] = true;
+        registry.Add(metrics);
         return metrics;
     }
 
     private static void Gauge(
-        ConcurrentDictionary<GroupMetrics, bool> registry, string name, string unit, string description, Func<GroupMetrics, long> read) =>
-        Meter.CreateObservableGauge(
-            name, () =>
-                registry.Keys.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)), unit, description);
+        GaugeSet<GroupMetrics> registry, string name, string unit, string description, Func<GroupMetrics, long> read) =>
+        registry.Define(
+            name, unit, description, groups => groups.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)));
+
+    private static void FeedGauge(string name, string unit, string description, Func<FeedState, long> read) => Replicas.Define(
+        name, unit, description,
+        groups => FeedsOfLeaders(groups).Select(led => new Measurement<long>(read(led.Feed), led.Group.GroupTag, led.Group.NodeTag)));
+
+    // The feed is replicated, so only the leader reports it.
+    private static IEnumerable<(GroupMetrics Group, FeedState Feed)> FeedsOfLeaders(IEnumerable<GroupMetrics> groups) =>
+        from metrics in groups
+        let feed = metrics.Feed
+        where feed is not null && metrics.Role == ReplicaRole.Leader
+        select (metrics, feed);
 }

@@ -39,7 +39,8 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
     {
         var leader = incarnation.Leader?.Leader;
         var why = leader is null
-            ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again."
+            ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again. "
+                + RecoveryAdvice.Text
             : "This replica is not the leader.";
         _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { IsRetryable = true }, _host.Me);
     }

@@ -1,10 +1,12 @@
-using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Backups;
+using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
@@ -12,127 +14,210 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Serves backups of the group, part by part, from this replica's snapshot and log. The group keeps running meanwhile.</summary>
+/// <summary>
+/// Serves backups of the group, part by part, from this replica's snapshot, log and events. The group keeps running meanwhile. See
+/// <see cref="BackupStep"/> for the requests.
+/// </summary>
 internal sealed class BackupHandler(
-    IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries, ConfirmationGate confirmations)
+    IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, CommandHandler requests, ReplicaFeed feed,
+    ConfirmationGate confirmations)
 {
-    private const int MaxEntriesPerPart = 4096;
+    private const string NoLeader = "There is no leader to confirm that this replica is up to date.";
+    private const string LeaderChanged = "The leader changed while the backup was started.";
 
     private readonly ReplicaContext _host = incarnation.Host;
+    private readonly BackupPins _pins = new(incarnation, snapshots, feed);
+    private readonly BackupPauses _pauses = new(incarnation, requests.Admission);
+
+    private BackupPart EmptyPart => new(default, default, _host.Address, 0);
 
     public void Read(ReadBackup request)
     {
-        if (incarnation.IsWitness)
-            Refuse($"{_host.Settings.NodeName} is a witness: it has no state.");
-        else if (request.Cursor.IsEmpty)
-            StartWhenCurrent(_host.Sender);
-        else if (request.Cursor.Span.SequenceEqual(BackupCursor.StartFromLocalState.Span))
-            StartWithoutLeader(_host.Sender);
-        else if (BackupCursor.TryDecode(request.Cursor) is not { } cursor)
-            Refuse("The backup cursor is invalid.");
-        else if (cursor.Piece >= 0)
-            _host.Context.ActorOnSameDispatcher(PieceReader.Props(store, cursor, _host.Sender, _host.Me, _host.Address));
-        else
-            SendEntries(cursor);
+        var requester = _host.Sender;
+        switch (request.Step)
+        {
+            case BackupStep.Prepare:
+                Prepare(request, requester);
+                break;
+            case BackupStep.Pause:
+                requester.Tell(Pause(request), _host.Me);
+                break;
+            case BackupStep.Cut:
+                Cut(request, requester);
+                break;
+            case BackupStep.Renew:
+                if (_pins.OfCaller(request.Id) is { } renewed)
+                    _pins.Renew(renewed);
+                requester.Tell(EmptyPart, _host.Me);
+                break;
+            case BackupStep.Release:
+                _pauses.End(request.Id);
+                if (_pins.OfCaller(request.Id) is { } released)
+                    _pins.Remove(released);
+                requester.Tell(EmptyPart, _host.Me);
+                break;
+            case BackupStep.Read when incarnation.IsWitness:
+                requester.Tell(Refusal($"{_host.Settings.NodeName} is a witness: it has no state."), _host.Me);
+                break;
+            case BackupStep.Read when request.Cursor.IsEmpty:
+                // The backup covers every command that was acknowledged before the request, and their receipts.
+                requests.Queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index =>
+                    requester.Tell(index is { } last ? Start(request, last) : Refusal(NoLeader) with { IsRetryable = true }, _host.Me)));
+                break;
+            case BackupStep.Read when request.Cursor.Span.SequenceEqual(BackupCursor.StartFromLocalState.Span):
+                StartWithoutLeader(request, requester);
+                break;
+            default:
+                Continue(request, requester);
+                break;
+        }
     }
 
-    /// <summary>
-    /// Starts the backup once it covers every command that was acknowledged before the request, and their receipts.
-    /// </summary>
-    private void StartWhenCurrent(IActorRef requester) => queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index =>
+    public void OnExpired(BackupPins.Expired expired) => _pins.Remove(expired.Pin);
+
+    public void OnExpired(BackupPauses.Pause pause) => _pauses.End(pause.Caller);
+
+    private static AdministrationDone Refusal(string why) => new(false, false, why, null);
+
+    /// <summary>Asks the caller to retry at this replica. Without an address, the caller would conclude that there is no leader.</summary>
+    private AdministrationDone Deferral(string why) => new(false, false, why, _host.Address) { IsRetryable = true };
+
+    private bool LeadsIn(long term) => incarnation.Role == RoleKind.Leader && incarnation.Core.Term.Value == term;
+
+    private ISmrMessage Start(ReadBackup request, LogIndex last)
     {
-        if (index is { } last)
-            Start(requester, last);
-        else
-            requester.Tell(
-                new AdministrationDone(
-                    false, false, "There is no leader to confirm that this replica is up to date.", null)
-                { IsRetryable = true }, _host.Me);
-    }));
+        if (_pins.OfCaller(request.Id) is { } repeated)
+            return repeated.FirstPart(_host.Address);
+        if (_pins.Obstacle(request.WithEvents) is { } obstacle)
+            return Deferral(obstacle);
+        return Served(_pins.Add(request, last), static (pin, address) => pin.FirstPart(address));
+    }
 
     /// <summary>
     /// Backs up the whole stored log. The commit index is not stored and reaches followers late, so acknowledged commands may follow it.
     /// </summary>
-    private void StartWithoutLeader(IActorRef requester)
+    private void StartWithoutLeader(ReadBackup request, IActorRef requester)
     {
-        _host.Log.Warning(
-            "Group {0} has no leader, so the backup holds this replica's whole log, up to index {1} of term {2}. Entries after index {3} " +
-            "may not have been committed, and commands that this replica never received are missing.",
-            _host.Settings.Name, incarnation.Core.LastEntry.Index, incarnation.Core.LastEntry.Term, incarnation.Core.CommitIndex);
-        Start(requester, incarnation.Core.LastEntry.Index);
+        var (core, answer) = (incarnation.Core, Start(request, incarnation.Core.LastEntry.Index));
+        if (answer is BackupPart)
+        {
+            _host.Log.Warning(
+                "Group {0} has no leader, so the backup holds this replica's whole log, up to index {1} of term {2}. Entries after index " +
+                "{3} may not have been committed, and commands that this replica never received are missing.",
+                _host.Settings.Name, core.LastEntry.Index, core.LastEntry.Term, core.CommitIndex);
+        }
+
+        requester.Tell(answer, _host.Me);
     }
 
-    private void Start(IActorRef requester, LogIndex last)
+    /// <summary>A confirmed read shows that the leader has committed an entry of its term, so its commit index is complete.</summary>
+    private void Prepare(ReadBackup request, IActorRef requester)
     {
-        if (snapshots.Latest is not { } snapshot)
+        var term = incarnation.Core.Term.Value;
+        if (!LeadsIn(term))
         {
-            requester.Tell(new AdministrationDone(false, false, "This replica is not a member of the group yet.", null), _host.Me);
+            requester.Tell(Redirect(), _host.Me);
             return;
         }
 
-        // A snapshot that was taken or installed since the request may reach further than the requested index.
-        var entry = last > snapshot.Id.Index ? incarnation.Core.Read(last, last, 1).Span[0] : null;
-        var end = entry?.Id ?? snapshot.Id;
-        var header = new BackupHeader(snapshot, end.Index, entry?.ClusterTimeTicks ?? snapshot.ClusterTimeTicks, _host.Now.UtcTicks);
-        var first = new BackupCursor(snapshot, end, snapshot.Length > 0 ? 0 : -1, snapshot.Id.Index.Next);
-        requester.Tell(Part(header.Encode(), first, _host.Address), _host.Me);
+        requests.Queries.WhenCurrent(index => requester.Tell(
+            index is null || !LeadsIn(term) ? Redirect()
+            : _pins.Obstacle(request.WithEvents) is { } obstacle ? Deferral(obstacle)
+            : EmptyPart with { Token = term },
+            _host.Me));
+
+        AdministrationDone Redirect() => new(
+            false, false, "It has no leader. Make sure that a majority of its members are running.", incarnation.Leader?.Leader)
+        { IsRetryable = true };
     }
 
-    private void SendEntries(BackupCursor cursor)
+    private ISmrMessage Pause(ReadBackup request) =>
+        !LeadsIn(request.Token) ? Refusal(LeaderChanged)
+        : _pins.OfCaller(request.Id) is not null ? Refusal("The request is a late duplicate.")
+        : EmptyPart with { Token = _pauses.Start(request.Id) };
+
+    /// <summary>
+    /// The caller asks for the cut after all shards have paused. Every command up to the commit index was admitted before that moment.
+    /// Every command that was acknowledged before it is included, unless a newer leader existed, which the confirmed read excludes.
+    /// </summary>
+    private void Cut(ReadBackup request, IActorRef requester)
     {
-        var last = cursor.Last.Index;
-        var entries = incarnation.Core.Read(cursor.Entry, last, MaxEntriesPerPart);
-        if (cursor.Entry <= last && (entries.IsEmpty || entries.Span[0].Index != cursor.Entry))
+        var pin = _pins.OfCaller(request.Id);
+        var refusal = pin is not null ? null
+            : !_pauses.IsInForce(request.Id, request.Token)
+                ? "Its pause ended before all shards had paused, because its leader changed or backup.max-pause is too short."
+                : _pins.Obstacle(request.WithEvents);
+        if (refusal is null)
+            pin ??= _pins.Add(request, incarnation.Core.CommitIndex);
+        _pauses.End(request.Id);
+        if (pin is null)
         {
-            Refuse("The log was trimmed while the backup was read. Start the backup again.");
+            requester.Tell(Refusal(refusal!), _host.Me);
             return;
         }
 
-        // Log matching: while the last entry is unchanged, so are all entries before it.
-        if (cursor.Entry <= last && (incarnation.Core.Read(last, last, 1).Span is not [var present] || present.Id != cursor.Last))
-        {
-            Refuse("A new leader replaced uncommitted entries while the backup was read. Start the backup again.");
-            return;
-        }
-
-        var bytes = new ArrayBufferWriter<byte>();
-        var next = cursor.Entry;
-        foreach (var entry in entries.Span)
-        {
-            if (bytes.WrittenCount > 0 && bytes.WrittenCount + entry.Size > _host.Settings.SnapshotChunkBytes)
-                break;
-            bytes.Advance(EntryCodec.Write(entry, bytes.GetSpan(EntryCodec.SizeOf(entry))));
-            next = entry.Index.Next;
-        }
-
-        _host.Sender.Tell(Part(bytes.WrittenMemory, cursor with { Entry = next }, _host.Address), _host.Me);
+        requests.Queries.WhenCurrent(index => requester.Tell(
+            index is not null && LeadsIn(pin.PinnedIn.Value) ? pin.FirstPart(_host.Address) : Refusal(LeaderChanged), _host.Me));
     }
 
-    private static BackupPart Part(ReadOnlyMemory<byte> bytes, BackupCursor next, string address) =>
-        new(bytes, next.Piece < 0 && next.Entry > next.Last.Index ? default(ReadOnlyMemory<byte>) : next.Encode(),
-            address, next.Last.Index.Value);
+    private void Continue(ReadBackup request, IActorRef requester)
+    {
+        if (BackupCursor.TryDecode(request.Cursor) is not { } cursor || _pins.Find(cursor.Pin) is not { } pin || !pin.Has(cursor))
+        {
+            requester.Tell(
+                Refusal("The replica has restarted, or the caller was silent for longer than backup.pin-timeout. Start the backup again."),
+                _host.Me);
+            return;
+        }
 
-    private void Refuse(string why) => _host.Sender.Tell(new AdministrationDone(false, false, why, null), _host.Me);
+        _pins.Renew(pin);
+        var (address, maxBytes) = (_host.Address, _host.Settings.SnapshotChunkBytes);
+        if (cursor.Stage == BackupStage.Log)
+        {
+            requester.Tell(Served(pin, (_, _) => pin.LogPart(cursor, maxBytes, address)), _host.Me);
+        }
+        else if (cursor.Stage == BackupStage.Snapshot)
+        {
+            Fetch(store, new ReadSnapshot(pin.Header.Snapshot, cursor.Item) { IsPinned = true }, requester, reply => reply switch
+            {
+                SnapshotRead { IsLast: true } read => pin.Part(read.Bytes, new BackupCursor(pin.Number, BackupStage.Log), address),
+                SnapshotRead read => pin.Part(read.Bytes, cursor with { Item = cursor.Item + 1 }, address),
+                SnapshotUnreadable unreadable => Refusal($"The replica cannot read its snapshot: {unreadable.Failure.Reason}"),
+                _ => throw new InvalidOperationException($"The snapshot store sent the unexpected reply {reply}."),
+            });
+        }
+        else
+        {
+            var chunk = pin.Chunks[cursor.Item];
+            var missing = Deferral(
+                $"The events {chunk.First} to {chunk.Last} are missing on {_host.Settings.NodeName}. Try again when that node has fetched "
+                + $"them from another member. If no member has them, set BackupOptions.WithoutEvents.");
+            Fetch(feed.Actor, new ReadChunk(chunk), requester, reply =>
+                reply is ChunkRead { Events.IsEmpty: false } read ? pin.EventsPart(cursor, read.Events, maxBytes, address) : missing);
+        }
+    }
 
-    /// <summary>Fetches one piece of a snapshot from the store.</summary>
-    private sealed class PieceReader(IActorRef store, BackupCursor cursor, IActorRef requester, IActorRef replica, string address)
+    /// <summary>A caller of version 1.0.0 never releases its pin, so the pin ends with the last part where that is known here.</summary>
+    private BackupPart Served(BackupPin pin, Func<BackupPin, string, BackupPart> read)
+    {
+        var part = read(pin, _host.Address);
+        if (pin.Caller == 0 && part.Next.IsEmpty)
+            _pins.Remove(pin);
+        return part;
+    }
+
+    private void Fetch(IActorRef source, object request, IActorRef requester, Func<object, ISmrMessage> toAnswer) =>
+        _host.Context.ActorOnSameDispatcher(Props.Create(() => new PartReader(source, request, requester, toAnswer)));
+
+    /// <summary>Fetches one part from the snapshot store or the feed, and answers the caller.</summary>
+    private sealed class PartReader(IActorRef source, object request, IActorRef requester, Func<object, ISmrMessage> toAnswer)
         : UntypedActor
     {
-        public static Props Props(IActorRef store, BackupCursor cursor, IActorRef requester, IActorRef replica, string address) =>
-            Actor.Props.Create(() => new PieceReader(store, cursor, requester, replica, address));
-
-        protected override void PreStart() => store.Tell(new ReadSnapshot(cursor.Snapshot, cursor.Piece), Self);
+        protected override void PreStart() => source.Tell(request, Self);
 
         protected override void OnReceive(object message)
         {
-            ISmrMessage answer = message switch
-            {
-                SnapshotRead read => Part(read.Bytes, cursor with { Piece = read.IsLast ? -1 : cursor.Piece + 1 }, address),
-                SnapshotUnreadable unreadable => new AdministrationDone(
-                    false, false, $"The snapshot is no longer available. Start the backup again. {unreadable.Failure.Reason}", null),
-                _ => throw new InvalidOperationException($"The snapshot store sent the unexpected reply {message}."),
-            };
-            requester.Tell(answer, replica);
+            requester.Tell(toAnswer(message), Context.Parent);
             Context.Stop(Self);
         }
     }

@@ -16,6 +16,7 @@ internal sealed class JournalWriter(
         incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
     private SnapshotMeta? _snapshot;
     private long _bytes;
+    private TimeSpan _startedAt;
 
     public static long SizeOf(ReadOnlySpan<Entry> entries)
     {
@@ -34,6 +35,7 @@ internal sealed class JournalWriter(
     {
         _snapshot = record.Snapshot;
         _bytes = SizeOf(record.Entries.Span);
+        _startedAt = _host.PreciseClock;
         _stallDetector.Started(record.Number, _host.Clock);
         recorder.Tell(new WriteRecord(incarnation.Core.Group, record), _host.Me);
         ScheduleStallCheck();
@@ -43,7 +45,7 @@ internal sealed class JournalWriter(
     {
         if (number != _stallDetector.InFlight)
             return;
-        _host.Metrics.RecordWritten(_bytes, _host.Clock - _stallDetector.StartedAt);
+        _host.Metrics.RecordWritten(_bytes, _host.PreciseClock - _startedAt);
         if (_stallDetector.Finished())
         {
             _host.Health.Recover();

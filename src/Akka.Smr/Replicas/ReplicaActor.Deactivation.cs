@@ -32,7 +32,8 @@ internal sealed partial class ReplicaActor
     {
         ReleaseIncarnation();
         _host.Health.Recover();
-        _host.Log.Info("Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
+        _host.Metrics.Dispose();
+        _host.Log.Write(_host.RoutineLevel, "Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
         Become(Stopped);
     }
 
@@ -43,7 +44,7 @@ internal sealed partial class ReplicaActor
         _settings = settings;
         _host = new ReplicaContext(Context, settings, _host.EffectExecutor);
         _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
-        _expected = null;
+        (_expected, _change) = (null, null);
 
         // The children of the previous incarnation may still be stopping.
         _isBackoffOver = true;

@@ -4,13 +4,14 @@ using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Watchdog;
-using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;
 
@@ -110,6 +111,10 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _startup = null;
         _host.Health.Recover();
+        if (TryBecomeDormant(startup))
+            return;
+        startup = startup with { IsInvited = startup.IsInvited || startup.Group == _invitedBy };
+        _duplicateGroups.IsSuccessor = GroupEpochs.IsRecovered(startup.Group.Epoch);
         RaftReplica core;
         try
         {
@@ -158,8 +163,11 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         if (_incarnation is { } incarnation)
             (_lastStatus, _lastGroup) = (StatusReports.Of(incarnation.Core, _settings), incarnation.OwnGroup);
+        _lastLog = _incarnation is { } ended ? SurvivorReports.Of(ended.Core, _host) : null;
+        _dormant = null;
         _host.Timers.CancelAll();
         _host.Metrics.Role = ReplicaRole.None;
+        _host.Metrics.HasLeader = false;
         _host.Health.SetStuckHandler(null);
         _incarnation?.Shutdown();
         (_startup, _incarnation) = (null, null);
@@ -199,7 +207,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     }
 
     /// <summary>The behaviour after an unrecoverable fault.</summary>
-    private void Stopped(object message) => WithoutIncarnation(message, "Stopped");
+    private void Stopped(object message) => WithoutIncarnation(message, StoppedState);
 
     /// <summary>Handles messages while there is no incarnation. Every request gets a reply, even if it is a refusal.</summary>
     private void WithoutIncarnation(object message, string state)
@@ -240,11 +248,9 @@ internal sealed partial class ReplicaActor : UntypedActor
             case WatchLeaders:
                 _host.Replies.SubscribeLocalProxy(Sender, known: null);
                 break;
-            case Envelope:
-                // Dropped. The sender retries if it needs a reply.
-                break;
             default:
-                OnAnyState(message);
+                if (!OnRecoveryMessage(message, isStopped: state == StoppedState))
+                    OnAnyState(message);
                 break;
         }
     }
@@ -263,9 +269,11 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case GetGroupId request when request.GroupName == _settings.Name:
                 OnGetGroupId(request);
+                OnGroupSeen(request.Group);
                 break;
             case GroupIdResponse answer when answer.GroupName == _settings.Name:
                 _duplicateGroups.OnPeerGroupId(answer.Group, answer.Member, OwnGroup);
+                OnGroupSeen(answer.Group);
                 break;
             case ReplicaSignals.ProbeForDuplicateGroups:
                 _duplicateGroups.ProbeDueNodes(OwnGroup);
@@ -292,6 +300,8 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case ReactivateReplica back:
                 Reactivate(back.Settings);
+                break;
+            case var _ when OnRecoveryMessage(message, isStopped: false):
                 break;
             case ILocalMessage or ISmrMessage or DisassociatedEvent:
                 // Meant for a past or future incarnation, or for another role. The sender retries if it needs a reply.

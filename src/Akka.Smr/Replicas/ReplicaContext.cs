@@ -87,6 +87,12 @@ internal sealed class ReplicaContext
 
     public TimeSpan Clock => _scheduler.MonotonicClock;
 
+    /// <summary>The clock for metrics. <see cref="Clock"/> may advance only every few milliseconds.</summary>
+    public TimeSpan PreciseClock => _scheduler.HighResMonotonicClock;
+
+    /// <summary>The level of routine lines. Those of shards are too many for an operator, and the region logs its own.</summary>
+    public LogLevel RoutineLevel => Settings.IsShard ? LogLevel.DebugLevel : LogLevel.InfoLevel;
+
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
     /// <summary>Builds this member's configuration entry from the node's own entry in the member list.</summary>
@@ -98,4 +104,15 @@ internal sealed class ReplicaContext
     }
 
     public void Publish(SmrEvent smrEvent) => _events.Publish(smrEvent);
+
+    /// <summary>Logs a line for operators. A shard logs it at debug level, and leaves the line at the given level to its region.</summary>
+    /// <param name="level">The level.</param>
+    /// <param name="text">Continues "Group NAME: ". It must be the same for all shards to which the same has happened.</param>
+    /// <param name="details">Further sentences that are specific to this group.</param>
+    public void Announce(LogLevel level, string text, string details = "")
+    {
+        Log.Write(Settings.IsShard ? LogLevel.DebugLevel : level, "Group {0}: {1}", Settings.Name, $"{text} {details}".TrimEnd());
+        if (Settings.IsShard)
+            _events.Publish(new ShardNotice(Settings.Name, level, text));
+    }
 }

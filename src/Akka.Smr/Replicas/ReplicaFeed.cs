@@ -48,11 +48,17 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
     public bool IsCounting => _uncounted > 0 || (!incarnation.IsWitness && _appliedUpTo < incarnation.Core.SnapshotId.Index);
 
-    private IActorRef Actor =>
+    /// <summary>The feed's state at the last applied index that the state machine has reported.</summary>
+    public FeedState State => _state;
+
+    public IActorRef Actor =>
         _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
 
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
+
+    /// <summary>Keeps the chunks from a number on for backups, even if they are trimmed.</summary>
+    public void Pin(long from) => Actor.Tell(new PinChunks(from), _host.Me);
 
     /// <summary>Handles the state machine's report of whether it awaits a backup.</summary>
     public void OnMachineStarted(MachineStarted started) => _reportedAwaitsBackup = started.AwaitsBackup;
@@ -81,7 +87,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         if (update.IsRestored)
             _uncounted++;
         var mayBeDue = update.Closed.Count > 0 || update.IsRestored || update.State.Subscriptions != _state.Subscriptions;
-        _state = update.State;
+        _host.Metrics.Feed = _state = update.State;
         Actor.Tell(update, _host.Me);
         if (mayBeDue)
             Trim();
@@ -120,7 +126,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         if (request.ChecksPosition && request.After > _state.Last)
             return new EventsPage(request.Id, EventsAnswer.BeyondEnd, _state.Last + 1, default);
         return request.Subscription.Length > 0 && !_state.Subscriptions.ContainsKey(request.Subscription)
-            ? new EventsPage(request.Id, EventsAnswer.NotSubscribed, _state.First, default)
+            ? new EventsPage(request.Id, EventsAnswer.NotSubscribed, _state.First, default) { StartsAfterGap = _state.StartsAfterGap }
             : null;
     }
 

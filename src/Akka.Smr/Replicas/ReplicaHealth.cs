@@ -27,7 +27,11 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     public string? SerializationLoss { get; private set; }
 
     /// <summary>The number of published events that must be fetched from other replicas.</summary>
-    public long MissingEvents { get; set; }
+    public long MissingEvents
+    {
+        get => host.Metrics.MissingEvents;
+        set => host.Metrics.MissingEvents = value;
+    }
 
     /// <summary>Records a fault. It is logged as a warning if the replica keeps running, and as an error otherwise.</summary>
     public void Report(ReplicaFault fault, string detail, bool isRunning = false)
@@ -35,7 +39,14 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         if (fault == Fault && detail == Detail)
             return;
         (Fault, Detail) = (fault, detail);
-        if (isRunning)
+        host.Metrics.Fault = fault;
+
+        // These faults affect all shards of a node at once. A shard's replica is also not a member at both ends of every move.
+        if (host.Settings.IsShard && fault is (ReplicaFault.DiskFault or ReplicaFault.Quarantined))
+            host.Announce(LogLevel.ErrorLevel, $"member {host.Settings.NodeName} is out of service ({fault}): {detail}");
+        else if (host.Settings.IsShard && fault == ReplicaFault.NotAMember)
+            host.Announce(LogLevel.InfoLevel, $"{host.Settings.NodeName} is not a member. The region adds or stops its replica.", detail);
+        else if (isRunning)
             host.Log.Warning("Group {0}, member {1}: {2}", host.Settings.Name, host.Settings.NodeName, detail);
         else
             host.Log.Error("Group {0}, member {1} is out of service ({2}): {3}", host.Settings.Name, host.Settings.NodeName, fault, detail);
@@ -77,6 +88,8 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 
         if (Fault == ReplicaFault.None)
             return;
+        if (Fault != ReplicaFault.NotAMember)
+            host.Announce(LogLevel.InfoLevel, $"member {host.Settings.NodeName} has recovered from its fault ({Fault}).");
         (Fault, Detail) = (ReplicaFault.None, null);
         PublishStuckHandlerOrRecovery();
     }
@@ -90,7 +103,11 @@ internal sealed class ReplicaHealth(ReplicaContext host)
             PublishStuckHandlerOrRecovery();
     }
 
-    private void PublishStuckHandlerOrRecovery() => host.Publish(StuckHandler is { } stuck
-        ? new SmrReplicaFaulted(host.Settings.Name, ReplicaFault.HandlerStuck, stuck)
-        : new SmrReplicaRecovered(host.Settings.Name));
+    private void PublishStuckHandlerOrRecovery()
+    {
+        host.Metrics.Fault = StuckHandler is null ? ReplicaFault.None : ReplicaFault.HandlerStuck;
+        host.Publish(StuckHandler is { } stuck
+            ? new SmrReplicaFaulted(host.Settings.Name, ReplicaFault.HandlerStuck, stuck)
+            : new SmrReplicaRecovered(host.Settings.Name));
+    }
 }

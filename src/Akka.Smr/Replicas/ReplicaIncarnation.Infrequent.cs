@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
@@ -85,6 +86,12 @@ internal sealed partial class ReplicaIncarnation
             case ReadBackup request:
                 Backups.Read(request);
                 break;
+            case BackupPins.Expired expired:
+                Backups.OnExpired(expired);
+                break;
+            case BackupPauses.Pause pause:
+                Backups.OnExpired(pause);
+                break;
             case ReplicaSignals.ContinueRestore:
                 Restoring.ProposeNextPart();
                 break;
@@ -100,7 +107,7 @@ internal sealed partial class ReplicaIncarnation
             case GetIdentity request when IsOurs(request.GroupName):
                 Host.Sender.Tell(Membership.CreateHello(), Host.Me);
                 break;
-            case GroupExists exists when IsOurs(exists.GroupName):
+            case GroupExists exists when IsOurs(exists.GroupName) && exists.Group == Core.Group:
                 Membership.OnGroupExists(exists);
                 break;
             case QuiescedLeaderLost gone:

@@ -139,6 +139,7 @@ internal sealed partial class ReplicaIncarnation
             case ReplicaSignals.DeadlineDue:
                 Requests.Decisions.KeepAwake();
                 Step(Input.TimerFired());
+                Log.CheckFollowers();
                 break;
             case ReplicaSignals.TimerDue:
                 ScheduledWork.TimerDue();
@@ -268,7 +269,14 @@ internal sealed partial class ReplicaIncarnation
     /// </summary>
     private void OnForeignGroupMessage(Envelope envelope)
     {
-        if (envelope.Group.Id == Core.Group.Id || Core.Configuration?.Find(envelope.From) is null)
+        if (envelope.Group.Id == Core.Group.Id)
+        {
+            // Another epoch: one of the two groups has replaced the other.
+            _unhandled(envelope);
+            return;
+        }
+
+        if (Core.Configuration?.Find(envelope.From) is null)
         {
             Host.Metrics.Drop("foreign-group");
             Step(Input.Received(envelope));

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
@@ -78,6 +79,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Requests = new CommandHandler(this, Machine, _waiters, Versions);
         LeaderFailureDetector = new LeaderFailureDetector(this);
         Membership = new MembershipStatus(this, startup, duplicateGroups, LeaderFailureDetector);
+        Log = new ReplicaLog(this, Membership);
         Snapshots = new ReplicaSnapshots(this, startup.State.Snapshot, Store, Machine, startup.Recorder, Membership, Requests.Queries);
         Writer = new JournalWriter(this, startup.Recorder, Snapshots, startup.OwnerCheck);
         AdminRequests = new AdminRequests(this);
@@ -97,7 +99,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
-        Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries, Confirmations);
+        Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations);
     }
 
     public ReplicaContext Host { get; }
@@ -124,6 +126,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private ReplicaSnapshots Snapshots { get; }
 
     private MembershipStatus Membership { get; }
+
+    private ReplicaLog Log { get; }
 
     private MemberChanges MemberChanges { get; }
 
@@ -160,6 +164,9 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         : null;
 
     public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
+
+    /// <summary>The indexes that the group's last restore or recovery skipped.</summary>
+    public RestoreIndexGap IndexGap => Requests.Queries.IndexGap;
 
     public void Start()
     {
@@ -349,6 +356,9 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Host.Metrics.CommitIndex = Core.CommitIndex.Value;
         Host.Metrics.AppliedIndex = Core.AppliedIndex.Value;
         Host.Metrics.LastLogIndex = Core.LastEntry.Index.Value;
+        Host.Metrics.LogBytes = Core.LogBytes;
+        Host.Metrics.HasLeader = Core.Leader != Identity.None;
+        Log.Check();
     }
 
     private void OnHalted(HaltReason reason, string detail)

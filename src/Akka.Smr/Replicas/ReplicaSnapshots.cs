@@ -31,11 +31,17 @@ internal sealed class ReplicaSnapshots(
     private EntryId _taking;
     private TimeSpan _takingSince;
 
+    // The snapshot that a peer has last offered, and that peer's name.
+    private (EntryId Id, string? From) _offered;
+
     /// <summary>The latest durable snapshot; the group's initial snapshot if there is no other.</summary>
     public SnapshotMeta? Latest => _durable;
 
     /// <summary>The snapshots from which historical states can be rebuilt.</summary>
     public KeptSnapshots Kept { get; } = new(incarnation.Host.Settings, latest);
+
+    /// <summary>The snapshots that running backups read. They are not deleted.</summary>
+    public List<SnapshotMeta> Pinned { get; } = [];
 
     /// <summary>True if a request for a snapshot has not been answered yet.</summary>
     public bool HasRequesters => _requesters.Count > 0;
@@ -46,7 +52,7 @@ internal sealed class ReplicaSnapshots(
         switch (effect.Kind)
         {
             case EffectKind.TakeSnapshot:
-                (_taking, _takingSince) = (effect.Snapshot.Id, _host.Clock);
+                (_taking, _takingSince) = (effect.Snapshot.Id, _host.PreciseClock);
                 store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
                 machine.Tell(
                     new TakeSnapshot(effect.Snapshot, store)
@@ -61,7 +67,8 @@ internal sealed class ReplicaSnapshots(
                 break;
             case EffectKind.SendSnapshot:
                 if (_host.Peers.ReplicaOf(effect.To) is { } peer)
-                    store.Tell(new SendSnapshotTo(effect.To, peer, effect.Snapshot), _host.Me);
+                    store.Tell(
+                        new SendSnapshotTo(effect.To, peer, effect.Snapshot) { PeerName = _host.Peers.NameOf(effect.To.Member) }, _host.Me);
                 else
                     _host.Me.Tell(new SnapshotSent(effect.To.Member, effect.Snapshot.Transfer, false), store);
                 break;
@@ -69,6 +76,7 @@ internal sealed class ReplicaSnapshots(
                 store.Tell(new CancelSnapshotTo(effect.To, effect.Transfer), _host.Me);
                 break;
             case EffectKind.StageSnapshot:
+                _offered = (effect.Snapshot.Id, _host.Peers.NameOf(effect.To.Member));
                 store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
                 break;
             case EffectKind.Compact:
@@ -85,7 +93,7 @@ internal sealed class ReplicaSnapshots(
     {
         Kept.DropBefore(incarnation.Core.LogBase.Index);
         if (_durable is { Length: > 0 } kept)
-            store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Select(SnapshotName.Of)] }, _host.Me);
+            store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Concat(Pinned).Select(SnapshotName.Of)] }, _host.Me);
     }
 
     /// <summary>Forwards a peer's snapshot piece or acknowledgement to the store.</summary>
@@ -162,7 +170,7 @@ internal sealed class ReplicaSnapshots(
         if (snapshot.Id == _taking)
         {
             _taking = default;
-            _host.Metrics.SnapshotTaken(snapshot.Length, _host.Clock - _takingSince);
+            _host.Metrics.SnapshotTaken(snapshot.Length, _host.PreciseClock - _takingSince);
             _host.Publish(new SmrSnapshotTaken(_host.Settings.Name, snapshot.Id.Index.Value, snapshot.Length));
         }
         else if (snapshot.Id.Index > _taking.Index)
@@ -187,5 +195,13 @@ internal sealed class ReplicaSnapshots(
     {
         machine.Tell(new RestoreSnapshot(snapshot, store), _host.Me);
         queries.OnEntriesDispatched(snapshot.Id.Index);
+        if (_offered.From is null || _offered.Id != snapshot.Id)
+            return;
+        _host.Metrics.SnapshotInstalled();
+        _host.Announce(
+            LogLevel.InfoLevel,
+            $"member {_host.Settings.NodeName} installs a snapshot from {_offered.From}.",
+            $"It covers the entries up to {snapshot.Id.Index.Value}, and has {snapshot.Length} bytes.");
+        _offered = default;
     }
 }

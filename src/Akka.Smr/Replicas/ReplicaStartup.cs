@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
@@ -51,6 +52,9 @@ internal sealed class ReplicaStartup
 
     /// <summary>True if the storage was empty and the replica is looking for its group.</summary>
     public bool IsBootstrapping => _bootstrap is not null;
+
+    /// <summary>The member's identity, once the journal has been read.</summary>
+    public Identity Self => _self;
 
     /// <summary>The name of the current stage, for status reports.</summary>
     public string Stage => IsBootstrapping ? "Founding" : "Recovering";
@@ -117,6 +121,9 @@ internal sealed class ReplicaStartup
                 when founded.GroupName == group && founded.Founding.Configuration.Find(bootstrap.Self.Identity) is not null:
                 Complete(bootstrap, founded.Founding);
                 return true;
+            case GroupExists { IsMember: true } exists when exists.GroupName == group:
+                Complete(bootstrap, exists.Group, RecoveredState.Blank(), isInvited: true);
+                return true;
             case GroupExists exists when exists.GroupName == group:
                 CompleteWithEmptyStorage(bootstrap, exists.Group);
                 return true;
@@ -135,10 +142,14 @@ internal sealed class ReplicaStartup
             return;
         }
 
-        _host.Log.Info(
-            "Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
+        _host.Announce(
+            LogLevel.InfoLevel, $"member {_host.Settings.NodeName} has read its journal.", $"It has {found.Records} records of {group}.");
         WarnIfRestoreIgnored(group);
-        _onStarted(new StartupResult(_self, group, state, _journal, _recordsActor, _ownerCheck) { IsBootstrapDurable = true });
+        _onStarted(new StartupResult(_self, group, state, _journal, _recordsActor, _ownerCheck)
+        {
+            IsBootstrapDurable = true,
+            Fence = found.Fence,
+        });
     }
 
     private void StartBootstrap()
@@ -161,7 +172,10 @@ internal sealed class ReplicaStartup
     private void TryBootstrap(BootstrapProtocol bootstrap)
     {
         var before = bootstrap.BlockingReason;
-        if (bootstrap.TryBootstrap(_host.Random.NextGuid) is { } founded)
+        var founded = bootstrap.TryBootstrap(_host.Random.NextGuid);
+        if (founded is not null && _host.Settings.RestoreFrom.Length > 0)
+            Restore(bootstrap, new FoundingOrder(founded.Group, founded.Configuration, _host.Settings.RestoreRevision));
+        else if (founded is not null)
             Complete(bootstrap, founded);
         else if (bootstrap.BlockingReason is { } reason && reason != before)
             _host.Log.Warning("Group {0} can't be bootstrapped: {1}", _host.Settings.Name, reason);
@@ -169,8 +183,9 @@ internal sealed class ReplicaStartup
 
     private void Complete(BootstrapProtocol bootstrap, SnapshotMeta founded)
     {
-        _host.Log.Info(
-            "Group {0} was bootstrapped as {1} with the configuration {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
+        _host.Log.Write(
+            _host.RoutineLevel, "Group {0} was bootstrapped as {1} with the members {2}.",
+            _host.Settings.Name, founded.Group, ReplicaLog.Describe(founded.Configuration));
         Complete(bootstrap, founded.Group, RecoveredState.Founded(founded));
     }
 
@@ -179,18 +194,27 @@ internal sealed class ReplicaStartup
     {
         if (_host.Settings.Bootstrap == BootstrapMode.Join)
             _ownerCheck.AcceptOtherOwners();
-        _host.Log.Warning(
+        _host.Log.Write(
+            _host.Settings.IsShard ? LogLevel.DebugLevel : LogLevel.WarningLevel,
             "Group {0} exists as {1} and has no member with this storage id. Member {2} is inactive until it is added as a new member. "
-            + "If its storage was lost, add it again under the same name. {3}",
-            _host.Settings.Name, group, _host.Settings.NodeName, _ownerCheck.OwnerDescription ?? "");
+            + "If its storage was lost, add it again under the same name. {3} {4}",
+            _host.Settings.Name, group, _host.Settings.NodeName, RecoveryAdvice.Text, _ownerCheck.OwnerDescription ?? "");
         Complete(bootstrap, group, RecoveredState.Blank());
     }
 
-    private void Complete(BootstrapProtocol bootstrap, GroupId group, RecoveredState state)
+    private void Restore(BootstrapProtocol bootstrap, FoundingOrder order) =>
+        Complete(bootstrap, order.Group, RecoveredState.Blank(), restore: order);
+
+    private void Complete(
+        BootstrapProtocol bootstrap, GroupId group, RecoveredState state, bool isInvited = false, FoundingOrder? restore = null)
     {
         _host.Timers.Cancel(ReplicaSignals.ResendHello.Instance);
         WarnIfRestoreIgnored(group);
-        _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck));
+        _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck)
+        {
+            IsInvited = isInvited,
+            Restore = restore,
+        });
     }
 
     // A restored group has an epoch above zero.

@@ -7,8 +7,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Restores a group that was bootstrapped from a backup. The current leader reads its own copy of the file and appends it to the log part
-/// by part, starting at the offset that the group has reached.
+/// Completes a restore that a founder with version 1.0.0 has begun. The current leader reads its own copy of the file and appends it to the
+/// log part by part, starting at the offset that the group has reached. Later versions use a <see cref="Recovery.SuccessorBuilder"/>.
 /// </summary>
 internal sealed class RestoreDriver(IReplicaIncarnation incarnation)
 {

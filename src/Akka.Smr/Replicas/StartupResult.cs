@@ -1,8 +1,10 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Replicas.Recovery;
 
 namespace Akka.Smr.Replicas;
 
@@ -40,4 +42,13 @@ internal sealed record StartupResult(
 
     /// <summary>True if the state was recovered from storage, and so is already durable.</summary>
     public bool IsBootstrapDurable { get; init; }
+
+    /// <summary>The stored fence, which forbids running a core.</summary>
+    public RecoveryFence Fence { get; init; }
+
+    /// <summary>The group that this replica must first found from a backup; null for none.</summary>
+    public FoundingOrder? Restore { get; init; }
+
+    /// <summary>True if the replica is known to be a member, although it may not have a configuration yet.</summary>
+    public bool IsInvited { get; init; }
 }

@@ -29,6 +29,14 @@ internal static class StatusReports
         Sessions = core.Configuration?.Sessions,
     };
 
+    /// <summary>Returns the status of a stored log on which no core runs.</summary>
+    public static GroupStatus Of(SurvivorReport log, GroupSettings settings) => Empty(settings) with
+    {
+        CommitIndex = log.CommitIndex,
+        LastLogIndex = log.Last.Index.Value,
+        Members = log.Configuration is { } configuration ? Of(configuration) : [],
+    };
+
     /// <summary>Returns the status of a replica about which nothing is known yet.</summary>
     public static GroupStatus Empty(GroupSettings settings) =>
         new() { Group = settings.Name, Node = settings.NodeName, Role = "", Members = [] };

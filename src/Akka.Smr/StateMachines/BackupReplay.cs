@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 
@@ -13,7 +14,7 @@ namespace Akka.Smr.StateMachines;
 /// and stops. It is an actor because Akka.NET constructs actors nowhere else.
 /// </summary>
 [ExtensionApi]
-internal sealed class BackupReplay(Props machine, string file, Func<StateMachineBase, long>? decodeStates) : UntypedActor
+internal sealed class BackupReplay(Props machine, string file, Func<StateMachineBase, long>? decodeStates, string shard) : UntypedActor
 {
     /// <summary>
     /// Akka.Remote's default settings, without remoting. A node uses its serializers for numbers, strings and protobuf messages, and a
@@ -26,8 +27,9 @@ internal sealed class BackupReplay(Props machine, string file, Func<StateMachine
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="file">The path of the backup.</param>
     /// <param name="decodeStates">Decodes the states that the state machine keeps serialized, and returns their number.</param>
-    public static Props Props(Props machine, string file, Func<StateMachineBase, long>? decodeStates = null) =>
-        Actor.Props.Create(() => new BackupReplay(machine, file, decodeStates));
+    /// <param name="shard">The group to replay, if the file is the backup of a region.</param>
+    public static Props Props(Props machine, string file, Func<StateMachineBase, long>? decodeStates = null, string shard = "") =>
+        Actor.Props.Create(() => new BackupReplay(machine, file, decodeStates, shard));
 
     /// <summary>Returns the report in the actor's reply, or throws the exception.</summary>
     public static ReplayReport ReportIn(object reply)
@@ -42,7 +44,7 @@ internal sealed class BackupReplay(Props machine, string file, Func<StateMachine
         var requester = Sender;
         try
         {
-            var backup = Read(file);
+            var backup = Backup.Load(BackupFile.Open(ValueText.ExpandHome(file), shard));
             var start = new StartMachine(new GroupSettings { Name = Path.GetFileName(file) }) { Group = backup.Header.Snapshot.Group };
             requester.Tell(new MachineHost(CreateVersions(), start, Context, NoLogger.Instance).Check(backup, decodeStates));
         }
@@ -53,9 +55,6 @@ internal sealed class BackupReplay(Props machine, string file, Func<StateMachine
 
         Context.Stop(Self);
     }
-
-    /// <summary>The only place where the replay check depends on the format of backup files.</summary>
-    private static Backup Read(string file) => Backup.Read(File.ReadAllBytes(ValueText.ExpandHome(file)));
 
     private StateMachineVersions CreateVersions()
     {

@@ -62,6 +62,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         Position = position;
     }
 
+    /// <summary>Moves the state, unchanged, to the position at which the log of a successor begins.</summary>
+    public void SkipTo(EntryId at) => Position = Position with { At = at };
+
     /// <summary>Applies the next entry. Its command may already be deserialized, or its decision staged.</summary>
     public Outcome Run(Entry entry, object? read = null)
     {

@@ -74,6 +74,8 @@ internal sealed class Feed
         {
             if (command.Sequence > State.Last)
                 return new CommandFailure($"There is no event {command.Sequence}: the last one is {State.Last}.");
+            if (State.GapAt(command.Sequence) is { } gap && command.Sequence < gap.UpTo)
+                return new CommandFailure($"There is no event {command.Sequence}: the group was restored to event {gap.After}.");
             committed = isKnown ? Math.Max(committed, command.Sequence) : Math.Max(0, command.Sequence);
         }
 

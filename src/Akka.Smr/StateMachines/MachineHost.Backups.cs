@@ -11,8 +11,8 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Restores the state from a backup. The backup arrives through the log in parts, so that all replicas get the same data. No command is run
-/// and no snapshot is taken until the last part has arrived.
+/// Restores the state of a group that version 1.0.0 bootstrapped from a backup. The backup arrives through the log in parts. No command is
+/// run and no snapshot is taken until the last part has arrived.
 /// </summary>
 internal sealed partial class MachineHost
 {

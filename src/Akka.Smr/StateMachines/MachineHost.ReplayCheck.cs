@@ -43,7 +43,8 @@ internal sealed partial class MachineHost
         {
             throw new ReplayException(
                 $"Nothing was checked: the backup has no stored state, and none of its {commands} commands has a recorded result. Take "
-                + "the backup from a group that has run commands since all its members were upgraded to Akka.Smr 1.1.0 or later.");
+                + "the backup from a group that has run commands since all its members were upgraded to Akka.Smr 1.1.0 or later.")
+            { HasNothingToCheck = true };
         }
 
         CheckState("The state after the last entry cannot be saved and decoded", () =>

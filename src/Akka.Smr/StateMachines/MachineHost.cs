@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
@@ -28,7 +29,7 @@ internal sealed partial class MachineHost
     private readonly ILoggingAdapter _log;
     private readonly UserJson _json;
     private readonly EntryRunner _entries;
-    private (int Version, bool AwaitsBackup) _reported;
+    private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap) _reported;
     private MachineMode _mode = new MachineMode.Running();
 
     public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
@@ -55,7 +56,7 @@ internal sealed partial class MachineHost
     public void ReportVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
-        var current = (_versions.ActiveVersion, awaitsBackup);
+        var current = (_versions.ActiveVersion, awaitsBackup, _indexGap);
         if (_reported == current)
             return;
         _reported = current;
@@ -138,6 +139,9 @@ internal sealed partial class MachineHost
                 return true;
             case RestoreSnapshot restore:
                 OnRestoreSnapshot(restore);
+                return true;
+            case PrepareSuccessor prepare:
+                OnPrepareSuccessor(prepare);
                 return true;
             case SnapshotRead read:
                 OnSnapshotRead(read);

@@ -110,6 +110,10 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         DeclareDigest(destination => write(_cell.State, destination));
     }
 
+    /// <inheritdoc cref="MachineDefinition.OnSuccession" />
+    private protected void DeclareSuccession(Func<TState, Succession, TState> adjust) =>
+        Definition.OnSuccession += succession => _cell.State = adjust(_cell.State, succession);
+
     /// <summary>Holds the current state, and the next state, which is adopted once the reply has been serialized.</summary>
     private sealed class Cell(TState initial)
     {

@@ -37,7 +37,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public LossPolicy Losses => _definition.Losses;
 
     /// <summary>The sequence number of the last published event.</summary>
-    public long LastEvent => ScheduledWork.Feed.State.Last;
+    public long LastEvent => ScheduledWork.Feed.State.LastPublished;
 
     /// <summary>The pending timers with their serialized commands, ordered by due time.</summary>
     public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
@@ -116,6 +116,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(byte[] payload) => ScheduledWork.Feed.Publish(payload);
 
+    /// <inheritdoc cref="MachineDefinition.OnSuccession" />
+    public void DeclareSuccession(Action<Succession> adjust) => _definition.OnSuccession += adjust;
+
     /// <summary>Starts or replaces a timer. An interval of zero means that it fires once.</summary>
     public void StartTimer(string key, object command, TimeSpan delay, TimeSpan interval) =>
         ScheduledWork.StartTimer(key, command, delay, interval);
@@ -126,6 +129,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Whether a timer is pending.</summary>
     public bool IsTimerActive(string key) => ScheduledWork.IsTimerActive(key);
+
+    /// <summary>Returns the due time and the interval of a pending timer, for a query; null if there is no such timer.</summary>
+    public (long DueTicks, long IntervalTicks)? FindTimer(string key) =>
+        ScheduledWork.FindTimer(key) is { } timer ? (timer.DueTicks, timer.IntervalTicks) : null;
 
     /// <summary>Cancels a timer if it is pending.</summary>
     public void CancelTimer(string key) => ScheduledWork.CancelTimer(key);

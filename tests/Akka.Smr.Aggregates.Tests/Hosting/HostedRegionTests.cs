@@ -67,6 +67,25 @@ public sealed class HostedRegionTests : IAsyncLifetime
         Assert.Equal(new Accepted(12), await Shop.Buy(orders, "order-1", new Line("book", 12)));
     }
 
+    [Fact]
+    public async Task Backup_options_set_the_schedule_of_the_region_and_the_manuals_example_backs_it_up()
+    {
+        var host = await Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
+        {
+            (options.Members, options.InMemory, options.Shards, options.RequestTimeout) = (Members, true, 2, TimeSpan.FromSeconds(20));
+            (options.BackupDirectory, options.BackupInterval, options.BackupsToKeep) = (_folder, TimeSpan.FromHours(3), 5);
+        }));
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        await Tell(host, 1);
+
+        var info = await ShopBackups.BackUpRegion(system, Path.Combine(_folder, "orders.backup"), progress: null);
+
+        Assert.Equal(["orders.1", "orders.2"], info.Groups.Select(group => group.Group));
+        Assert.Equal(
+            new BackupSettings { Directory = _folder, Interval = TimeSpan.FromHours(3), Keep = 5 },
+            RegionSettings.Create("orders", system.Settings.Config).Group.Backup);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()

@@ -34,6 +34,7 @@ public sealed class RegionManualTests
     }
 
     [Theory]
+    [InlineData("ShopBackups", "docs/operations/backup-and-restore.md")]
     [InlineData("Shop", "docs/guides/regions.md")]
     [InlineData("HostedShop", "docs/guides/regions.md")]
     [InlineData("HostedShop", "src/Akka.Smr.Aggregates.Hosting/README.md")]

@@ -34,6 +34,7 @@ public sealed class StoredPlanRules
     private const string BatchIdJson = """{"Handover":9,"Index":70}""";
     private const string DecisionJson = $$"""{"Leg":{{BatchIdJson}},"Refusal":"no","Mark":7}""";
     private const string ChunkJson = $$"""{"Leg":{{BatchIdJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
+    private const string PositionJson = $$"""{"Decided":{{BatchIdJson}},"Closed":8,"Outgoing":null}""";
     private const string LoadJson = """{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4}""";
     private const string LimitsJson =
         """{"WeighInterval":"00:00:20","SplitAboveBytes":67108864,"SplitAboveCommands":5000,"MergeAfter":"00:10:00","MinShards":0,"MaxShards":256}""";
@@ -85,6 +86,20 @@ public sealed class StoredPlanRules
         ("merge-1", """{"Shard":3,"Into":4}""", new MergeShard(3, 4)),
         ("weigh-1", "{}", new GetShardStats()),
         ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardStats(1, 2, 3, 4, default)),
+        ("inspect-1", "{}", new InspectAggregate()),
+        ("inspected-1", """{"Exists":true,"Sequence":2,"StateType":"T","State":"5","Timers":[],"PendingEffects":1,"IsImporting":false}""",
+            new AggregateReport(true, 2, "T", "5", [], 1, false)),
+        ("begin-recovery-1", "{}", new BeginRecovery()),
+        ("place-shards-1", """{"Shards":[{"Shard":3,"Members":[]}]}""", new PlaceShards([new ShardPlacement(3, [])])),
+        ("findings-1", """{"RecoveredShards":[3],"Doubts":[0,1]}""", new RecordFindings([3], [0, 1])),
+        ("finish-recovery-1", """{"Slices":[3],"LastHandover":9}""", new FinishRecovery([3], 9)),
+        ("recovery-1", """{"BegunAt":"00:00:00","MinVersion":7,"IsFinished":true,"RecoveredShards":[3],"Doubts":[]}""",
+            new RecoveryState { MinVersion = 7, IsFinished = true, RecoveredShards = [3] }),
+        ("get-slices-1", "{}", new GetHoldings()),
+        ("slices-1", $$"""{"Position":{{PositionJson}},"Owners":[3],"OutgoingTo":4,"OutgoingSlices":[5],"IsUnconfirmed":true}""",
+            new Holdings(new HandoverPosition(BatchId, 8, null), [3], 4, [5], true)),
+        ("assign-slices-1", $$"""{"Expected":{{PositionJson}},"Owners":[3],"IsFinal":true}""",
+            new AssignSlices(new HandoverPosition(BatchId, 8, null), [3], true)),
         ("where-is-1", """{"Slice":5}""", new GetSliceOwner(5)),
         ("elsewhere-1", """{"Shard":4,"IsQuery":true}""", new WrongShard(4, true)),
         ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{DecisionJson}},"Next":2}""", new AdvanceHandover(Handover, Decision, 2)),

@@ -1,8 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Xunit;
 
@@ -117,8 +114,7 @@ public sealed class BackupTests : IDisposable
             await Polling.Until("the survivor has read its log", survivor.Status, status => status?.LastLogIndex >= last.Index);
 
             Assert.True(await survivor.Client.Backup(_file) >= last.Index);
-
-            await AssertStaleCursorIsRefused(survivor);
+            Assert.False(SmrBackups.Verify(_file).Groups[0].IsConfirmed);
         }
 
         await using var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(0));
@@ -150,7 +146,7 @@ public sealed class BackupTests : IDisposable
 
     [Fact]
     [Hazard(72)]
-    public async Task Events_restart_after_a_restore_and_old_readers_get_SmrEventsGoneException()
+    public async Task Events_are_kept_by_a_restore_and_new_ones_get_much_higher_numbers()
     {
         await using (var old = new TestNodes("remote"))
         {
@@ -169,24 +165,14 @@ public sealed class BackupTests : IDisposable
 
         var passed = await client.Subscribe("reader");
         Assert.Equal((SmrOutcome.Done, 0), (passed.Outcome, passed.Value));
-        var gone = await Assert.ThrowsAsync<SmrEventsGoneException>(() => client.ReadEvents(passed.Value));
-        Assert.True(gone.FirstLeft > 1_000_000_000);
+        var kept = Assert.Single(await client.ReadEvents(passed.Value));
+        Assert.Equal((1, new Note("a")), (kept.Sequence, kept.Event));
         foreach (var node in restored.Members)
         {
-            var read = Assert.Single(await node.Client.ReadEvents(null));
-            Assert.Equal((gone.FirstLeft, new Note("b")), (read.Sequence, read.Event));
+            var read = Assert.Single(await node.Client.ReadEvents(kept.Sequence));
+            Assert.Equal(new Note("b"), read.Event);
+            Assert.True(read.Sequence > 1_000_000_000);
         }
-    }
-
-    /// <summary>A reader holds a cursor whose last term differs from the log's after a new leader has replaced entries.</summary>
-    private static async Task AssertStaleCursorIsRefused(TestNode node)
-    {
-        var replica = node.System.ActorSelection(GroupPaths.ReplicaAt(Address.Parse(node.Address), TestNodes.Group));
-        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupCursor.StartFromLocalState), TimeSpan.FromSeconds(30));
-        var cursor = BackupCursor.TryDecode(header.Next)!;
-        var stale = cursor with { Last = cursor.Last with { Term = cursor.Last.Term.Previous } };
-        var refusal = await replica.Ask<AdministrationDone>(new ReadBackup(stale.Encode()), TimeSpan.FromSeconds(30));
-        Assert.Contains("replaced uncommitted entries", refusal.ToString(), StringComparison.Ordinal);
     }
 
     private string RestoreFrom(long index) => $$"""akka.smr.group { restore-from = "{{_file}}", restore-at = {{index}} }""";

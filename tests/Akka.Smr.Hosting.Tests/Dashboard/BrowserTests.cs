@@ -19,7 +19,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     public async Task A_member_is_added_handed_leadership_and_removed()
     {
         await using var tab = await Tab.Open();
-        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Shows("All members are up to date.");
         await tab.Shows("One more member may fail without stopping writes.");
 
@@ -48,7 +48,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     public async Task Dashboard_works_by_keyboard_and_Enter_alone_confirms_nothing()
     {
         await using var tab = await Tab.Open();
-        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Shows("All members are up to date.");
         var changes = 0;
         tab.Page.Request += (_, request) => changes += request.Method == "POST" ? 1 : 0;
@@ -74,13 +74,35 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await using var site = await Site.Start(nodes["n1"]);
         await using var tab = await Tab.Open(scheme: ColorScheme.Dark);
         await tab.Page.GotoAsync($"{site.Url}smr");
-        await tab.Shows("All members are up to date.");
+        await tab.Shows("Everything is healthy.");
+        await tab.Page.Locator("#groups .dot.healthy").WaitForAsync();
 
         await nodes.Stop("n3");
 
         await tab.Shows("n3 does not answer.");
+        await tab.Page.Locator("#groups .dot.degraded").WaitForAsync();
+        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "store" }).ClickAsync();
         await tab.Shows("One more failure would stop its writes.");
         await tab.Shows("silent for");
+    }
+
+    [BrowserFact]
+    public async Task Backup_is_downloaded_if_access_allows_it_and_the_refusal_is_shown_otherwise()
+    {
+        await using var open = await Site.Start(group.Nodes["n1"], app => app.MapSmr().AllowAnonymousFullAccess());
+        await using var tab = await Tab.Open();
+        await tab.Page.GotoAsync($"{open.Url}smr#store");
+        await tab.Press("Back up");
+        var download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.Press("Download"));
+        Assert.Matches(@"^store-\w+\.backup$", download.SuggestedFilename);
+        Assert.NotEmpty(await File.ReadAllBytesAsync(await download.PathAsync()));
+
+        tab.Tolerate("Failed to load resource");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
+        await tab.Press("Back up");
+        await tab.Press("Download");
+        await tab.Shows("No backup of store:");
+        await tab.Shows("RequireBearerToken");
     }
 
     [BrowserFact]
@@ -97,7 +119,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
             await using var tab = await Tab.Open(width: 360, scheme);
             await tab.Page.RouteAsync("**/smr/store/members", route =>
                 route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
-            await tab.Page.GotoAsync($"{_site.Url}smr");
+            await tab.Page.GotoAsync($"{_site.Url}smr#store");
             await tab.Shows($"{nasty} is unhealthy.");
             Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
             Assert.True(
@@ -113,10 +135,10 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
             + "document.dispatchEvent(new Event('visibilitychange')); }";
         await using var tab = await Tab.Open();
         await tab.Page.Clock.InstallAsync();
-        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Shows("leads.");
         var polls = 0;
-        tab.Page.Request += (_, request) => polls += request.Url.EndsWith("/groups", StringComparison.Ordinal) ? 1 : 0;
+        tab.Page.Request += (_, request) => polls += request.Url.EndsWith("/members", StringComparison.Ordinal) ? 1 : 0;
         await AwaitPoll();
 
         await tab.Page.EvaluateAsync(hide, true);

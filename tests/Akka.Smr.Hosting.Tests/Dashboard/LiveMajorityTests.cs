@@ -60,7 +60,7 @@ public sealed class LiveMajorityTests : IAsyncLifetime
     {
         await using var tab = await Tab.Open();
         tab.Tolerate("Failed to load resource");
-        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Press("Manage n1");
         await tab.Page.GetByText("Remove from the group").ClickAsync();
         await tab.Press("Remove");

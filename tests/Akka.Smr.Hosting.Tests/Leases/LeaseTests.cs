@@ -3,6 +3,7 @@ using Akka.Cluster.SBR;
 using Akka.Coordination;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Leases;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Leases;
@@ -26,6 +27,19 @@ public sealed class LeaseTests
             new SplitBrainResolverSettings(outsider.System().Settings.Config).LeaseMajoritySettings.LeaseImplementation);
         var lease = LeaseProvider.Get(outsider.System()).GetLease("any", SmrLease.ConfigPath, "outsider");
         Assert.True(await lease.Acquire().WaitAsync(Polling.DefaultTimeout));
+    }
+
+    [Fact]
+    public async Task Coordination_is_ready_only_with_a_majority_even_if_the_lease_is_configured_twice()
+    {
+        await using var hosts = new TestHosts(2);
+        var lease = new SmrLeaseOption { Members = hosts.Members, InMemory = true };
+        var first = await hosts.Start(0, akka => akka.WithSmrLease(lease).WithSmrLease(lease));
+        Assert.Equal(HealthStatus.Unhealthy, (await first.Health("ready")).Status);
+        Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
+
+        await hosts.Start(1, akka => akka.WithSmrLease(lease));
+        await first.UntilReady();
     }
 
     [Fact]

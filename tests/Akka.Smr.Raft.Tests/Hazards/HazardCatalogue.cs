@@ -107,5 +107,8 @@ internal static class HazardCatalogue
         ("91", "state loses content in its serializer, or many aggregates share one mutable object"),
         ("92", "a refusal or reply that rests on speculative state is sent before that state is committed"),
         ("93", "one handler that never returns takes the threads of all groups, and its retry hangs each new leader"),
+        ("94", "fencing tokens and revisions repeat after a restore"),
+        ("95", "forcing a new membership onto the old group lets two groups live on"),
+        ("96", "shards backed up at different moments lose or double a slice that was moving"),
     ];
 }

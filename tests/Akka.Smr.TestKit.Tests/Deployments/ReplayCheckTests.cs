@@ -74,7 +74,7 @@ public sealed class ReplayCheckTests : IDisposable
         {
             var wallets = new Deployment(world, $"akka.smr.group.restore-from = \"{_file.Replace('\\', '/')}\"", members: 1);
             wallets.Group.Start("n1", Wallet.Strict);
-            Assert.Contains(typeof(TopUp).FullName!, wallets.AwaitDiverged("n1").Fault);
+            Assert.Contains(typeof(TopUp).FullName!, wallets.AwaitStatus("n1", status => status.Fault is not null).Fault);
 
             wallets.Redeploy(Wallet.Generous, "n1");
 

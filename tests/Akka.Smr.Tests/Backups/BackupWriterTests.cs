@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 
@@ -25,9 +24,8 @@ public sealed class BackupWriterTests : IDisposable
         // A named pipe accepts the writes, and fsync on it fails.
         using (var mkfifo = Process.Start("mkfifo", [$"{file}.part"]))
             await mkfifo.WaitForExitAsync();
-        var part = new BackupPart(new byte[] { 1 }, default, "", 1);
 
-        var failure = await Assert.ThrowsAsync<IOException>(() => BackupWriter.Write(file, (_, _) => Task.FromResult(part), default));
+        var failure = await Assert.ThrowsAsync<IOException>(() => Write(file));
 
         Assert.Contains("Cannot flush", failure.Message, StringComparison.Ordinal);
         Assert.Equal(Previous, await File.ReadAllTextAsync(Assert.Single(_folder.GetFiles()).FullName));
@@ -75,8 +73,27 @@ public sealed class BackupWriterTests : IDisposable
         Assert.Equal("group.backup", Assert.Single(_folder.GetFiles()).Name);
     }
 
-    private static Task<long> Write(string file) =>
-        BackupWriter.Write(file, static (_, _) => Task.FromResult(new BackupPart(new byte[] { 1 }, default, "", 1)), default);
+    [Fact]
+    public async Task Backup_that_is_rejected_midway_starts_over_with_an_empty_file()
+    {
+        var (file, attempts) = (Path.Combine(_folder.FullName, "group.backup"), (byte)0);
+
+        await BackupWriter.Write(file, stream =>
+        {
+            stream.WriteByte(++attempts);
+            return attempts == 1
+                ? throw new SmrRejectedException(SmrRejection.Unavailable, "")
+                : Task.FromResult(new BackupInfo { Id = "" });
+        });
+
+        Assert.Equal([2], await File.ReadAllBytesAsync(file));
+    }
+
+    private static Task<BackupInfo> Write(string file) => BackupWriter.Write(file, static stream =>
+    {
+        stream.WriteByte(1);
+        return Task.FromResult(new BackupInfo { Id = "" });
+    });
 
     private sealed class LinuxFactAttribute : FactAttribute
     {

@@ -1,5 +1,8 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Tests.Replicas;
 using Akka.Smr.Tests.Serialization;
 using Xunit;
@@ -20,7 +23,17 @@ public sealed class FeedDuringRestoreTests : ReplicaTest
             // The file ends after its header, so the restore never completes.
             File.WriteAllBytes(file, new BackupHeader(Samples.Snapshot, Samples.Snapshot.Id.Index, 0, 0).Encode());
             AllowError("can't be restored");
-            var replica = StartSingleMember(SingleMember with { RestoreFrom = file });
+            var replica = StartReplica(SingleMember with { RestoreFrom = file, Bootstrap = BootstrapMode.Join });
+            AwaitStatus(replica, status => status.Role == "Founding");
+
+            // A founder with version 1.0.0 announces an empty snapshot, and leaves the backup to the leader.
+            var self = Ask<BootstrapHello>(replica, new GetIdentity(SingleMember.Name)).Self;
+            var start = new LogIndex(RestoreIndexGap.StartIndexAfter(0));
+            var founding = SnapshotMeta.Founding(new GroupId(Guid.NewGuid(), 1), Raft.Membership.Configuration.Create([self]));
+            replica.Tell(
+                new BootstrapCompleted(SingleMember.Name, founding with { Id = new EntryId(start, Term.Zero), ConfigurationIndex = start }),
+                TestActor);
+            AwaitServing(replica);
 
             var page = Ask<EventsPage>(
                 replica, new ReadEvents(1, after, TimeSpan.Zero) { ChecksPosition = true, Subscription = subscription });

@@ -21,8 +21,8 @@ public sealed class BackupParserTests
         select new Backup(new BackupHeader(snapshot with { Length = state.Length }, last, times[0], times[1]), state, entries);
 
     private static readonly Gen<BackupCursor> Cursors = Gen.Select(
-        CoreValues.Snapshots, CoreValues.EntryIds, Gen.Int, Natural,
-        static (snapshot, last, piece, entry) => new BackupCursor(snapshot, last, piece, new LogIndex(entry)));
+        Gen.Long, Gen.Enum<BackupStage>(), Gen.Int[0, int.MaxValue], Gen.Int[0, int.MaxValue],
+        static (pin, stage, item, offset) => new BackupCursor(pin, stage, item, offset));
 
     private static readonly Gen<RestorePart> Parts =
         Gen.Select(Natural, Natural, Gen.Bool, Bytes, static (offset, at, isLast, bytes) => new RestorePart(offset, at, isLast, bytes));

@@ -127,6 +127,9 @@ internal static class Samples
         new LivenessProbeResponse(12, ["bank", ""]),
         new ReadBackup(new byte[] { 1, 2 }),
         new BackupPart(new byte[] { 1, 2, 3 }, new byte[] { 4 }, "akka.tcp://bank@n1:4051", 17),
+        new ReadBackup(default) { Step = BackupStep.Release, Id = -5, Token = 6, WithEvents = true },
+        new BackupPart(default, default, "akka.tcp://bank@n1:4051", 17) { Token = -6, Contents = new BackupContents(1, 2, 3, 4, 5, 6) },
+        new EventsPage(5, EventsAnswer.NotRestored, 12, default) { StartsAfterGap = true },
         ResumeScheduledWork.Instance,
         ReplaceState.Instance,
         AcceptResults.Instance,
@@ -137,6 +140,18 @@ internal static class Samples
         new BootstrapCompleted("bank", Snapshot),
         new GroupExists("bank", Group, At.Index),
         new GroupExists("", default, LogIndex.Zero),
+        new GroupExists("bank", Group, LogIndex.Zero) { IsMember = true },
+        new RecoveryRequest("bank", RecoveryStep.Inspect),
+        new RecoveryRequest("bank", RecoveryStep.Found)
+        {
+            Successor = Group, Round = ulong.MaxValue, Configuration = Snapshot.Configuration, Revision = 7, KeepsMissingEvents = true,
+            Attempt = 9,
+        },
+        new SurvivorReport(Snapshot.Configuration.Members[0], SurvivorStage.FoundingFailed)
+        {
+            Group = Group, Fence = new RecoveryFence(5, ulong.MaxValue), Last = At, LastUtcTicks = 6, CommitIndex = 7,
+            Configuration = Snapshot.Configuration, MissingEvents = 8, Gap = new RestoreIndexGap(9, 10), Fault = "The disk is full.",
+        },
         new GetIdentity("bank"),
         new GetGroupId("bank", Group, "n1"),
         new GroupIdResponse("bank", Group, "n2"),

@@ -148,7 +148,8 @@ public partial class ReferenceTests
 
     private static bool IsSection(PropertyInfo property) =>
         property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions)
-            || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions);
+            || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions)
+            || property.PropertyType == typeof(BackupSettings);
 
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();

@@ -44,6 +44,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["load-1"] = typeof(RegionLoad),
         ["split-1"] = typeof(SplitShard),
         ["merge-1"] = typeof(MergeShard),
+        ["resumed-1"] = typeof(ShardsResumed),
         ["weigh-1"] = typeof(GetShardStats),
         ["weight-1"] = typeof(ShardStats),
         ["where-is-1"] = typeof(GetSliceOwner),
@@ -54,7 +55,17 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["piece-1"] = typeof(TransferChunk),
         ["refuse-leg-1"] = typeof(RejectTransferBatch),
         ["receipt-1"] = typeof(TransferAck),
+        ["inspect-1"] = typeof(InspectAggregate),
+        ["inspected-1"] = typeof(AggregateReport),
         ["holdings-1"] = typeof(SliceOwnership),
+        ["begin-recovery-1"] = typeof(BeginRecovery),
+        ["place-shards-1"] = typeof(PlaceShards),
+        ["findings-1"] = typeof(RecordFindings),
+        ["finish-recovery-1"] = typeof(FinishRecovery),
+        ["recovery-1"] = typeof(RecoveryState),
+        ["get-slices-1"] = typeof(GetHoldings),
+        ["slices-1"] = typeof(Holdings),
+        ["assign-slices-1"] = typeof(AssignSlices),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);

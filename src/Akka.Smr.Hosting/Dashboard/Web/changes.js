@@ -8,7 +8,7 @@ const cancel = () => button("Cancel", "", () => dialog.close());
 function openDialog(title, ...content) {
   dialog.replaceChildren(element("h2", { id: "dialog-title" }, title), ...content);
   if (!dialog.open) {
-    subject = page.view.group;
+    subject = page.view?.group;
     dialog.showModal();
   }
   dialog.querySelector("[autofocus], input, select, button")?.focus();
@@ -64,6 +64,7 @@ function notify(text) {
   const notice = element("div", { className: "notice" }, words);
   byId("notices").append(notice);
   return {
+    progress: message => setText(words, message),
     end(message) {
       setText(words, message);
       setTimeout(() => notice.remove(), 6000);

@@ -33,15 +33,9 @@ function summarize(view) {
 
 function showHeadline(view) {
   const [summary, margin, mood] = summarize(view);
-  setText(byId("name"), view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group);
-  setText(byId("summary"), summary);
-  setText(byId("margin"), margin);
-  byId("summary").className = `summary ${mood === "bad" ? "bad" : ""}`;
-  byId("margin").className = `margin ${mood}`;
-
-  const changing = view.members.filter(member => member.becomes);
-  byId("changing").hidden = !changing.length;
-  setText(byId("changing"), changing.map(member => `${member.name} is being ${member.becomes === "removed" ? "removed" : `made ${kinds[member.becomes] ?? member.becomes}`}`).join(", "));
+  const changing = view.members.filter(member => member.becomes)
+    .map(member => `${member.name} is being ${member.becomes === "removed" ? "removed" : `made ${kinds[member.becomes] ?? member.becomes}`}`);
+  setHeadline(view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group, summary, margin, mood, changing.join(", "));
 }
 
 function showFigures(view) {

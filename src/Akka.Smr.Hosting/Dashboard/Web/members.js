@@ -58,7 +58,8 @@ function memberRow(first) {
       setText(entries, said ? count(said.log_entries, "entry", "entries") : "");
       setText(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
-      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching].filter(Boolean).join(" ");
+      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
+        said?.scheduled_work_fault, said?.handler_change_warning].filter(Boolean).join(" ");
       notes.hidden = !wrong;
       setText(note, wrong);
     },

@@ -1,76 +1,91 @@
-// Polls once a second while the page is visible.
+// Shows the overview, or the group that the address names after "#". Polls while the page is visible.
 
-const page = { base: location.pathname.replace(/\/+$/, ""), group: null, view: null, poll };
-const interval = 1000, requestTimeout = 10_000;
-let timer, lastReplyAt, isPolling = false;
+const page = { base: location.pathname.replace(/\/+$/, ""), view: null, poll };
+const interval = 1000, intervalPerShard = 4, requestTimeout = 10_000;
+let timer, lastReplyAt, shown, isPolling = false;
 
-async function getJson(path) {
+const wanted = () => decodeURIComponent(location.hash.slice(1));
+
+/** Sends a GET request. Throws an error with a message for the operator unless it succeeds. */
+async function request(path, { query = "", signal = AbortSignal.timeout(requestTimeout) } = {}) {
   // If the login session has expired, the application may redirect to its sign-in page.
-  const answer = await fetch(`${page.base}/${path.split("/").map(encodeURIComponent).join("/")}`, { signal: AbortSignal.timeout(requestTimeout), redirect: "manual" })
-    .catch(() => { throw new Error("This node does not answer. Retrying."); });
+  const answer = await fetch(`${page.base}/${path.split("/").map(encodeURIComponent).join("/")}${query}`, { signal, redirect: "manual" })
+    .catch(() => { throw new Error("This node does not answer."); });
   if (answer.type === "opaqueredirect" || answer.status === 401) throw new Error("You are signed out. Reload the page and sign in.");
-  const said = await answer.json().catch(() => ({ error: `Invalid response (status ${answer.status}). Reload the page.` }));
-  if (!answer.ok || said.error) throw new Error(said.detail ?? said.error);
-  return said;
+  if (answer.ok) return answer;
+  const said = await jsonOf(answer);
+  throw new Error(said.detail ?? said.error);
+}
+
+const jsonOf = answer => answer.json().catch(() => { throw new Error(`Invalid response (status ${answer.status}). Reload the page.`); });
+const getJson = async path => jsonOf(await request(path));
+
+async function getOverview() {
+  const { regions, groups } = await getJson("overview");
+  return { groups, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getJson(`regions/${name}/shards`)), node }))) };
 }
 
 async function poll() {
   if (isPolling || document.hidden) return;
   isPolling = true;
   clearTimeout(timer);
+  const group = wanted();
+  let delay = interval;
   try {
-    const { groups } = await getJson("groups");
-    const wanted = decodeURIComponent(location.hash.slice(1));
-    page.group = (groups.find(group => group.name === wanted) ?? groups[0])?.name ?? null;
-    showGroups(groups);
-    if (page.group === null) showNothing();
-    else show(await getJson(`${page.group}/members`));
+    const answer = await (group ? getJson(`${group}/members`) : getOverview());
+    if (group === wanted()) {
+      if (group) showGroup(answer);
+      else showOverview(answer);
+      reveal(group);
+    }
+
+    // The node asks every replica for each poll, so a large region is polled less often.
+    if (!group) delay = Math.max(interval, intervalPerShard * sum(answer.regions, region => region.shards.length));
     lastReplyAt = Date.now();
     live("on", "Live");
     byId("main").classList.remove("old");
   } catch (failure) {
     live("off", lastReplyAt ? `No answer for ${duration(Date.now() - lastReplyAt)}` : "No answer");
     byId("main").classList.add("old");
-    setText(byId(page.view ? "margin" : "summary"), failure.message);
+    setText(byId(shown === undefined ? "summary" : "margin"), failure.message);
   }
   isPolling = false;
-  timer = setTimeout(poll, interval);
+  timer = setTimeout(poll, group === wanted() ? delay : 0);
 }
 
-function show(view) {
+/** Shows a group's sections, the overview's for "", or neither for undefined. */
+function reveal(group) {
+  shown = group;
+  byId("group").hidden = !group;
+  byId("overview").hidden = group !== "";
+}
+
+function navigate() {
+  dialog.close();
+  reveal(undefined);
+  byId("back").hidden = !wanted();
+  setHeadline(wanted() || "Overview", "Contacting the members …", "", "", "");
+  poll();
+}
+
+function setHeadline(name, summary, margin, mood, changing) {
+  setText(byId("name"), name);
+  setText(byId("summary"), summary);
+  setText(byId("margin"), margin);
+  setText(byId("changing"), changing);
+  byId("summary").className = `summary ${mood === "bad" ? "bad" : ""}`;
+  byId("margin").className = `margin ${mood}`;
+  byId("changing").hidden = !changing;
+}
+
+function showGroup(view) {
   document.title = `${view.group} · ${view.leader ? `${view.leader} leads` : "no leader"}`;
   page.view = view;
-  byId("main").classList.remove("empty");
   showHeadline(view);
   showFigures(view);
   showMembers(view);
   showRest(view);
   byId("scripts").replaceChildren(...["members", "status", "digest", "log"].flatMap((name, i) => [i ? ", " : "", element("a", { href: `${page.base}/${encodeURIComponent(view.group)}/${name}` }, name)]));
-}
-
-function showNothing() {
-  page.view = null;
-  byId("main").classList.add("empty");
-  setText(byId("name"), "This node");
-  setText(byId("summary"), "No group was started here.");
-  setText(byId("margin"), "Groups appear here as soon as they start.");
-}
-
-/** Renders the group selector, which is empty if there is only one group. */
-function showGroups(groups) {
-  keep(byId("groups"), groups.length > 1 ? groups : [], group => group.name, ({ name }) => {
-    const dot = element("span", { className: "dot" });
-    const node = element("a", { href: `#${encodeURIComponent(name)}` }, dot, name);
-    return {
-      node,
-      update(group) {
-        dot.className = `dot ${group.healthy ? "" : "off"}`;
-        node.title = group.leader ? `${group.leader} leads` : "no leader is known";
-        if (name === page.group) node.setAttribute("aria-current", "page");
-        else node.removeAttribute("aria-current");
-      },
-    };
-  });
 }
 
 function live(state, text) {
@@ -80,8 +95,9 @@ function live(state, text) {
 
 byId("add").addEventListener("click", addMember);
 byId("hand-over").addEventListener("click", () => transferLeadership());
+byId("back-up").addEventListener("click", () => confirmBackup(page.view.group, `${page.view.group}/backup`));
 byId("change-lease").addEventListener("click", changeLease);
 byId("change-sessions").addEventListener("click", changeSessions);
 document.addEventListener("visibilitychange", poll);
-window.addEventListener("hashchange", poll);
-poll();
+window.addEventListener("hashchange", navigate);
+navigate();

@@ -37,6 +37,7 @@ internal static class GroupSettingsParser
         StateMachine = reader.Text("state-machine"),
         RestoreFrom = reader.FilePath("restore-from"),
         RestoreAt = reader.LongCount("restore-at"),
+        RestoreRevision = reader.LongCount("restore-revision"),
         StateMachineVersionLimit = reader.Count("state-machine-version-limit"),
         JournalPluginId = reader.Text("journal-plugin-id"),
         SnapshotPluginId = reader.Text("snapshot-plugin-id"),
@@ -58,6 +59,7 @@ internal static class GroupSettingsParser
         Sessions = ReadSessions(reader.Section("sessions")),
         Effects = ReadEffects(reader.Section("effects")),
         Feed = ReadFeed(reader.Section("feed"), own),
+        Backup = ReadBackup(reader.Section("backup")),
         TimerCheckpointInterval = reader.Time("timer-checkpoint-interval"),
         Raft = ReadRaft(reader.Section("raft")),
         SnapshotChunkBytes = reader.Bytes("snapshot-chunk-bytes"),
@@ -105,6 +107,15 @@ internal static class GroupSettingsParser
         AttemptTimeout = reader.Time("attempt-timeout"),
         RetryInterval = reader.Time("retry-interval"),
         MaxRetryInterval = reader.Time("max-retry-interval"),
+    };
+
+    private static BackupSettings ReadBackup(SettingsReader reader) => new()
+    {
+        Directory = reader.FilePath("directory"),
+        Interval = reader.Time("interval"),
+        Keep = reader.Count("keep"),
+        MaxPause = reader.Time("max-pause"),
+        PinTimeout = reader.Time("pin-timeout"),
     };
 
     // In akka.smr.group, a value that equals the default cannot be distinguished from the reference configuration's.

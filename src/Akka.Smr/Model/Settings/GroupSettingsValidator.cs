@@ -52,6 +52,7 @@ internal static class GroupSettingsValidator
         CheckSessions(settings.Sessions, errors);
         CheckEffects(settings.Effects, errors);
         CheckFeed(settings.Feed, errors);
+        CheckBackup(settings.Backup, errors);
         if (settings.TimerCheckpointInterval != TimeSpan.Zero)
             errors.Between("timer-checkpoint-interval", settings.TimerCheckpointInterval, Second, TimeSpan.FromDays(1));
         CheckTimes(settings.Raft, errors);
@@ -101,6 +102,7 @@ internal static class GroupSettingsValidator
             settings.StorageName,
             $"it must have {NameRule}");
         errors.Between("restore-at", settings.RestoreAt, 0, long.MaxValue);
+        errors.Between("restore-revision", settings.RestoreRevision, 0, RecoveryOptions.MaxRevision);
         errors.Between("state-machine-version-limit", settings.StateMachineVersionLimit, 0, int.MaxValue);
         errors.Between("bootstrap-expect", settings.BootstrapExpect, 0, Raft.Membership.Configuration.MaxVoters);
         errors.Between("request-timeout", settings.RequestTimeout, Tick, TimeSpan.FromMinutes(10));
@@ -137,6 +139,14 @@ internal static class GroupSettingsValidator
         errors.Between("effects.attempt-timeout", effects.AttemptTimeout, Tick, TimeSpan.FromDays(7));
         errors.Between("effects.retry-interval", effects.RetryInterval, Tick, effects.MaxRetryInterval);
         errors.Between("effects.max-retry-interval", effects.MaxRetryInterval, Tick, TimeSpan.FromDays(1));
+    }
+
+    private static void CheckBackup(BackupSettings backup, ValidationErrors errors)
+    {
+        errors.Between("backup.interval", backup.Interval, Second, TimeSpan.FromDays(366));
+        errors.Between("backup.keep", backup.Keep, 1, 100_000);
+        errors.Between("backup.max-pause", backup.MaxPause, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1));
+        errors.Between("backup.pin-timeout", backup.PinTimeout, Second, TimeSpan.FromHours(1));
     }
 
     private static void CheckFeed(FeedOptions feed, ValidationErrors errors)

@@ -106,17 +106,6 @@ internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string
 /// </summary>
 internal sealed record DigestReport(string Member, LogIndex Applied, ReadOnlyMemory<byte> Chain) : ISmrMessage;
 
-/// <summary>Asks a replica for the next part of a backup.</summary>
-/// <param name="Cursor">The cursor that the previous part returned; empty for the first part.</param>
-internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage;
-
-/// <summary>The answer to <see cref="ReadBackup"/>.</summary>
-/// <param name="Bytes">The bytes of this part.</param>
-/// <param name="Next">The cursor of the next part; empty after the last part.</param>
-/// <param name="Address">The node that serves the next part.</param>
-/// <param name="Index">The last log index in the backup.</param>
-internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Next, string Address, long Index) : ISmrMessage;
-
 /// <summary>Asks the leader of a restored group to resume timers and effects.</summary>
 internal sealed record ResumeScheduledWork : ISmrMessage
 {

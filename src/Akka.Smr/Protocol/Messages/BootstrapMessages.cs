@@ -27,13 +27,20 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
 /// </summary>
 internal sealed record BootstrapCompleted(string GroupName, SnapshotMeta Founding) : ISmrMessage;
 
-/// <summary>Tells a replica that the group exists and does not know its storage id, so it must be added as a new member.</summary>
+/// <summary>
+/// Tells a replica that the group exists and does not know its storage id, so it must be added as a new member. It also tells a replica of
+/// an earlier epoch that its group has a successor.
+/// </summary>
 /// <param name="GroupName">The group's name.</param>
 /// <param name="Group">The group's id.</param>
 /// <param name="RemovedAt">
 /// For a former member: the index of the committed configuration that excludes it. Zero in the reply to a <see cref="BootstrapHello"/>.
 /// </param>
-internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex RemovedAt) : ISmrMessage;
+internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex RemovedAt) : ISmrMessage
+{
+    /// <summary>True if the replica is a member after all: the group was founded from a state, which the replica has yet to get.</summary>
+    public bool IsMember { get; init; }
+}
 
 /// <summary>
 /// Asks the replica at an address for its <see cref="BootstrapHello"/>. A member can be added to a configuration only with its storage id.

@@ -37,6 +37,11 @@ internal enum EventsAnswer : byte
 
     /// <summary>The subscription does not exist. <see cref="EventsPage.First"/> is the oldest retained event.</summary>
     NotSubscribed = 4,
+
+    /// <summary>
+    /// The group was restored without the sender's last event. <see cref="EventsPage.First"/> is the last event that was restored.
+    /// </summary>
+    NotRestored = 5,
 }
 
 /// <summary>The reply to <see cref="ReadEvents"/>.</summary>
@@ -46,5 +51,8 @@ internal enum EventsAnswer : byte
 /// <param name="Events">The events, encoded by <see cref="Records.EventBytes"/>.</param>
 internal sealed record EventsPage(long Id, EventsAnswer Kind, long First, ReadOnlyMemory<byte> Events) : ILongPollResponse
 {
+    /// <summary>True if no event was trimmed, although a restore made the first sequence number greater than one.</summary>
+    public bool StartsAfterGap { get; init; }
+
     public bool IsUnavailable => Kind == EventsAnswer.NotHere;
 }

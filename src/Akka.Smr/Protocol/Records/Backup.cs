@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Records;
@@ -9,7 +10,16 @@ namespace Akka.Smr.Protocol.Records;
 /// <param name="Entries">The log entries after the snapshot, up to the last index.</param>
 internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, IReadOnlyList<Entry> Entries)
 {
-    /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
+    /// <summary>Loads a group's snapshot and entries into memory. Throws <see cref="InvalidDataException"/> if they are corrupt.</summary>
+    public static Backup Load(BackupFile file)
+    {
+        using var state = new MemoryStream();
+        foreach (var piece in file.SnapshotPieces())
+            state.Write(piece.Span);
+        return new Backup(file.Header, state.GetBuffer().AsMemory(0, (int)state.Length), [.. file.Entries()]);
+    }
+
+    /// <summary>Reads a whole backup of format 1. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
     public static Backup Read(ReadOnlyMemory<byte> bytes)
     {
         var header = BackupHeader.Read(bytes, out var at);

@@ -8,9 +8,9 @@ using Google.Protobuf;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// The header of a backup: a magic number, the header's length, the last index with its timestamps, and the snapshot's metadata. It is
-/// followed by the snapshot's bytes, the log entries up to the last index in <see cref="EntryCodec"/> format, and a SHA-256 of all
-/// preceding bytes. All numbers are little-endian.
+/// The header of a backup: a magic number, the header's length, the last index with its timestamps, and the snapshot's metadata. In
+/// format 1 it is followed by the snapshot's bytes, the log entries up to the last index in <see cref="EntryCodec"/> format, and a SHA-256
+/// of all preceding bytes. Format 2 stores it in the manifest. All numbers are little-endian.
 /// </summary>
 /// <param name="Snapshot">The snapshot on which the entries build. If it has no bytes, it is the group's initial state.</param>
 /// <param name="Last">The last index that can be restored.</param>
@@ -62,18 +62,6 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
             new LogIndex(last),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
-    }
-
-    /// <summary>
-    /// Reads the header of a file. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if the file is unreadable or
-    /// invalid.
-    /// </summary>
-    public static BackupHeader ReadFile(string path)
-    {
-        using var file = File.OpenRead(path);
-        var bytes = new byte[Math.Min(MaxBytes, file.Length)];
-        file.ReadExactly(bytes);
-        return Read(bytes, out _);
     }
 
     /// <summary>Returns true if a file is empty or starts with the magic number of a backup, of any format version.</summary>

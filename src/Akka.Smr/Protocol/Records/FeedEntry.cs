@@ -12,6 +12,9 @@ namespace Akka.Smr.Protocol.Records;
 [ExtensionApi]
 internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Exception? Failure)
 {
+    /// <summary>True if the entry is not an event, but marks the end of the sequence numbers that a restore skipped.</summary>
+    public bool EndsGap { get; init; }
+
     public static FeedEntry Failed(Exception failure) => new(0, 0, null, failure);
 
     /// <summary>Deserializes each event of a page separately, so that an unreadable one does not affect the others.</summary>

@@ -20,14 +20,23 @@ internal sealed record FeedState
     public ImmutableSortedDictionary<string, long> Subscriptions { get; init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
+    /// <summary>The ranges of sequence numbers that restores have skipped, in order.</summary>
+    public ImmutableList<RestoreIndexGap> Gaps { get; init; } = [];
+
     /// <summary>The total size of the full chunks, in bytes.</summary>
     public long ClosedBytes { get; init; }
 
     /// <summary>The sequence number of the oldest retained event, or of the next event if there is none.</summary>
     public long First => Closed.IsEmpty ? Open.First : Closed[0].First;
 
-    /// <summary>The sequence number of the last event; zero if none was published.</summary>
+    /// <summary>The sequence number of the last event, or the end of a gap after it; zero if none was published.</summary>
     public long Last => Open.First + Open.Count - 1;
+
+    /// <summary>The sequence number of the last event; zero if none was published.</summary>
+    public long LastPublished => Enumerable.Reverse(Gaps).Aggregate(Last, static (last, gap) => last == gap.UpTo ? gap.After : last);
+
+    /// <summary>True if no event was trimmed, although a restore made the first sequence number greater than one.</summary>
+    public bool StartsAfterGap => First > 1 && First == NextAfter(0);
 
     /// <summary>True if no event was ever published and there are no subscriptions.</summary>
     public bool IsUntouched => Last == 0 && Subscriptions.IsEmpty;
@@ -70,6 +79,36 @@ internal sealed record FeedState
             Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.StartIndexAfter(Last) + 1, 0, 0, default)
         };
 
+    /// <summary>
+    /// Returns the feed of a group that continues from a backup or from a survivor's log. Readers may have seen later events of the old
+    /// group, so new events are numbered after a gap. A reader at or before the last event continues across the gap, and a reader whose
+    /// position is in the gap gets an error.
+    /// </summary>
+    /// <param name="isAvailable">Returns true if a chunk's events exist. Any other chunk is trimmed, with all older ones.</param>
+    /// <param name="above">The minimum for the end of the gap.</param>
+    /// <param name="closed">The formerly open chunk, which must be stored; null if it was empty.</param>
+    public FeedState ContinueAfterRestore(Func<FeedChunk, bool> isAvailable, long above, out FilledChunk? closed)
+    {
+        var kept = Closed.FindLastIndex(chunk => !isAvailable(chunk)) is >= 0 and var lost ? Trim(Closed[lost].Last) : this;
+        var gap = new RestoreIndexGap(Last, Math.Max(RestoreIndexGap.StartIndexAfter(Last), above));
+        closed = Open.Count > 0 ? Open.Close() : null;
+        if (closed is { Chunk: var full })
+            kept = kept with { Closed = kept.Closed.Add(full), ClosedBytes = kept.ClosedBytes + full.Length };
+        var open = new OpenChunk(Open.Number + (closed is null ? 0 : 1), gap.UpTo + 1, 0, 0, default);
+        return kept with { Gaps = Gaps.Add(gap), Open = open };
+    }
+
+    /// <summary>Returns the sequence number that follows a position, skipping gaps that start there.</summary>
+    public long NextAfter(long position) => 1 + (Gaps.IsEmpty ? position : Gaps.Aggregate(position, Skip));
+
+    /// <summary>Returns the gap that contains a sequence number; null if there is none.</summary>
+    public RestoreIndexGap? GapAt(long sequence) =>
+        Gaps.IsEmpty ? null : Gaps.Where(gap => gap.Contains(sequence)).Select(static gap => (RestoreIndexGap?)gap).FirstOrDefault();
+
+    /// <summary>Returns the number of events that were published after a position.</summary>
+    public long CountAfter(long position) =>
+        Last - position - (Gaps.IsEmpty ? 0 : Gaps.Sum(gap => Math.Max(0, gap.UpTo - Math.Max(gap.After, position))));
+
     /// <summary>Returns the full chunk that contains an event; null if there is none.</summary>
     public FeedChunk? ChunkOf(long sequence)
     {
@@ -89,4 +128,6 @@ internal sealed record FeedState
     /// <summary>Returns the full chunk with this number; null if there is none.</summary>
     public FeedChunk? ChunkAt(long number) =>
         Closed.IsEmpty || number < Closed[0].Number || number > Closed[^1].Number ? null : Closed[(int)(number - Closed[0].Number)];
+
+    private static long Skip(long position, RestoreIndexGap gap) => position == gap.After ? gap.UpTo : position;
 }

@@ -39,6 +39,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
             writer.Present(8, (ulong)from.Value);
         writer.Entries(9, record.Entries.Span);
         writer.Int64(10, stored.NeededFrom);
+        writer.Int64(11, stored.Fence.Epoch);
+        writer.UInt64(12, stored.Fence.Round);
         EndBody(ref writer, start);
         return writer;
     }
@@ -52,6 +54,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var group = default(GroupId);
         var self = default(Identity);
         var vote = default(Identity);
+        var fence = default(RecoveryFence);
         long incarnation = 0, number = 0, term = 0, neededFrom = 0;
         SnapshotMeta? snapshot = null;
         LogIndex? truncateFrom = null;
@@ -90,11 +93,20 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
                 case 10:
                     neededFrom = reader.Count();
                     break;
+                case 11:
+                    fence = fence with { Epoch = reader.Count() };
+                    break;
+                case 12:
+                    fence = fence with { Round = reader.UInt64() };
+                    break;
             }
         }
 
         var hardState = new HardState(new Term(term), vote);
         return new StoredRecord(
-            group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries));
+            group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries))
+        {
+            Fence = fence,
+        };
     }
 }

@@ -13,4 +13,8 @@ namespace Akka.Smr.Protocol.Records;
 /// </param>
 /// <param name="Record">The record itself.</param>
 internal sealed record StoredRecord(
-    GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record);
+    GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record)
+{
+    /// <summary>The fence that applies as long as this is the last record.</summary>
+    public RecoveryFence Fence { get; init; }
+}

@@ -1,15 +1,32 @@
 using Akka.Smr.Protocol.Messages;
 using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>Serializes the messages with which a client reads a backup from a replica.</summary>
 internal static class BackupCodec
 {
-    public static byte[] Write(ReadBackup request) =>
-        new Proto.ReadBackup { Place = UnsafeByteOperations.UnsafeWrap(request.Cursor) }.ToByteArray();
+    public static byte[] Write(ReadBackup request) => new Proto.ReadBackup
+    {
+        Place = UnsafeByteOperations.UnsafeWrap(request.Cursor),
+        Step = (byte)request.Step,
+        Id = request.Id,
+        Token = request.Token,
+        WithEvents = request.WithEvents,
+    }.ToByteArray();
 
-    public static ReadBackup ReadRequest(ReadOnlyMemory<byte> bytes) => new(Proto.ReadBackup.Parser.Read(bytes).Place.Memory);
+    public static ReadBackup ReadRequest(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.ReadBackup.Parser.Read(bytes);
+        return new ReadBackup(message.Place.Memory)
+        {
+            Step = (BackupStep)Small(message.Step, (int)BackupStep.Release),
+            Id = message.Id,
+            Token = message.Token,
+            WithEvents = message.WithEvents,
+        };
+    }
 
     public static byte[] Write(BackupPart part) => new Proto.BackupPart
     {
@@ -17,11 +34,26 @@ internal static class BackupCodec
         Next = UnsafeByteOperations.UnsafeWrap(part.Next),
         Address = part.Address,
         Index = part.Index,
+        Token = part.Token,
+        Contents = part.Contents is not { } contents ? null : new Proto.BackupContents
+        {
+            Term = contents.Term,
+            LogBytes = contents.LogBytes,
+            EventBytes = contents.EventBytes,
+            FirstChunk = contents.FirstChunk,
+            Chunks = contents.Chunks,
+            LastEvent = contents.LastEvent,
+        },
     }.ToByteArray();
 
     public static BackupPart ReadPart(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.BackupPart.Parser.Read(bytes);
-        return new BackupPart(message.Bytes.Memory, message.Next.Memory, message.Address, message.Index);
+        return new BackupPart(message.Bytes.Memory, message.Next.Memory, message.Address, message.Index)
+        {
+            Token = message.Token,
+            Contents = message.Contents is not { } contents ? null : new BackupContents(
+                contents.Term, contents.LogBytes, contents.EventBytes, contents.FirstChunk, contents.Chunks, contents.LastEvent),
+        };
     }
 }

@@ -11,36 +11,35 @@ internal static class BootstrapCodec
 {
     private const int AnyRole = (int)(MemberRole.Voter | MemberRole.OutgoingVoter);
 
-    public static byte[] Write(BootstrapHello hello)
+    public static Proto.Member ToProto(Member member) => new()
     {
-        var self = hello.Self;
-        return new Proto.BootstrapHello
-        {
-            GroupName = hello.GroupName,
-            Self = new Proto.Member
-            {
-                Identity = self.Identity.ToProto(),
-                Role = (uint)self.Role,
-                Kind = (uint)self.Kind,
-                Priority = self.Priority,
-                Address = self.Address,
-            },
-            MayFound = hello.MayBootstrap,
-            Group = hello.Group == default ? null : hello.Group.ToProto(),
-            SupportedVersion = (uint)hello.SupportedVersion,
-        }.ToByteArray();
-    }
+        Identity = member.Identity.ToProto(),
+        Role = (uint)member.Role,
+        Kind = (uint)member.Kind,
+        Priority = member.Priority,
+        Address = member.Address,
+    };
+
+    public static Member ToCore(Proto.Member member) => new(
+        member.Identity.ToCore(),
+        (MemberRole)Small(member.Role, AnyRole),
+        (MemberKind)Small(member.Kind, (int)MemberKind.Witness),
+        (byte)Small(member.Priority, Member.MaxPriority),
+        member.Address);
+
+    public static byte[] Write(BootstrapHello hello) => new Proto.BootstrapHello
+    {
+        GroupName = hello.GroupName,
+        Self = ToProto(hello.Self),
+        MayFound = hello.MayBootstrap,
+        Group = hello.Group == default ? null : hello.Group.ToProto(),
+        SupportedVersion = (uint)hello.SupportedVersion,
+    }.ToByteArray();
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.BootstrapHello.Parser.Read(bytes);
-        var self = message.Self ?? throw ProtoReader.Malformed("a bootstrap hello has no member");
-        var member = new Member(
-            self.Identity.ToCore(),
-            (MemberRole)Small(self.Role, AnyRole),
-            (MemberKind)Small(self.Kind, (int)MemberKind.Witness),
-            (byte)Small(self.Priority, Member.MaxPriority),
-            self.Address);
+        var member = ToCore(message.Self ?? throw ProtoReader.Malformed("a bootstrap hello has no member"));
         return new BootstrapHello(message.GroupName, member, message.MayFound, message.Group.ToCore())
         {
             SupportedVersion = Small(message.SupportedVersion, int.MaxValue),
@@ -62,13 +61,17 @@ internal static class BootstrapCodec
         {
             GroupName = notification.GroupName,
             Group = notification.Group.ToProto(),
-            Without = notification.RemovedAt.Value
+            Without = notification.RemovedAt.Value,
+            IsMember = notification.IsMember,
         }.ToByteArray();
 
     public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.GroupExists.Parser.Read(bytes);
-        return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)));
+        return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)))
+        {
+            IsMember = message.IsMember,
+        };
     }
 
     public static byte[] Write(GetIdentity request) => new Proto.GetIdentity { GroupName = request.GroupName }.ToByteArray();

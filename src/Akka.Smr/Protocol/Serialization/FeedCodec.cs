@@ -21,6 +21,8 @@ internal static class FeedCodec
             message.Closed.Add(ToProto(chunk));
         foreach (var (name, passed) in state.Subscriptions)
             message.Subscriptions.Add(new Proto.Subscription { Name = name, Passed = passed });
+        foreach (var gap in state.Gaps)
+            message.Gaps.Add(new Proto.FeedGap { After = gap.After, UpTo = gap.UpTo });
         return message.ToByteArray();
     }
 
@@ -34,19 +36,20 @@ internal static class FeedCodec
         var closed = message.Closed.Select(ToCore).ToImmutableList();
         var open = ToCore(message.Open ?? new Proto.FeedChunk());
         var events = message.Events.Memory;
+        var gaps = FeedState.Empty with { Gaps = [.. message.Gaps.Select(static gap => new RestoreIndexGap(gap.After, gap.UpTo))] };
         var next = closed.IsEmpty ? open : closed[0];
         foreach (var chunk in closed.Add(open))
         {
             if (chunk.Number < 1 || chunk.Number != next.Number || chunk.First != next.First || chunk.Count < 0)
                 throw new InvalidDataException("The feed has a gap.");
-            next = new FeedChunk(chunk.Number + 1, chunk.Last + 1, 0, 0, 0, 0);
+            next = new FeedChunk(chunk.Number + 1, gaps.NextAfter(chunk.Last), 0, 0, 0, 0);
         }
 
         if (EventBytes.Count(events) != open.Count)
             throw new InvalidDataException("The number of events in the feed's open chunk does not match its metadata.");
         if (message.Subscriptions.DistinctBy(static subscription => subscription.Name).Count() != message.Subscriptions.Count)
             throw new InvalidDataException("The feed lists a subscription twice.");
-        return FeedState.Empty with
+        return gaps with
         {
             Closed = closed,
             ClosedBytes = closed.Sum(static chunk => (long)chunk.Length),
@@ -97,13 +100,14 @@ internal static class FeedCodec
         Kind = (byte)page.Kind,
         First = page.First,
         Events = UnsafeByteOperations.UnsafeWrap(page.Events),
+        StartsAfterGap = page.StartsAfterGap,
     }.ToByteArray();
 
     public static EventsPage ReadPage(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.EventsPage.Parser.Read(bytes);
-        var kind = (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotSubscribed);
-        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory);
+        var kind = (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotRestored);
+        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory) { StartsAfterGap = message.StartsAfterGap };
     }
 
     public static byte[] Write(AwaitIndex request) =>

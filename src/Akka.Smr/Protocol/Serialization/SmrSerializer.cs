@@ -51,6 +51,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<GetGroupId>("FQ1", BootstrapCodec.Write, b => BootstrapCodec.ReadGetGroupId(b)),
         Row<GroupIdResponse>("FT1", BootstrapCodec.Write, b => BootstrapCodec.ReadGroupIdResponse(b)),
 
+        Row<RecoveryRequest>("RR1", RecoveryCodec.Write, b => RecoveryCodec.ReadRequest(b)),
+        Row<SurvivorReport>("RS1", RecoveryCodec.Write, b => RecoveryCodec.ReadReport(b)),
         Row<GetStatus>("AS1", _ => [], _ => GetStatus.Instance),
         Row<StatusReport>("AR1", AdministrationCodec.Write, b => AdministrationCodec.ReadStatus(b)),
         Row<GetDigest>("AD1", _ => [], _ => GetDigest.Instance),

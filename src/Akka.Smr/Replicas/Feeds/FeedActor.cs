@@ -37,6 +37,7 @@ internal sealed class FeedActor : UntypedActor
     private readonly List<ServeEvents> _waiting = [];
     private readonly List<SnapshotMeta> _confirming = [];
     private FeedState _state = FeedState.Empty;
+    private long _pinnedFrom = long.MaxValue;
 
     // The number of a fetched chunk that is being stored.
     private long _fetched;
@@ -87,6 +88,13 @@ internal sealed class FeedActor : UntypedActor
                 _confirming.Add(store.Snapshot);
                 _chunks.Await(() => Confirm(store.Snapshot, null));
                 break;
+            case PinChunks pin:
+                _pinnedFrom = pin.From;
+                DeleteTrimmed();
+                break;
+            case ReadChunk read:
+                SendChunk(read.Chunk, Sender);
+                break;
             case EventsPage page:
                 _fetcher.OnPage(page);
                 break;
@@ -109,7 +117,7 @@ internal sealed class FeedActor : UntypedActor
     {
         var isTrimmed = update.State.First != _state.First;
         _state = update.State;
-        _chunks.DeleteBelow(_state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number);
+        DeleteTrimmed();
         if (update.ReplacesDivergedState)
         {
             _unsaved.Clear();
@@ -145,12 +153,33 @@ internal sealed class FeedActor : UntypedActor
         }
     }
 
-    private long NextFor(ReadEvents request) => request.After == ReadEvents.FromOldest ? _state.First : request.After + 1;
+    private void DeleteTrimmed() =>
+        _chunks.DeleteBelow(Math.Min(_pinnedFrom, _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number));
+
+    private void SendChunk(FeedChunk chunk, IActorRef reader)
+    {
+        if (_unsaved.TryGetValue(chunk.Number, out var events))
+        {
+            reader.Tell(new ChunkRead(events), _replica);
+            return;
+        }
+
+        _chunks.Load(chunk, loaded =>
+        {
+            reader.Tell(new ChunkRead(loaded), _replica);
+            if (loaded.IsEmpty)
+                FetchMissing();
+        });
+    }
+
+    private long NextFor(ReadEvents request) => request.After == ReadEvents.FromOldest ? _state.First : _state.NextAfter(request.After);
 
     private void Serve(ServeEvents reader)
     {
         var next = NextFor(reader.Request);
-        if (next < _state.First)
+        if (_state.GapAt(next) is { } gap)
+            AnswerInGap(reader, gap);
+        else if (next < _state.First)
             Answer(reader, EventsAnswer.Trimmed, _state.First);
         else if (next > _state.Last)
             HoldReader(reader, next);
@@ -158,6 +187,15 @@ internal sealed class FeedActor : UntypedActor
             Answer(reader, next, _state.Open.First, _state.Open.Events);
         else
             ServeFrom(_state.ChunkOf(next)!.Value, reader, next);
+    }
+
+    // A reader of version 1.0.0 does not know the precise answer.
+    private void AnswerInGap(ServeEvents reader, RestoreIndexGap gap)
+    {
+        if (reader.Request.ChecksPosition)
+            Answer(reader, EventsAnswer.NotRestored, gap.After);
+        else
+            Answer(reader, EventsAnswer.Trimmed, gap.UpTo + 1);
     }
 
     private void HoldReader(ServeEvents reader, long next)
@@ -219,10 +257,11 @@ internal sealed class FeedActor : UntypedActor
     private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events) =>
         reader.ReplyTo.Tell(
             new EventsPage(reader.Request.Id, EventsAnswer.Events, next,
-                EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes)), _replica);
+                EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes))
+            { StartsAfterGap = _state.StartsAfterGap }, _replica);
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
-        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default), _replica);
+        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap }, _replica);
 
     private void OnChunksCounted()
     {

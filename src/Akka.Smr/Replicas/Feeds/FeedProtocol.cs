@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 
@@ -45,3 +46,12 @@ internal sealed record EventsCounted : ILocalMessage
 
 /// <summary>To <see cref="FeedActor"/>: the group's other replicas.</summary>
 internal sealed record OtherReplicas(IReadOnlyList<IActorRef> Replicas) : ILocalMessage;
+
+/// <summary>To <see cref="FeedActor"/>: backups need the chunks from this number on, even if they are trimmed.</summary>
+internal sealed record PinChunks(long From) : ILocalMessage;
+
+/// <summary>To <see cref="FeedActor"/>: requests a pinned chunk. The reply is <see cref="ChunkRead"/>.</summary>
+internal sealed record ReadChunk(FeedChunk Chunk) : ILocalMessage;
+
+/// <summary>From <see cref="FeedActor"/>: the events of a chunk; empty if they are missing on this replica.</summary>
+internal sealed record ChunkRead(ReadOnlyMemory<byte> Events) : ILocalMessage;

@@ -15,7 +15,7 @@ internal static class FeedRetention
         foreach (var chunk in state.Closed)
         {
             var isOld = options.MaxAge > TimeSpan.Zero && nowTicks - chunk.EndedAtTicks >= options.MaxAge.Ticks;
-            var isDue = isOld || (options.MaxEvents > 0 && state.Last - chunk.Last >= options.MaxEvents)
+            var isDue = isOld || (options.MaxEvents > 0 && state.CountAfter(chunk.Last) >= options.MaxEvents)
                 || (options.TrimPassed && slowest < long.MaxValue);
             if (bytes <= maxBytes && !(isDue && chunk.Last <= slowest))
             {

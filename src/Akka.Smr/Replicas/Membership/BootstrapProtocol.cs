@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
@@ -98,7 +99,12 @@ internal sealed class BootstrapProtocol
         // A member that cannot read session limits could not read an initial configuration that contains them.
         var sessions = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.SessionLimitsVersion) ? _settings.Sessions : null;
         var founding = new Founding(members.Select(member => member.Self.Id), _settings.Lease, sessions);
-        if (founding.Founder != Self.Id)
+
+        // A witness cannot build a restored state.
+        var founder = _settings.RestoreFrom.Length == 0
+            ? founding.Founder
+            : members.OrderBy(static member => member.Self.IsWitness).ThenBy(static member => member.Self.Id).First().Self.Id;
+        if (founder != Self.Id)
             return null;
         foreach (var member in members)
             founding.Introduce(member.Self);
@@ -108,7 +114,7 @@ internal sealed class BootstrapProtocol
         if (founding.Configuration is { } configuration)
             return _settings.RestoreFrom.Length == 0
                 ? SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked), 0), configuration)
-                : BootstrapFromBackup(newGuid, configuration);
+                : BootstrapFromBackup(newGuid, configuration, members);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
             $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "
@@ -117,22 +123,23 @@ internal sealed class BootstrapProtocol
     }
 
     /// <summary>
-    /// Creates the initial snapshot of a restored group. Its log starts far above the old group's last index, and its cluster time
-    /// continues from the backup. The state follows through the log; see <see cref="RestoreDriver"/>.
+    /// Returns the id and configuration of a restored group. The founder must then build its state; see
+    /// <see cref="Recovery.SuccessorBuilder"/>.
     /// </summary>
-    private SnapshotMeta? BootstrapFromBackup(Func<Guid> newGuid, Raft.Membership.Configuration configuration)
+    private SnapshotMeta? BootstrapFromBackup(
+        Func<Guid> newGuid, Raft.Membership.Configuration configuration, List<BootstrapHello> members)
     {
+        if (members.Find(static member => member.SupportedVersion < EntryCodec.DecisionVersion) is { } older)
+        {
+            BlockingReason = $"{MemberNames.NameOf(older.Self)} runs a version of Akka.Smr that can't read the restored state. Upgrade it.";
+            return null;
+        }
+
         try
         {
-            var backup = BackupHeader.ReadFile(_settings.RestoreFrom);
-            var start = new LogIndex(RestoreIndexGap.StartIndexAfter(backup.Last.Value));
-            var group = new GroupId(GroupOrigin.Inherit(newGuid(), backup.Snapshot.Group), backup.Snapshot.Group.Epoch + 1);
-            return SnapshotMeta.Founding(group, configuration) with
-            {
-                Id = new EntryId(start, Term.Zero),
-                ConfigurationIndex = start,
-                ClusterTimeTicks = backup.ClusterTimeTicks
-            };
+            var old = BackupFile.Open(_settings.RestoreFrom, _settings.Name).Header.Snapshot.Group;
+            var group = new GroupId(GroupOrigin.Inherit(newGuid(), old), GroupEpochs.AfterRestore(old.Epoch));
+            return SnapshotMeta.Founding(group, configuration);
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)

@@ -15,6 +15,12 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
     private readonly DuplicateGroupProbeSchedule _schedule = new(host.Settings.IntroductionInterval, host.Settings.EncounterInterval);
     private IReadOnlyList<Address> _upNodes = [];
 
+    /// <summary>
+    /// True if a recovery has founded this replica's group. The listed nodes that are not members are then probed too, because the old
+    /// group, or the successor of another recovery, may run there without ever sending a message to this one.
+    /// </summary>
+    public bool IsSuccessor { get; set; }
+
     /// <summary>Updates the list of nodes that are up. Only non-members are probed, because members communicate anyway.</summary>
     public void OnNodesKnown(ClusterNodesKnown known, Raft.Membership.Configuration? configuration)
     {
@@ -25,10 +31,12 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
 
     public void UpdateProbeTargets(Raft.Membership.Configuration configuration)
     {
-        if (_upNodes.Count == 0)
+        if (_upNodes.Count == 0 && !IsSuccessor)
             return;
         var members = configuration.Members.ToArray().Select(MemberNames.AddressOf).Append(host.Address).ToList();
-        _schedule.SetNodes(_upNodes.Where(node => !members.Contains(node.ToString())), host.Clock);
+        var listed = host.Settings.Members
+            .Select(member => IsSuccessor && AddressCache.TryParse(member.Address, out var node) ? node : null);
+        _schedule.SetNodes(_upNodes.Union(listed.OfType<Address>()).Where(node => !members.Contains(node.ToString())), host.Clock);
         ScheduleProbe();
     }
 

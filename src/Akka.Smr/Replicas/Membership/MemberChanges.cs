@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -93,6 +94,11 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     public void OnHello(BootstrapHello hello)
     {
         var name = MemberNames.NameOf(hello.Self);
+
+        // An empty replica of an earlier epoch follows the successor that it has just been told of. It is asked again.
+        if (incarnation.Core.Group.Succeeds(hello.Group)
+            && _adding.GetValueOrDefault(name)?.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
+            return;
         if (!_adding.Remove(name, out var adding))
             return;
         var own = incarnation.Core.Group;
@@ -137,7 +143,8 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             return;
         }
 
-        _host.Log.Info(
+        _host.Log.Write(
+            _host.RoutineLevel,
             "Group {0}: members have moved, so the configuration is updated with their new addresses: {1}.",
             _host.Settings.Name, string.Join(", ", members.Select(member => member.Address)));
         _correction = RequestChange(configuration.Intended with { Members = members }, ActorRefs.Nobody);

@@ -23,7 +23,8 @@ internal sealed class MembershipStatus(
     LeaderFailureDetector leaderFailureDetector)
 {
     private const string UnknownStorageMessage =
-        "The group exists and has no member with this storage id. Add the member, or add it again if its storage was lost.";
+        "The group exists and has no member with this storage id. Add the member, or add it again if its storage was lost. "
+        + RecoveryAdvice.Text;
     private const string RemovedMessage =
         "The group's configuration no longer includes this member: it was removed. Stop its node, or add the member again.";
 
@@ -64,7 +65,7 @@ internal sealed class MembershipStatus(
         if (incarnation.HasEnded)
             return;
         _needsCheck = false;
-        if (incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration))
+        if (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited)
             return;
         var ownerDescription = startup.OwnerCheck.OwnerDescription;
         Report(WasMember(startup.State)
@@ -121,8 +122,10 @@ internal sealed class MembershipStatus(
             return;
         }
 
-        if (incarnation.Core.Configuration is not null)
-            _host.Sender.Tell(new GroupExists(_host.Settings.Name, incarnation.Core.Group, LogIndex.Zero), _host.Me);
+        if (incarnation.Core is not { Configuration: { } configuration, Group: var group })
+            return;
+        var isMember = group.Epoch > 0 && configuration.Find(hello.Self.Identity) is not null;
+        _host.Sender.Tell(new GroupExists(_host.Settings.Name, group, LogIndex.Zero) { IsMember = isMember }, _host.Me);
     }
 
     /// <summary>Creates this replica's hello.</summary>

@@ -78,6 +78,9 @@ internal sealed class CommandAdmission
         ProposeAgain();
     }
 
+    /// <summary>True while a region's backup fixes its cut. The leader admits no command meanwhile.</summary>
+    public bool IsPaused { get; set; }
+
     public void Add(in Proposal proposal) => _proposals.Add(proposal);
 
     /// <summary>
@@ -93,6 +96,9 @@ internal sealed class CommandAdmission
             _incarnation.Step(Input.Proposed(TakeProposals()));
             return;
         }
+
+        if (IsPaused)
+            return;
 
         // A state machine that has not started yet triggers another attempt when it has.
         if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)

@@ -73,7 +73,10 @@ internal sealed class CommandHandler
     public void Flush()
     {
         _isFlushing = false;
-        Decisions.Propose();
+
+        // An asynchronous handler may have seen a shard that is already past its cut, so its decision waits for the pause too.
+        if (!Admission.IsPaused)
+            Decisions.Propose();
         Admission.Propose();
         if (_incarnation.Core.IsAsleep)
             Decisions.KeepAwake();

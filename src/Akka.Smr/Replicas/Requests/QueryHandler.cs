@@ -90,8 +90,8 @@ internal sealed class QueryHandler
             if (request.Bound is { } old && IndexGap.Contains(old.Index))
                 _replies.Add(
                     _host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(
-                    $"Index {old.Index} is not in this group: it was restored from a backup as of index {IndexGap.After}, and later "
-                    + $"entries were lost.")));
+                    $"Index {old.Index} is not in this group: it was recovered or restored from a backup as of index {IndexGap.After}, "
+                    + $"and later entries were lost.")));
             else if (request.Bound is { } bound && IsWithin(bound))
                 answerable.Add(new PendingQuery(Register(request), request.Payload));
             else if (request.Bound is not null && batch.AnswerImmediately)

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
@@ -9,8 +10,8 @@ namespace Akka.Smr.StateMachines.Scheduling;
 [ExtensionApi]
 internal static class IdempotencyKeys
 {
-    /// <summary>Returns the prefix that all keys of a group share.</summary>
-    public static string PrefixOf(GroupId group) => $"{group.Id:N}-{group.Epoch}";
+    /// <summary>Returns the prefix that all keys of a group share. A recovery does not change it.</summary>
+    public static string PrefixOf(GroupId group) => $"{group.Id:N}-{GroupEpochs.RestoreCount(group.Epoch)}";
 
     public static string Of(string prefix, WorkId effectId) => $"{prefix}-{effectId}";
 }

@@ -188,6 +188,9 @@ internal sealed partial class ScheduledWork
         return answer;
     }
 
+    /// <summary>Returns a pending timer. The answer is not recorded for a replay, so only queries may depend on it.</summary>
+    public PendingTimer? FindTimer(string key) => _timers.Find(key);
+
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
@@ -17,7 +18,11 @@ namespace Akka.Smr.Storage.Journal;
 /// The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.
 /// </param>
 internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef RecordsActor)
-    : ILocalMessage;
+    : ILocalMessage
+{
+    /// <summary>The fence of the last record.</summary>
+    public RecoveryFence Fence { get; init; }
+}
 
 /// <summary>
 /// Sent by the journal if the storage is corrupt or has lost acknowledged data. The replica stops and reports it (exit code 3).
@@ -33,7 +38,11 @@ internal sealed record JournalFailed(string Detail) : ILocalMessage;
 /// <summary>Asks the records actor to persist a record. Only one write may be in flight.</summary>
 /// <param name="Group">The group that owns the record.</param>
 /// <param name="Record">The record that the core has produced.</param>
-internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocalMessage;
+internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocalMessage
+{
+    /// <inheritdoc cref="StoredRecord.Fence" />
+    public RecoveryFence Fence { get; init; }
+}
 
 /// <summary>Sent by the journal when this record and all earlier ones are durable.</summary>
 internal sealed record RecordWritten(long Number) : ILocalMessage;

@@ -11,7 +11,10 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class JournalReplay(Identity self)
 {
-    private readonly RecoveredState _whole = RecoveredState.Blank();
+    private RecoveredState _whole = RecoveredState.Blank();
+
+    // True from the record that moves the storage to a successor of its group. No earlier record is needed after it.
+    private bool _hasMoved;
 
     // The buffered records of a trimmed journal. Its starting snapshot is known only after the last record.
     private readonly List<StorageRecord> _held = [];
@@ -41,13 +44,18 @@ internal sealed class JournalReplay(Identity self)
     /// <summary>Records below this number may be missing.</summary>
     public long NeededFrom { get; private set; } = 1;
 
-    private bool IsTrimmed => First > 1;
+    /// <summary>The fence of the last record.</summary>
+    public RecoveryFence Fence { get; private set; }
+
+    private bool IsTrimmed => First > 1 && !_hasMoved;
 
     /// <summary>Adds the next record. Throws <see cref="CorruptJournalException"/> if it is not a valid successor.</summary>
     public void Add(StoredRecord stored)
     {
         Check(stored);
         var record = stored.Record;
+        if (Group is { } group && stored.Group != group)
+            MoveToSuccessor();
         if (Records > 0 && record.Number > Last + 1)
             RestartAfterGap(record, stored.Incarnation);
         First = Records == 0 ? record.Number : First;
@@ -56,6 +64,7 @@ internal sealed class JournalReplay(Identity self)
         Group = stored.Group;
         Incarnation = stored.Incarnation;
         HardState = stored.HardState;
+        Fence = stored.Fence;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);
         if (IsTrimmed)
             Hold(record);
@@ -96,7 +105,13 @@ internal sealed class JournalReplay(Identity self)
             throw new CorruptJournalException(_gap);
         Records = 0;
         _held.Clear();
-        _newest = null;
+        (_newest, _hasMoved) = (null, false);
+    }
+
+    private void MoveToSuccessor()
+    {
+        _held.Clear();
+        (_whole, _newest, _hasMoved) = (RecoveredState.Blank(), null, true);
     }
 
     private void Check(StoredRecord stored)
@@ -109,7 +124,7 @@ internal sealed class JournalReplay(Identity self)
         if (stored.Self != self)
             throw new CorruptJournalException(
                 $"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
-        if (Group is { } group && stored.Group != group)
+        if (Group is { } group && stored.Group != group && !stored.Group.Succeeds(group))
             throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Incarnation < Incarnation)
             throw new CorruptJournalException(

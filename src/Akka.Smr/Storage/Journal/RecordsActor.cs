@@ -230,7 +230,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (_replay is null || _mark.Saved < _last)
             return;
-        Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self));
+        Context.Parent.Tell(
+            new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self) { Fence = _replay.Fence });
         _replay = null;
         _recovered = null;
         TellGrown(force: true);
@@ -245,7 +246,10 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 + $"{_writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
-        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record);
+        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record)
+        {
+            Fence = write.Fence,
+        };
         PersistAsync(JournalRecord.ToStore(_writing), Written);
     }
 

@@ -48,7 +48,11 @@ internal sealed record BeginSnapshot(SnapshotMeta Snapshot) : ILocalMessage;
 /// <summary>
 /// From the state machine to <see cref="SnapshotsActor"/>: requests a piece, numbered from zero, of a complete stored snapshot.
 /// </summary>
-internal sealed record ReadSnapshot(SnapshotMeta Snapshot, int Piece) : ILocalMessage;
+internal sealed record ReadSnapshot(SnapshotMeta Snapshot, int Piece) : ILocalMessage
+{
+    /// <summary>True if the replica protects the snapshot from deletion, so that a reader that stops midway holds nothing back.</summary>
+    public bool IsPinned { get; init; }
+}
 
 /// <summary>The piece that the state machine has requested.</summary>
 internal sealed record SnapshotRead(EntryId Id, int Piece, ReadOnlyMemory<byte> Bytes, bool IsLast) : ILocalMessage;
@@ -59,7 +63,11 @@ internal sealed record SnapshotUnreadable(EntryId Id, SnapshotReadFailure Failur
 /// <summary>
 /// From the replica to <see cref="SnapshotsActor"/>, for the core's SendSnapshot effect: sends a snapshot to a peer's replica.
 /// </summary>
-internal sealed record SendSnapshotTo(Identity To, IActorRef Peer, SnapshotMeta Snapshot) : ILocalMessage;
+internal sealed record SendSnapshotTo(Identity To, IActorRef Peer, SnapshotMeta Snapshot) : ILocalMessage
+{
+    /// <summary>The peer's member name, for the log.</summary>
+    public string? PeerName { get; init; }
+}
 
 /// <summary>From the replica to <see cref="SnapshotsActor"/>: cancels sending a snapshot.</summary>
 internal sealed record CancelSnapshotTo(Identity To, TransferId Transfer) : ILocalMessage;

@@ -44,6 +44,9 @@ internal sealed class SnapshotSender
     /// <summary>The receiving peer.</summary>
     public Identity To => _request.To;
 
+    /// <summary>The peer's name, for the log.</summary>
+    public string PeerName => _request.PeerName ?? To.ToString();
+
     /// <summary>The snapshot that is being sent.</summary>
     public SnapshotMeta Snapshot => _request.Snapshot;
 

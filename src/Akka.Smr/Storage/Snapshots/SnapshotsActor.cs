@@ -35,6 +35,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private readonly SnapshotStoreClient _store;
     private readonly SnapshotIds _ids;
     private readonly SnapshotLoader _loader;
+    private readonly SnapshotLoader _pinnedLoader;
     private readonly SnapshotReceiver _receiver;
     private readonly SnapshotDeleter _deleter;
     private readonly Func<SnapshotName, SnapshotWriter> _newWriter;
@@ -53,6 +54,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         var catalog = new SnapshotCatalog(_store, _ids.List);
         _deleter = new SnapshotDeleter(_store, catalog, _ids, IsInUse);
         _loader = new SnapshotLoader(_store, _ids, _deleter.Sweep);
+        _pinnedLoader = new SnapshotLoader(_store, _ids, static () => { });
         _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
         _receiver = new SnapshotReceiver(
             group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes,
@@ -84,7 +86,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
                 OnPeer(from.Peer, from.Message);
                 break;
             case ReadSnapshot read:
-                _loader.Load(read, Sender);
+                (read.IsPinned ? _pinnedLoader : _loader).Load(read, Sender);
                 break;
             case SendingTick tick:
                 OnSendingTick(tick.To);
@@ -153,7 +155,9 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         if (failure is { IsCorrupt: true })
             _damaged = sender.Snapshot.Transfer;
         if (failure is not null)
-            _log.Warning("{0} was not sent to {1}: {2}", sender.Snapshot, sender.To, failure.Reason);
+            _log.Warning(
+                "Group {0}: the snapshot at {1} was not sent to {2}: {3}",
+                _settings.Name, sender.Snapshot.Id, sender.PeerName, failure.Reason);
         _replica.Tell(
             new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsCorrupt: true } });
         Stop(sender);

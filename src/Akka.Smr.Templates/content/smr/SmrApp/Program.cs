@@ -1,7 +1,13 @@
 using Akka.Actor;
+#if (aggregates)
+using Akka.Cluster.Sharding;
+#endif
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Smr;
+#if (aggregates)
+using Akka.Smr.Aggregates.Hosting;
+#endif
 using Akka.Smr.Hosting;
 using SmrApp;
 
@@ -16,7 +22,11 @@ builder.Services.AddAkka("bank", akka => akka
         loggers.AddLoggerFactory();
     })
     .WithRemoting(node["Host"], node.GetValue<int>("Port"))
+#if (aggregates)
+    .WithAggregates<Account>("accounts", configure: options =>
+#else
     .WithReplicatedActor<Account>("account", options =>
+#endif
     {
         options.Members = builder.Configuration.GetSection("Members").Get<string[]>();
         options.DataFolder = node["DataFolder"];
@@ -26,10 +36,28 @@ builder.Services.AddHealthChecks();
 
 var app = builder.Build();
 
+#if (aggregates)
+app.MapGet("/accounts/{id}", (string id, IRequiredActor<Account> accounts, CancellationToken stop) =>
+    Ask(accounts, new ShardingEnvelope(id, new GetBalance()), stop));
+app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, CancellationToken stop) =>
+    Ask(accounts, new ShardingEnvelope(id, new Deposit(amount)), stop));
+app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, CancellationToken stop) =>
+    Ask(accounts, new ShardingEnvelope(id, new Withdraw(amount)), stop));
+#else
 app.MapGet("/", (IRequiredActor<Account> account, CancellationToken stop) => Ask(account, new GetBalance(), stop));
-app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) => Ask(account, new Deposit(amount), stop));
-app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) => Ask(account, new Withdraw(amount), stop));
+app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) =>
+    Ask(account, new Deposit(amount), stop));
+app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) =>
+    Ask(account, new Withdraw(amount), stop));
+#endif
 app.MapHealthChecks("/health");
+
+// The dashboard, and the API that the smr tool uses. Outside development they stay closed until Smr:Token has 16 or more characters.
+var dashboard = app.MapSmr("/smr");
+if (app.Environment.IsDevelopment())
+    dashboard.AllowAnonymousFullAccess();
+else
+    dashboard.RequireBearerToken(app.Configuration["Smr:Token"]);
 
 app.Run();
 

@@ -1,0 +1,113 @@
+# Prometheus alert rules for Akka.Smr. Add this file to rule_files in prometheus.yml. ../monitoring.md describes the metrics.
+#
+# The rules combine the nodes of a group by its name. If one Prometheus scrapes several deployments with the same group names, add the
+# label that tells them apart to each "by" and "on" clause. Alerts about shards are reported once for the region: the first rule derives
+# the label "name" from a group's name, so that orders.7 counts as orders.
+groups:
+  - name: akka-smr
+    rules:
+      - record: smr_group:name
+        expr: label_replace(group by (smr_group) (smr_replica_role), "name", "$1", "smr_group", "(.+?)(?:\\.[0-9]+)?")
+
+      - alert: SmrNoLeader
+        expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_replica_role) < 4))
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} group(s) of {{ $labels.name }} have no leader and accept no commands."
+          description: Start the members that are down. See NoLeader in the troubleshooting guide.
+
+      - alert: SmrMajorityDown
+        expr: >-
+          count by (name) (smr_group:name and on (smr_group)
+          (2 * count by (smr_group) (smr_replica_role > 0) <= max by (smr_group) (smr_replica_voters)))
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} group(s) of {{ $labels.name }} have no majority of running replicas."
+          description: Start the members that are down. An idle leader does not notice this until the next command.
+
+      - alert: SmrMemberDown
+        expr: >-
+          count by (name) (smr_group:name and on (smr_group)
+          (count by (smr_group) (smr_replica_role > 0) < max by (smr_group) (smr_replica_voters)
+          or max by (smr_group) (smr_replica_unreachable_members) > 0))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} group(s) of {{ $labels.name }} have a member that is down or unreachable."
+          description: The groups tolerate fewer failures until the member is back or replaced.
+
+      # Fault 5 is NotAMember, which is normal while a replica is added or removed.
+      - alert: SmrReplicaFault
+        expr: count by (smr_node) (smr_replica_fault != 0 != 5)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} have a fault."
+          description: The node's log and the dashboard name the fault. See the replica faults in the troubleshooting guide.
+
+      - alert: SmrFrequentElections
+        expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (increase(smr_leader_changes_total[15m])) > 8))
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} group(s) of {{ $labels.name }} changed their leader more than 8 times in 15 minutes."
+          description: The network, the storage or a process stalls.
+
+      - alert: SmrSlowJournal
+        expr: histogram_quantile(0.99, sum by (smr_node, le) (rate(smr_journal_duration_seconds_bucket[5m]))) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "1% of the journal writes on {{ $labels.smr_node }} take {{ $value | humanizeDuration }} or more."
+          description: A leader steps down if a write takes longer than journal-stall-timeout, 1 s by default.
+
+      - alert: SmrStateMachineBehind
+        expr: count by (smr_node) (smr_replica_applied_index < smr_replica_commit_index offset 1m)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} state machine(s) on {{ $labels.smr_node }} have not applied what was committed a minute ago."
+          description: The handlers are too slow for the load, or one of them is stuck.
+
+      - alert: SmrRequestsUnanswered
+        expr: >-
+          sum by (smr_node) (rate(smr_requests_total{smr_outcome=~"rejected|unknown"}[5m]))
+          / sum by (smr_node) (rate(smr_requests_total[5m])) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests through {{ $labels.smr_node }} are rejected or have an unknown outcome."
+          description: The label smr_reason names the rejections. See the troubleshooting guide.
+
+      - alert: SmrRegionNeverSettles
+        expr: max by (smr_region) (smr_region_moves + smr_region_handovers) > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.smr_region }} has been moving replicas or slices for two hours."
+          description: The dashboard shows the moves in progress. Check that their nodes are up.
+
+      - alert: SmrRebalancingPaused
+        expr: max by (smr_region) (smr_region_paused) == 1
+        for: 12h
+        labels: { severity: warning }
+        annotations:
+          summary: "Rebalancing of {{ $labels.smr_region }} has been paused for 12 hours."
+          description: The region does not replace lost nodes until rebalancing is resumed.
+
+      - alert: SmrProjectionLagging
+        expr: max by (smr_group, smr_projection) (smr_projection_lag_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The projection {{ $labels.smr_projection }} of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} behind."
+          description: Its consumer is stuck or too slow.
+
+      - alert: SmrBackupOverdue
+        expr: min by (smr_group) (smr_backup_age_seconds) > 2 * max by (smr_group) (smr_backup_interval_seconds)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The newest good backup of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} old."
+          description: The nodes log the reason why a scheduled backup failed.

@@ -1,0 +1,74 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Smr.Aggregates.Hosting.Endpoints;
+
+/// <summary>Serves the events of a region's aggregates.</summary>
+internal sealed class RegionEvents(ActorSystem system, string name, RegionInspector inspector)
+{
+    public async Task<IResult> Serve(RegionPlan plan, HttpContext http)
+    {
+        var query = EventsQuery.Of(http.Request);
+        string? id = http.Request.Query["id"];
+        var given = query.After is { } text ? ParsePositions(text) : null;
+        var shards = plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).ToList();
+        var ranges = shards.Select(shard => inspector.FeedRange(plan, shard, query.Last, http.RequestAborted));
+        var feeds = shards.Zip(await Task.WhenAll(ranges).ConfigureAwait(false)).ToDictionary();
+        foreach (var (shard, position) in given ?? [])
+        {
+            if (!feeds.TryGetValue(shard, out var feed))
+                throw new BadRequestException($"after names shard {shard}, but the region \"{name}\" has no such shard");
+            if (position > feed.Last)
+                throw new BadRequestException($"after is {position} for shard {shard}, but its last event is {feed.Last}");
+        }
+
+        var after = feeds.ToDictionary(
+            static feed => feed.Key, feed => given?.TryGetValue(feed.Key, out var position) == true ? position : feed.Value.After);
+        var ends = query.Follow
+            ? null
+            : feeds.Where(feed => feed.Value.Last > after[feed.Key]).ToDictionary(static feed => feed.Key, static feed => feed.Value.Last);
+        return new EventLines(token => Read(after, ends, id, token));
+    }
+
+    /// <summary>Parses a list such as "1:20,2:35".</summary>
+    private static Dictionary<int, long> ParsePositions(string text)
+    {
+        var positions = new Dictionary<int, long>();
+        foreach (var pair in text.Split(','))
+        {
+            if (pair.Split(':') is not [var shard, var position])
+                throw new BadRequestException($"after must list SHARD:POSITION pairs, such as 1:20,2:35, but was [{text}]");
+            positions[(int)QueryValues.Count(shard, "a shard in after", int.MaxValue)] = QueryValues.Count(position, "a position in after");
+        }
+
+        return positions;
+    }
+
+    /// <summary>Reads events until each shard in <paramref name="ends"/> has reached its position there; without it, forever.</summary>
+    private async IAsyncEnumerable<EventLine> Read(
+        Dictionary<int, long> after, Dictionary<int, long>? ends, string? id, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (ends is { Count: 0 })
+            yield break;
+        var events = Smr.Get(system).AggregateEvents(name, after)
+            .Via(cancellationToken.AsFlow<RegionEvent>(cancelGracefully: true))
+            .RunAsAsyncEnumerable(system.Materializer());
+        await foreach (var (shard, offset, happened) in events.ConfigureAwait(false))
+        {
+            if (id is null || happened.AggregateId == id)
+            {
+                var line = EventLine.Of(offset, happened.At, happened.Event);
+                yield return line with { Shard = shard, Aggregate = happened.AggregateId, Sequence = happened.Sequence };
+            }
+
+            if (ends is not null && ends.TryGetValue(shard, out var end) && offset >= end && ends.Remove(shard) && ends.Count == 0)
+                yield break;
+        }
+    }
+}

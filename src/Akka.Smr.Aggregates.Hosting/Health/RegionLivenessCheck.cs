@@ -1,0 +1,39 @@
+using Akka.Hosting;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Hosting.Health;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Smr.Aggregates.Hosting.Health;
+
+/// <summary>A region's liveness check. Like that of a group, it fails only if restarting the process would help.</summary>
+internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
+{
+    /// <summary>Creates the check's registration.</summary>
+    public static AkkaHealthCheckRegistration For(string region) =>
+        new($"akka.smr.regions.{region}.live", new RegionLivenessCheck(region), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
+
+    /// <inheritdoc />
+    public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var system = context.ActorSystem;
+        if (system.WhenTerminated.IsCompleted)
+            return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
+        if (RegionExtension.Find(system, region) is null)
+            return HealthCheckResult.Healthy($"{region} has not started.");
+
+        // A replica that is too busy to reply at once is still alive. One that is not a member is being moved or replaced.
+        var replicas = await Task.WhenAll(Smr.Get(system).Groups
+            .Where(group => group.HasReplica && group.Name.StartsWith($"{region}.", StringComparison.Ordinal))
+            .Select(group => ReplicaStatusProbe.Ask(system, group.Name, system.OwnAddress(), cancellationToken))).ConfigureAwait(false);
+        var faulty = replicas.OfType<GroupStatus>()
+            .Where(static status =>
+                status is { FaultKind: not (ReplicaFault.None or ReplicaFault.NotAMember) } or { ScheduledWorkFault: not null })
+            .ToList();
+        if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
+            return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
+        return faulty is [var first, ..]
+            ? HealthCheckResult.Degraded(
+                $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.ScheduledWorkFault}")
+            : HealthCheckResult.Healthy($"{replicas.Length} replicas of {region} run on this node.");
+    }
+}

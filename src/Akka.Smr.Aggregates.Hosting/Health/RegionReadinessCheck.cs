@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Hosting.Health;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Smr.Aggregates.Hosting.Health;
+
+/// <summary>
+/// A region's readiness check. It passes if the coordinator group has a leader, and every replica on this node has a leader and has caught
+/// up with it. It wakes no quiesced shard.
+/// </summary>
+internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
+{
+    /// <summary>Creates the check's registration.</summary>
+    public static AkkaHealthCheckRegistration For(string region) =>
+        new($"akka.smr.regions.{region}.ready", new RegionReadinessCheck(region), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
+
+    /// <inheritdoc />
+    public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var (system, failure) = (context.ActorSystem, context.Registration.FailureStatus);
+        if (system.WhenTerminated.IsCompleted || RegionExtension.Find(system, region) is not { } local)
+            return new HealthCheckResult(failure, $"{region} has not started.");
+        var plan = local.Plan;
+        if (!plan.IsFounded)
+            return new HealthCheckResult(failure, $"This node has no plan of {region} yet: the region's first nodes must be up.");
+
+        var probe = new ReadinessProbe(system, cancellationToken);
+        var hosted = plan.Groups.Where(group => local.HostsReplicas && Serves(group, local.Node))
+            .Select(static group => group.Number).ToList();
+        var checks = hosted.Select(number => probe.FindProblem(RegionGroups.NameOf(region, number))).ToList();
+        if (!hosted.Contains(0))
+            checks.Insert(0, FindCoordinatorProblem(system, plan, cancellationToken));
+        var problems = (await Task.WhenAll(checks).ConfigureAwait(false)).OfType<string>().ToList();
+        return problems is [var first, ..]
+            ? new HealthCheckResult(failure, $"{problems.Count} of {checks.Count} groups of {region} are not ready. {first}")
+            : HealthCheckResult.Healthy($"{region} has a leader, and the {hosted.Count} replicas on this node are up to date.");
+    }
+
+    /// <summary>
+    /// A replica that is moving to or from this node does not count, so that rebalancing takes no node out of service. Neither does the
+    /// target of a split before it has received anything.
+    /// </summary>
+    private static bool Serves(RegionGroup group, string node) => group.Members.Contains(node) && group.Leaving != node && !group.IsUnused;
+
+    private async Task<string?> FindCoordinatorProblem(ActorSystem system, RegionPlan plan, CancellationToken cancellationToken)
+    {
+        var group = RegionGroups.NameOf(region, 0);
+        var members = plan.AddressesOf(0)
+            .Select(address => ReplicaStatusProbe.Ask(system, group, Address.Parse(address), cancellationToken));
+        await foreach (var reply in Task.WhenEach(members).ConfigureAwait(false))
+        {
+            if (await reply.ConfigureAwait(false) is { Role: "Leader" })
+                return null;
+        }
+
+        return $"No leader of {group} answers: a majority of its members must be up.";
+    }
+}

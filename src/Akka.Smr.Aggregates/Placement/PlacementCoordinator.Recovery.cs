@@ -1,0 +1,138 @@
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Placement;
+
+/// <content>
+/// The coordinator's part in a recovery. The plan and the shards may each have lost the end of their logs, so the plan stands still while
+/// the operator's call finds out what the shards hold.
+/// </content>
+internal sealed partial class PlacementCoordinator
+{
+    // The lost part of the log may have used further numbers, and nodes may still store data under them.
+    private const int ShardNumberGap = 100;
+    private const long HandoverNumberGap = 1_000_000;
+
+    private void DeclareRecovery()
+    {
+        DeclareSuccession((state, succession) => succession.IsRecovery ? OnRecovered(state, succession) : state);
+        Command<BeginRecovery>((state, _) =>
+        {
+            var next = StopForRecovery(state, (state.Recovery ?? new RecoveryState()) with { BegunAt = Apply.ClusterTime });
+            return (next, next.Recovery);
+        });
+        Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? Place(state, command) : state, true));
+        Command<RecordFindings>(static (state, found) => (state.Plan.IsRecovering ? Record(state, found) : state, true));
+        Command<FinishRecovery>((state, command) =>
+        {
+            var next = state.Plan.IsRecovering ? Finish(state, command) : state;
+            return (next, next.Recovery);
+        });
+    }
+
+    private PlanState OnRecovered(PlanState state, Succession succession)
+    {
+        succession.SuspendsScheduledWork = false;
+        var members = succession.Members.Select(static member => new RegionNode(member.Name, member.Address, "")).ToList();
+        var recovery = state.Recovery is { IsFinished: false } unfinished ? unfinished : new RecoveryState();
+        return StopForRecovery(
+            state with
+            {
+                Plan = Place(state.Plan, new ShardPlacement(0, members)),
+                Growth = state.Growth is { } growth
+                    ? growth with
+                    {
+                        LastShard = Math.Max(growth.LastShard, state.Plan.InitialShards) + ShardNumberGap,
+                        LastHandover = growth.LastHandover + HandoverNumberGap,
+                    }
+                    : null,
+            },
+            recovery with { MinVersion = succession.UtcMicroseconds });
+    }
+
+    private PlanState StopForRecovery(PlanState state, RecoveryState recovery)
+    {
+        var api = new StateMachineApi(this);
+        foreach (var (id, _) in api.Effects.ToList())
+            api.RemoveEffect(id);
+        return Changed(state, state.Plan with { IsRecovering = true }) with { Recovery = recovery };
+    }
+
+    private static PlanState Place(PlanState state, PlaceShards command)
+    {
+        var plan = command.Shards.Aggregate(state.Plan, Place);
+        return state with { Plan = plan with { Version = Math.Max(state.Plan.Version + 1, state.Recovery!.MinVersion) } };
+    }
+
+    private static RegionPlan Place(RegionPlan plan, ShardPlacement placement)
+    {
+        var known = plan.Find(placement.Shard);
+        var group = (known ?? new RegionGroup(placement.Shard, [])) with
+        {
+            Members = [.. placement.Members.Select(static node => node.Name)],
+            Joining = null,
+            Leaving = null,
+            HasMoved = true,
+        };
+        return plan with
+        {
+            FoundedWith = known is null && plan.IsFounded ? plan.InitialShards : plan.FoundedWith,
+            Groups = [.. plan.Groups.Where(other => other != known).Append(group).OrderBy(static other => other.Number)],
+            Nodes = [.. plan.Nodes.UnionBy(placement.Members, static node => node.Name).OrderBy(
+                static node => node.Name, StringComparer.Ordinal)],
+        };
+    }
+
+    private static PlanState Record(PlanState state, RecordFindings found)
+    {
+        var before = state.Recovery!.IsFinished ? state.Recovery with { RecoveredShards = [], Doubts = [] } : state.Recovery;
+        return state with
+        {
+            Recovery = before with
+            {
+                IsFinished = false,
+                RecoveredShards = [.. before.RecoveredShards.Union(found.RecoveredShards).Order()],
+                Doubts = before.Doubts.Count == 0
+                    ? found.Doubts
+                    : [.. before.Doubts.Select(
+                        (doubt, slice) => found.Doubts.ElementAtOrDefault(slice) is > 0 and var later ? later : doubt)],
+            },
+        };
+    }
+
+    private PlanState Finish(PlanState state, FinishRecovery command)
+    {
+        var recovery = state.Recovery!;
+        var plan = state.Plan with
+        {
+            Version = Math.Max(state.Plan.Version + 1, recovery.MinVersion),
+            IsRecovering = false,
+            IsSuspended = state.Plan.IsSuspended || recovery is { IsFinished: false, RecoveredShards.Count: > 0 },
+            Slices = command.Slices,
+            Handovers = [],
+            Groups = [.. state.Plan.Groups.Select(
+                group => command.Slices.Contains(group.Number) ? group with { IsUnused = false } : group)],
+        };
+        foreach (var group in plan.Groups)
+        {
+            if (group.Joining is { } joining && plan.Find(joining) is { } target)
+                Effects.Run(new AddReplica(group.Number, target.Name, target.Address, plan.AddressesOf(group)));
+            else if (group.Leaving is { } leaving)
+                Effects.Run(new RemoveReplica(group.Number, leaving, plan.AddressesOf(group)));
+        }
+
+        return Advance(state with
+        {
+            Plan = plan,
+            Recovery = recovery with { IsFinished = true },
+            Growth = state.Growth is { } growth
+                ? new GrowthState(growth.Limits)
+                {
+                    Able = growth.Able,
+                    LastHandover = Math.Max(growth.LastHandover, command.LastHandover),
+                    LastShard = Math.Max(growth.LastShard, plan.Groups[^1].Number),
+                }
+                : null,
+        });
+    }
+}

@@ -1,0 +1,31 @@
+using Akka.Smr.Aggregates.Model;
+
+namespace Akka.Smr.Aggregates.Protocol;
+
+/// <summary>Queries a shard for its <see cref="Holdings"/>.</summary>
+internal sealed record GetHoldings : IRegionMessage;
+
+/// <summary>A shard's position in the handover protocol. Its slices change only together with this value, or by a recovery.</summary>
+/// <param name="Decided">The last incoming batch on which it has decided.</param>
+/// <param name="Closed">The last outgoing handover that it has closed.</param>
+/// <param name="Outgoing">The outgoing batch that awaits a decision; null for none.</param>
+internal readonly record struct HandoverPosition(TransferBatchId Decided, long Closed, TransferBatchId? Outgoing);
+
+/// <summary>What a shard knows about the owners of all slices.</summary>
+/// <param name="Position">Its position in the handover protocol.</param>
+/// <param name="Owners">For each slice, this shard, the shard to which it has given the slice, or zero.</param>
+/// <param name="OutgoingTo">The target of the outgoing batch.</param>
+/// <param name="OutgoingSlices">The slices of that batch, whose data it still has.</param>
+/// <param name="IsUnconfirmed">See <see cref="SliceOwnership.IsUnconfirmed"/>.</param>
+internal sealed record Holdings(
+    HandoverPosition Position, IReadOnlyList<int> Owners, int OutgoingTo, IReadOnlyList<int> OutgoingSlices, bool IsUnconfirmed)
+    : IRegionMessage;
+
+/// <summary>
+/// During a recovery, makes a shard discard its copies of slices that belong to other shards. The reply is false, and nothing changes, if
+/// the shard has left the position at which it was inspected.
+/// </summary>
+/// <param name="Expected">The position from its <see cref="Holdings"/>.</param>
+/// <param name="Owners">The shard of each slice.</param>
+/// <param name="IsFinal">True if the shard also starts its missing slices empty, and returns to service.</param>
+internal sealed record AssignSlices(HandoverPosition Expected, IReadOnlyList<int> Owners, bool IsFinal) : IRegionMessage;

@@ -1,0 +1,24 @@
+using Akka.Smr.Aggregates.Model;
+
+namespace Akka.Smr.Aggregates.Protocol;
+
+/// <summary>An operator's query for an aggregate, which the shard answers for every type of aggregate.</summary>
+internal sealed record InspectAggregate : IRegionMessage;
+
+/// <summary>The reply to <see cref="InspectAggregate"/>.</summary>
+/// <param name="Exists">False if the shard has no record of the aggregate. The state is then the initial one.</param>
+/// <param name="Sequence">The sequence number of the aggregate's last event.</param>
+/// <param name="StateType">The full name of the state's type.</param>
+/// <param name="State">The state as JSON, for display.</param>
+/// <param name="Timers">The pending timers, ordered by name.</param>
+/// <param name="PendingEffects">The number of effects without a reply.</param>
+/// <param name="IsImporting">True while the aggregate's import is incomplete.</param>
+internal sealed record AggregateReport(
+    bool Exists, long Sequence, string StateType, string State, IReadOnlyList<TimerReport> Timers, int PendingEffects, bool IsImporting)
+    : IRegionMessage;
+
+/// <summary>A pending timer of an aggregate.</summary>
+/// <param name="Key">The name of the timer within the aggregate.</param>
+/// <param name="DueIn">The time from the shard's last log entry until the timer fires.</param>
+/// <param name="Interval">The time between firings; zero for a single timer.</param>
+internal sealed record TimerReport(string Key, TimeSpan DueIn, TimeSpan Interval);

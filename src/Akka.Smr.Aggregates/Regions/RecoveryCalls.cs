@@ -1,0 +1,82 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <summary>
+/// Makes the requests of one call that inspects or recovers a region. All of them are idempotent, so each is repeated for a while, because
+/// the groups may still be electing their leaders.
+/// </summary>
+internal sealed class RecoveryCalls(SmrClient coordinator, RegionGroups groups, CancellationToken cancellationToken)
+{
+    private long _planIndex;
+
+    public RegionSettings Settings => groups.Settings;
+
+    public TimeSpan Now => coordinator.System.Scheduler.MonotonicClock;
+
+    /// <summary>The time within which every running node has sent a heartbeat and has acted on the plan in the reply.</summary>
+    public TimeSpan Patience => Settings.AwayAfter + (2 * Settings.Group.RequestTimeout);
+
+    /// <summary>The plan as last read.</summary>
+    public RegionPlan Plan { get; set; } = new();
+
+    public async Task ReadPlan()
+    {
+        var query = new SmrQuery(new ShowPlan(), ReadConsistency.Linearizable);
+        var read = await Repeat(0, () => PlanRequest.Ask<RegionPlan>(coordinator, query, MessageKind.Query, cancellationToken))
+            .ConfigureAwait(false);
+        (Plan, _planIndex) = (read.Value!, read.Index);
+    }
+
+    /// <summary>Waits a short time for the next change of the plan, and reads it.</summary>
+    public async Task AwaitPlan()
+    {
+        await coordinator.WaitForIndexAfter(_planIndex, cancellationToken).ConfigureAwait(false);
+        await ReadPlan().ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a shard's client. The addresses are used if the plan does not have the shard.</summary>
+    public SmrClient ClientOf(int shard, IReadOnlyList<string> addresses)
+    {
+        if (Plan.Find(shard) is null)
+            groups.Proxy(shard, addresses);
+        return shard == 0 ? coordinator : groups.ClientOf(shard, Plan);
+    }
+
+    /// <summary>Executes a command without a session, because a group's session table may be full.</summary>
+    public Task<T> Execute<T>(int group, object command) => Ask<T>(group, ProxyApi.Idempotent(command), MessageKind.Command);
+
+    public Task<T> Query<T>(int group, object query) => Ask<T>(group, new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query);
+
+    public SmrRejectedException Unavailable(string why) =>
+        new(SmrRejection.Unavailable, $"The recovery of the region \"{Settings.Name}\" has not finished: {why}");
+
+    private async Task<T> Ask<T>(int group, object message, MessageKind kind) =>
+        (await Repeat(group, () => Submit<T>(group, message, kind)).ConfigureAwait(false)).Value!;
+
+    private Task<SmrResult<T>> Submit<T>(int group, object message, MessageKind kind)
+    {
+        var (proxy, caller, result) = (group == 0 ? coordinator : groups.ClientOf(group, Plan)).NewCall<T>(cancellationToken);
+        proxy.Submit(message, kind, caller);
+        return result;
+    }
+
+    private async Task<SmrResult<T>> Repeat<T>(int group, Func<Task<SmrResult<T>>> call)
+    {
+        for (var end = Now + Patience; ;)
+        {
+            var started = Now;
+            var result = await call().ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (result.IsDone)
+                return result;
+
+            // The proxy itself retries whatever may pass, until the request times out.
+            if (Now >= end || Now - started < Settings.Group.RequestTimeout / 2)
+                throw Unavailable($"a request to group {group} failed. {result.Detail} Remove the cause and recover again.");
+        }
+    }
+}

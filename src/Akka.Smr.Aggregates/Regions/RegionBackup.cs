@@ -1,0 +1,96 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+using Akka.Smr.Clients.Backups;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <summary>
+/// Backs up a region as if all its groups had crashed at the same moment. Handovers survive such a crash, so they need not be stopped: the
+/// restored region continues them. The plan at that moment is known because it has the same version before and after the cut.
+/// </summary>
+internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
+{
+    private const int CutAttempts = 5;
+
+    public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
+        BackupWriter.ToFile(coordinator.System, file, stream => Write(stream, options, cancellationToken));
+
+    public Task<BackupInfo> ToStream(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>
+        BackupWriter.Logged(coordinator.System, "a stream", Write(destination, options, cancellationToken));
+
+    /// <summary>Resumes the timers and effects of all shards, and then the splits and merges.</summary>
+    public async Task<SmrResult<bool>> Resume(CancellationToken cancellationToken)
+    {
+        RegionPlan plan;
+        try
+        {
+            plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected)
+        {
+            return new SmrResult<bool> { Outcome = SmrOutcome.Rejected, Rejection = rejected.Reason, Detail = rejected.Message };
+        }
+        catch (OperationCanceledException canceled)
+        {
+            return new SmrResult<bool> { Outcome = SmrOutcome.Unknown, Unknown = UnknownReason.Canceled, Detail = canceled.Message };
+        }
+
+        var shards = ShardsOf(plan);
+        var results = await Task.WhenAll(shards.Select(shard => Resume(shard, cancellationToken))).ConfigureAwait(false);
+        if (Array.FindIndex(results, static result => !result.IsDone) is >= 0 and var failed)
+            return results[failed] with { Detail = $"{shards[failed].Group} has not resumed, so call again. {results[failed].Detail}" };
+        return plan.IsSuspended
+            ? await coordinator.Execute<bool>(new ShardsResumed(), cancellationToken).ConfigureAwait(false)
+            : results[0];
+    }
+
+    /// <summary>Waits for the shard with a query first, because a change that is sent before its replicas exist is not repeated.</summary>
+    private static async Task<SmrResult<bool>> Resume(SmrClient shard, CancellationToken cancellationToken)
+    {
+        var probe = await shard.Query<ShardStats>(new GetShardStats(), ReadConsistency.Linearizable, cancellationToken)
+            .ConfigureAwait(false);
+        return probe.IsDone
+            ? await shard.ResumeAfterRestore(cancellationToken).ConfigureAwait(false)
+            : new SmrResult<bool> { Outcome = probe.Outcome, Rejection = probe.Rejection, Unknown = probe.Unknown, Detail = probe.Detail };
+    }
+
+    private async Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken)
+    {
+        for (var number = 1; ; number++)
+        {
+            var plan = await ReadPlan("back up", cancellationToken).ConfigureAwait(false);
+            using var attempt = new BackupAttempt(ShardsOf(plan), options, cancellationToken);
+            try
+            {
+                await attempt.CutTogether().ConfigureAwait(false);
+                if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
+                    throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
+            }
+            catch (SmrRejectedException rejected) when (number < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
+            {
+                continue;
+            }
+
+            return await attempt.Write(destination, groups.Settings.Name, RestoredPlan.Save(plan)).ConfigureAwait(false);
+        }
+    }
+
+    private List<SmrClient> ShardsOf(RegionPlan plan) =>
+        [.. RestoredPlan.ShardsOf(plan).Select(shard => groups.ClientOf(shard.Number, plan))];
+
+    private async Task<RegionPlan> ReadPlan(string purpose, CancellationToken cancellationToken)
+    {
+        var query = new SmrQuery(new ShowPlan(), ReadConsistency.Linearizable);
+        var result = await PlanRequest.Ask<RegionPlan>(coordinator, query, MessageKind.Query, cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return result is { IsDone: true, Value: { IsFounded: true } plan }
+            ? plan
+            : throw Rejected(purpose, result.IsDone ? "It has not started yet." : $"Its plan cannot be read. {result.Detail}");
+    }
+
+    private SmrRejectedException Rejected(string purpose, string cause) =>
+        new(SmrRejection.Unavailable, $"Cannot {purpose} the region \"{groups.Settings.Name}\". {cause}");
+}

@@ -1,0 +1,79 @@
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <content>The shard's side of a region's recovery, which corrects the slices of shards that have lost the end of their log.</content>
+internal sealed partial class HandoverParticipant
+{
+    private HandoverPosition Position => new(Ownership.Decided?.Batch ?? default, Ownership.Closed, Ownership.OutgoingBatch?.Id);
+
+    /// <summary>Takes a recovered shard out of service, because the lost part of its log may have given slices away.</summary>
+    public void OnSuccession(Succession succession)
+    {
+        if (!succession.IsRecovery)
+            return;
+
+        // An outgoing batch that returns brings its timers back.
+        succession.SuspendsScheduledWork = true;
+        Ownership = Ownership with { IsUnconfirmed = true };
+    }
+
+    public Holdings Describe() => new(
+        Position,
+        [.. Enumerable.Range(0, Slices.Count).Select(ShardOf)],
+        Ownership.OutgoingBatch?.To ?? 0,
+        [.. Ownership.OutgoingBatch?.Slices.Keys ?? []],
+        Ownership.IsUnconfirmed);
+
+    public object Assign(AssignSlices command)
+    {
+        var owners = command.Owners;
+        if (command.Expected != Position || owners.Count != Slices.Count)
+            return false;
+        shard.InvalidateDecisions();
+        if (Ownership.OutgoingBatch is { } batch && batch.Slices.Keys.Any(IsElsewhere))
+            FinishBatch(batch, isAccepted: batch.Slices.Keys.All(IsElsewhere));
+        Discard([.. Enumerable.Range(0, Slices.Count).Where(slice => Serves(slice) && IsElsewhere(slice))], owners);
+        if (!command.IsFinal || Ownership.OutgoingBatch is not null)
+            return !command.IsFinal;
+
+        // A node may ask this shard for a slice that it never saw or that has moved on, and must be sent to the owner.
+        var misdirected = Enumerable.Range(0, Slices.Count).Where(slice => IsElsewhere(slice) && ShardOf(slice) != owners[slice]
+            && (ShardOf(slice) != 0 || owners[slice] != Slices.InitialShardOf(slice, options.InitialShards))).ToList();
+        var missing = Enumerable.Range(0, Slices.Count).Where(slice => !IsElsewhere(slice) && !Serves(slice)).ToList();
+        Ownership = Ownership with
+        {
+            Received = Ownership.Received.SetItems(missing.Select(static slice => KeyValuePair.Create(slice, SliceOffsets.None))),
+            MovedOut = Ownership.MovedOut.RemoveRange(missing)
+                .SetItems(misdirected.Select(slice => KeyValuePair.Create(slice, owners[slice]))),
+            IsUnconfirmed = false,
+        };
+        return true;
+
+        bool IsElsewhere(int slice) => owners[slice] != options.Number;
+    }
+
+    private void Discard(HashSet<int> slices, IReadOnlyList<int> owners)
+    {
+        if (slices.Count == 0)
+            return;
+        foreach (var timer in shard.Timers.Where(timer => IsDiscarded(timer.Command)).ToList())
+            shard.CancelTimer(timer.Key);
+        foreach (var effect in shard.Effects.Where(effect => IsDiscarded(effect.Message)).ToList())
+            shard.RemoveEffect(effect.Id);
+        foreach (var slice in slices)
+            store.Drop(slice);
+        Ownership = Ownership with
+        {
+            Received = Ownership.Received.RemoveRange(slices),
+            MovedOut = Ownership.MovedOut.SetItems(slices.Select(slice => KeyValuePair.Create(slice, owners[slice]))),
+        };
+        var serves = Serves;
+        Sessions.Drop(name => !SessionNames.MayBeOf(name, serves));
+
+        bool IsDiscarded(ReadOnlyMemory<byte> envelope) => AggregateEnvelopeCodec.SliceOf(envelope) is { } slice && slices.Contains(slice);
+    }
+}

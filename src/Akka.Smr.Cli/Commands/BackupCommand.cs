@@ -1,0 +1,81 @@
+using System.CommandLine;
+using Akka.Shared;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Storage;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The command <c>backup</c>.</summary>
+internal static class BackupCommand
+{
+    public static Command Define(Verbs verbs)
+    {
+        var name = Parameters.Target();
+        var output = new Option<string>("--output", "-o") { Description = "The file on this machine.", HelpName = "file", Required = true };
+        var withoutEvents = Parameters.Flag("--without-events", "Leave the published events out.");
+        var withoutLeader = Parameters.Flag("--without-leader", "If a group has no leader, back up whatever the node's replica holds.");
+        const string Description = "Download a backup of a running group or region, and verify it.";
+        return verbs.Create("backup", Description, [name, output, withoutEvents, withoutLeader], async call =>
+        {
+            var path = await CheckOutput(call, call.Get(output)!);
+            var target = await Target.Find(call.Api, call.Get(name));
+            if (target.IsRegion && call.Get(withoutLeader))
+                throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: a region's backup needs all leaders.");
+            var route = target.Route("backup", ("without_events", call.Get(withoutEvents)), ("without_leader", call.Get(withoutLeader)));
+            var backup = await Download(call, route, path);
+            call.Printer.Result(backup, () =>
+            {
+                BackupFiles.Print(call.Printer, backup);
+                call.Printer.Line($"Verified and saved as {path}. A restore recovers each group up to its last index.");
+            });
+        });
+    }
+
+    private static async Task<string> CheckOutput(Invocation call, string output)
+    {
+        if (output.Length == 0 || Directory.Exists(output))
+            throw new CommandException(ExitCode.Usage, $"--output must name a file, but was [{output}].");
+        var path = Path.GetFullPath(output);
+        if (!Directory.Exists(Path.GetDirectoryName(path)))
+            throw new CommandException(ExitCode.Refused, $"The folder of {path} does not exist. Create it, or choose another path.");
+        if (!File.Exists(path))
+            return path;
+        if (!BackupFiles.IsBackup(path))
+            throw new CommandException(ExitCode.Refused, $"{path} exists and is not a backup. Choose another path, or delete the file.");
+        await call.Confirm($"This replaces the backup in {path}.");
+        return path;
+    }
+
+    /// <summary>Downloads into a temporary file, which gets its name only when it is durable and verified.</summary>
+    private static async Task<BackupInfo> Download(Invocation call, string route, string path)
+    {
+        var unfinished = $"{path}.{Guid.NewGuid():N}.part";
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        try
+        {
+            await using (var file = new FileStream(unfinished, options))
+            {
+                await call.Printer.WithProgress(
+                    "Downloading",
+                    async report =>
+                    {
+                        await call.Api.Download(route, file, bytes => report(bytes, 0));
+                        return true;
+                    },
+                    isBytes: true);
+                DurableFiles.Flush(file);
+            }
+
+            var backup = await BackupFiles.Verify(call, unfinished);
+            DurableFiles.Replace(unfinished, path);
+            DurableFiles.FlushFolder(Path.GetDirectoryName(path)!);
+            return backup;
+        }
+        finally
+        {
+            File.Delete(unfinished);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>Reads and shows the members of a group.</summary>
+internal static class GroupHealth
+{
+    public const string Healthy = "healthy";
+
+    // The node answers at once for a member that was silent before, and asks it again in the background.
+    private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Returns the response of the route <c>members</c>, with the additional field <c>health</c>.</summary>
+    public static async Task<JsonNode> Read(Invocation call, Target group)
+    {
+        var view = await call.Api.Get(group.Route("members"));
+        if (view.Items("members").Exists(static member => !member.Is("answers")))
+        {
+            await Task.Delay(SecondLook, call.Cancellation);
+            view = await call.Api.Get(group.Route("members"));
+        }
+
+        view["health"] = view.Text("leader") is null || view.Number("may_fail") < 0 ? "unavailable"
+            : view.Items("members").TrueForAll(static member => ProblemOf(member) is null) ? Healthy
+            : "degraded";
+        return view;
+    }
+
+    /// <summary>Describes what is wrong with a member; null if nothing is.</summary>
+    public static string? ProblemOf(JsonNode member) =>
+        !member.Is("answers") ? "does not answer"
+        : !member["said"].Is("healthy") ? member["said"].Text("fault") ?? "is starting"
+        : member.Text("becomes") is { } kind ? $"becomes {kind}"
+        : member["said"].Number("missing_events") is > 0 and var missing ? $"is fetching {missing} events"
+        : member["said"].Text("snapshot_fault");
+
+    public static void Print(Printer printer, JsonNode view)
+    {
+        var mayFail = view.Number("may_fail");
+        printer.Line(
+            $"Group {view.Text("group")} is {view.Text("health")}. Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. "
+            + $"Commit index: {view.Number("commit")}. {(mayFail < 0 ? "It has no majority." : $"Members that may fail: {mayFail}.")}");
+        printer.Table(
+            ["Member", "Address", "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
+            view.Items("members").Select(static member => new object?[]
+            {
+                member.Text("name"), member.Text("address"), member.Text("kind"), member.Is("answers") ? member["said"].Text("role") : null,
+                member["said"].Number("applied"), member.Number("behind"),
+                member["said"].Number("log_bytes") is { } log ? Printer.Size(log) : null,
+                member["said"].Number("snapshot_index"), ProblemOf(member) is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
+            }));
+    }
+}

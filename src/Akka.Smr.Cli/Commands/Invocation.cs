@@ -1,0 +1,118 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>One run of a command: its parameters, its output and its connection to a node.</summary>
+internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Terminal terminal, CancellationToken cancellationToken)
+    : IDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    private NodeApi? _api;
+
+    public Printer Printer { get; } = new(terminal, parsed.GetValue(options.Json));
+
+    public CancellationToken Cancellation => cancellationToken;
+
+    /// <summary>The exit code of a command that completes, for one that reports findings.</summary>
+    public ExitCode Result { get; set; }
+
+    /// <summary>The API of the node that the command line names.</summary>
+    public NodeApi Api => _api ??= Connect();
+
+    private TimeSpan Timeout => TimeSpan.FromSeconds(parsed.GetValue(options.Timeout));
+
+    public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
+
+    public T? Get<T>(Option<T> option) => parsed.GetValue(option);
+
+    /// <summary>Returns if <c>--yes</c> was given or the operator confirms at the prompt, and throws otherwise.</summary>
+    /// <param name="consequence">Describes what the command is about to do.</param>
+    public async Task Confirm(string consequence)
+    {
+        if (parsed.GetValue(options.Yes))
+            return;
+        if (!terminal.IsInteractive)
+            throw new CommandException(ExitCode.NotConfirmed, $"{consequence} Nothing was changed. To confirm, add --yes.");
+        await terminal.Error.WriteAsync($"{Printer.Printable(consequence)}\nType yes to continue: ");
+        if ((await Task.Run(terminal.In.ReadLine, cancellationToken).WaitAsync(cancellationToken))?.Trim() != "yes")
+            throw new CommandException(ExitCode.NotConfirmed, "Not confirmed. Nothing was changed.");
+    }
+
+    /// <summary>
+    /// Polls until a value satisfies a condition or <c>--timeout</c> elapses, and returns the last value. An unavailable node or group is
+    /// polled again; if it is still unavailable at the end, that failure is thrown.
+    /// </summary>
+    public async Task<T> Poll<T>(Func<Task<T>> read, Func<T, bool> isComplete)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var isLast = Stopwatch.GetElapsedTime(started) >= Timeout;
+            try
+            {
+                var value = await read();
+                if (isComplete(value) || isLast)
+                    return value;
+            }
+            catch (CommandException failure) when (failure.Code is ExitCode.Unavailable or ExitCode.Unknown && !isLast)
+            {
+                // The node may be starting, or the group electing a leader.
+            }
+
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits, with a progress bar, until a change that has started is complete.</summary>
+    /// <param name="activity">Names the change.</param>
+    /// <param name="read">Reads the current state.</param>
+    /// <param name="remaining">Returns the amount of work that is left in a state; zero if the change is complete.</param>
+    /// <param name="remedy">Advice for the case that the change does not complete in time.</param>
+    public Task<T> Await<T>(string activity, Func<Task<T>> read, Func<T, long> remaining, string remedy) =>
+        Printer.WithProgress(activity, async report =>
+        {
+            var (total, left) = (0L, 0L);
+            try
+            {
+                var last = await Poll(read, value =>
+                {
+                    left = remaining(value);
+                    total = Math.Max(total, left);
+                    report(total - left, total);
+                    return left == 0;
+                });
+                if (left == 0)
+                    return last;
+            }
+            catch (CommandException failure) when (failure.Code == ExitCode.Unavailable)
+            {
+                remedy = failure.Message;
+            }
+
+            throw new CommandException(ExitCode.Unknown, $"{activity} is not complete after {Timeout.TotalSeconds} s. {remedy}");
+        });
+
+    public void Dispose() => _api?.Dispose();
+
+    private NodeApi Connect()
+    {
+        var text = Get(options.Url) ?? terminal.Variable("SMR_URL");
+        if (string.IsNullOrEmpty(text))
+            throw new CommandException(
+                ExitCode.Usage, "No node is given. Pass --url or set SMR_URL, for example to http://10.0.0.1:8080/smr.");
+        if (!Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+            throw new CommandException(ExitCode.Usage, $"[{text}] is not an HTTP URL. Use the form http://10.0.0.1:8080/smr.");
+
+        var token = (Get(options.Token) ?? (Get(options.TokenFile) is { } file ? File.ReadAllText(file) : terminal.Variable("SMR_TOKEN")))
+            ?.Trim() ?? "";
+        if (token.AsSpan().ContainsAnyExceptInRange('!', '~'))
+            throw new CommandException(ExitCode.Usage, "The token must consist of visible ASCII characters.");
+        if (token.Length > 0 && url is { Scheme: "http", IsLoopback: false })
+            Printer.Warn($"The token is sent to {url.Host} without encryption. Use https unless you trust the network.");
+        return new NodeApi(url, token, Timeout, cancellationToken);
+    }
+}

@@ -1,0 +1,48 @@
+using System.CommandLine;
+using System.Globalization;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>Creates the arguments and options that several commands share.</summary>
+internal static class Parameters
+{
+    public static Argument<string> Name(string name, string description)
+    {
+        var argument = new Argument<string>(name) { Description = description };
+        argument.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value.Length: 0 }])
+                result.AddError($"The argument <{name}> is empty.");
+        });
+        return argument;
+    }
+
+    public static Argument<string> Group() => Name("group", "The group's name.");
+
+    public static Argument<string> Region() => Name("region", "The region's name.");
+
+    public static Argument<string> Target() => Name("name", "The name of a group or region.");
+
+    public static Argument<int> Shard(string name, string description) => new(name) { Description = description };
+
+    public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    public static Option<string?> Text(string name, string valueName, string description) =>
+        new(name) { Description = description, HelpName = valueName };
+
+    public static Option<long?> Count(string name, string valueName, string description) =>
+        new Option<long?>(name) { Description = description, HelpName = valueName }.Within(0, long.MaxValue);
+
+    /// <summary>Restricts a numeric option to an inclusive range.</summary>
+    public static Option<T> Within<T>(this Option<T> option, long min, long max)
+    {
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var text }]
+                && !(long.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max))
+                result.AddError(
+                    $"{option.Name} must be a whole number from {min}{(max < long.MaxValue ? $" to {max}" : "")}, but was {text}.");
+        });
+        return option;
+    }
+}

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The commands <c>survivors</c>, <c>recover</c> and <c>resume</c>.</summary>
+internal static class RecoveryCommands
+{
+    public static Command Survivors(Verbs verbs)
+    {
+        var (name, addresses) = (Parameters.Target(), Addresses());
+        const string Description = "Show what is left of a group or region that has lost its majority, and what a recovery may lose.";
+        return verbs.Create("survivors", Description, [name, addresses], async call =>
+        {
+            var target = await Target.Find(call.Api, call.Get(name));
+            var plan = await Inspect(call, target, call.Get(addresses));
+            call.Printer.Result(plan, () => RecoveryTables.PrintPlan(call.Printer, target, plan));
+        });
+    }
+
+    public static Command Recover(Verbs verbs)
+    {
+        var (name, addresses) = (Parameters.Target(), Addresses());
+        var members = new Option<string[]>("--member")
+        {
+            Description =
+                "A survivor that becomes a member of the successor; repeat it for each. By default, those that the plan proposes.",
+            HelpName = "name",
+        };
+        var revision = Parameters.Count("--revision", "number", "For the coordination group: its next revision. By default, from UTC.");
+        const string Description = "Continue from the best surviving log after a majority is lost for good. Needs confirmation.";
+        return verbs.Create("recover", Description, [name, addresses, members, revision], async call =>
+        {
+            var target = await Target.Find(call.Api, call.Get(name));
+            var plan = await Inspect(call, target, call.Get(addresses));
+            if (!call.Printer.IsJson)
+                RecoveryTables.PrintPlan(call.Printer, target, plan);
+            if (!plan.Is("needs_recovery"))
+                throw new CommandException(ExitCode.Refused, $"The {target} has its majority and needs no recovery. Nothing was changed.");
+            if (plan.Text("obstacle") is { } obstacle)
+                throw new CommandException(ExitCode.Refused, obstacle);
+            await call.Confirm(
+                $"This recovers the {target} from its survivors, and cannot be undone. Commands that only the missing members have are "
+                + "lost. Those members must be stopped and must stay stopped: otherwise two groups accept commands.");
+
+            var request = new { Plan = plan, Members = call.Get(members), Revision = call.Get(revision), MissingMembersAreStopped = true };
+            var report = await call.Printer.WithProgress("Recovering", _ => Run(call, target, request));
+            call.Printer.Result(report, () => RecoveryTables.PrintReport(call.Printer, target, report));
+            if (RecoveryTables.HasLosses(report))
+                call.Result = ExitCode.Unhealthy;
+        });
+    }
+
+    public static Command Resume(Verbs verbs)
+    {
+        var name = Parameters.Target();
+        const string Description = "Wait until a restore is complete, and resume the suspended timers and effects. Needs confirmation.";
+        return verbs.Create("resume", Description, [name], async call =>
+        {
+            var target = await Target.Find(call.Api, call.Get(name));
+            await call.Confirm(
+                $"This resumes the timers and effects of the {target}. They may have run already before the restore or recovery.");
+
+            // The request is idempotent, and is not accepted until the restore is complete.
+            await call.Poll(() => call.Api.Post(target, "admin/resume"), static _ => true);
+            call.Printer.Done($"The timers and effects of the {target} are running.");
+        });
+    }
+
+    private static Option<string[]> Addresses() => new("--address")
+    {
+        Description = "The Akka.Remote address of another node to inspect, such as a survivor that has moved; repeat it for each.",
+        HelpName = "host:port",
+    };
+
+    private static Task<JsonNode> Inspect(Invocation call, Target target, string[]? addresses) => call.Printer.WithProgress(
+        "Asking the members",
+        _ => call.Api.Get(target.Route("survivors", (addresses ?? []).Select(static address => ("address", (object?)address)))));
+
+    private static async Task<JsonNode> Run(Invocation call, Target target, object request)
+    {
+        const string Remedy = "A recovery is safe to repeat: run the same command again.";
+        try
+        {
+            await foreach (var line in await call.Api.PostForLines(target, "admin/recover", request))
+            {
+                if (line["report"] is { } report)
+                    return report;
+                if (line.Text("progress") is { } step)
+                    call.Printer.Note(step);
+            }
+        }
+        catch (CommandException failure) when (failure.Code == ExitCode.Unknown)
+        {
+            throw new CommandException(ExitCode.Unknown, $"{failure.Message} {Remedy}");
+        }
+
+        throw new CommandException(ExitCode.Unknown, $"The node ended its response without a report. {Remedy}");
+    }
+}

@@ -1,0 +1,127 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The command <c>status</c>.</summary>
+internal static class StatusCommand
+{
+    public static Command Define(Verbs verbs)
+    {
+        var name = new Argument<string?>("name") { Description = "A group or region; all if omitted.", Arity = ArgumentArity.ZeroOrOne };
+        var wait = Parameters.Flag("--wait", "Wait until everything is healthy, also for a node that is still starting.");
+        const string Description = "Show the health of groups and regions. Exits with 6 unless all are healthy.";
+        return verbs.Create("status", Description, [name, wait], async call =>
+        {
+            var given = call.Get(name);
+            var views = call.Get(wait)
+                ? await call.Printer.WithProgress("Waiting until healthy", _ => call.Poll(() => Read(call, given), AreHealthy))
+                : await Read(call, given);
+            call.Result = AreHealthy(views) ? ExitCode.Success : ExitCode.Unhealthy;
+            if (given is not null)
+                call.Printer.Result(views[0].View, () => PrintOne(call.Printer, views[0]));
+            else
+                call.Printer.Result(
+                    new { Groups = ViewsOf(views, false), Regions = ViewsOf(views, true) }, () => PrintAll(call.Printer, views));
+        });
+    }
+
+    private static bool AreHealthy(Report[] reports) => Array.TrueForAll(reports, static report => report.Health == GroupHealth.Healthy);
+
+    private static IEnumerable<JsonNode> ViewsOf(Report[] reports, bool areRegions) =>
+        reports.Where(report => report.Target.IsRegion == areRegions).Select(static report => report.View);
+
+    private static async Task<Report[]> Read(Invocation call, string? name)
+    {
+        var targets = name is null ? await Target.All(call.Api) : [await Target.Find(call.Api, name)];
+        return targets.Count == 0
+            ? throw new CommandException(ExitCode.Unavailable, "The node has not started any group yet.")
+            : await Task.WhenAll(targets.Select(async target =>
+                new Report(target, target.IsRegion ? await ReadRegion(call, target) : await GroupHealth.Read(call, target))));
+    }
+
+    private static async Task<JsonNode> ReadRegion(Invocation call, Target region)
+    {
+        try
+        {
+            return await call.Api.Get(region.Route("shards"));
+        }
+        catch (CommandException failure) when (failure.Code == ExitCode.Unavailable)
+        {
+            // No replica of the coordinator group can supply a plan. The other groups and regions are still shown.
+            return new JsonObject { ["region"] = region.Name, ["health"] = "unavailable", ["detail"] = failure.Message };
+        }
+    }
+
+    private static void PrintAll(Printer printer, Report[] reports) => printer.Table(
+        ["Name", "Type", "Health", "Leader", "Nodes", "Shards", "Problems"],
+        reports.Select(static report => report.Target.IsRegion ? RegionRow(report) : GroupRow(report)));
+
+    private static object?[] GroupRow(Report report)
+    {
+        var members = report.View.Items("members");
+        return
+        [
+            report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
+            members.Where(static member => GroupHealth.ProblemOf(member) is not null)
+                .Select(static member => $"{member.Text("name")}: {GroupHealth.ProblemOf(member)}"),
+        ];
+    }
+
+    private static object?[] RegionRow(Report report)
+    {
+        var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
+        var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
+        var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
+            .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"));
+        return
+        [
+            report.Target.Name, "region", Cell.OfHealth(report.Health), null, Answering(nodes), Math.Max(0, shards.Count - 1),
+            (object?)report.View.Text("detail") ?? problems,
+        ];
+    }
+
+    private static string Answering(List<JsonNode> nodes) => $"{nodes.Count(static node => node.Is("answers"))} of {nodes.Count}";
+
+    private static void PrintOne(Printer printer, Report report)
+    {
+        var view = report.View;
+        if (!report.Target.IsRegion)
+        {
+            GroupHealth.Print(printer, view);
+            return;
+        }
+
+        printer.Line(
+            $"Region {report.Target.Name} is {report.Health}. {view.Text("detail") ?? RegionCommands.Activity(view["plan"])}".Trim());
+        if (view["plan"] is null)
+            return;
+        printer.Table(
+            ["Node", "Address", "Zone", "Replicas", "Leaders", "State"],
+            view.Items("nodes").Select(static node => new object?[]
+            {
+                node.Text("name"), node.Text("address"), node.Text("zone"), node.Number("replicas"), node.Number("leaders"),
+                !node.Is("answers") ? Cell.Bad("does not answer") : node.Is("dismissed") ? Cell.Doubtful("draining") : Cell.Good("ok"),
+            }));
+        printer.Line("");
+        printer.Table(
+            ["Shard", "Health", "Leader", "Members", "Commit", "Slices", "Aggregates", "Size", "Commands/s"],
+            view.Items("shards").Select(static shard => new object?[]
+            {
+                shard.Number("number") is > 0 and var number ? number : "0 (plan)", Cell.OfHealth(shard.Text("health")!),
+                shard.Text("leader"), shard.Items("members").Select(DescribeReplica), shard.Number("commit"), shard.Number("slices"),
+                shard["load"].Number("aggregates"), shard["load"].Number("bytes") is { } bytes ? Printer.Size(bytes) : null,
+                shard["load"].Number("commands"),
+            }));
+    }
+
+    private static string DescribeReplica(JsonNode replica) =>
+        replica.Text("name") + (!replica.Is("answers") ? " (down)" : replica.Is("healthy") ? "" : " (faulty)");
+
+    private sealed record Report(Target Target, JsonNode View)
+    {
+        public string Health => View.Text("health") ?? "unavailable";
+    }
+}

@@ -1,0 +1,205 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli.Http;
+
+/// <summary>A client of one node's HTTP API. It throws every failure as a <see cref="CommandException"/>.</summary>
+internal sealed class NodeApi : IDisposable
+{
+    private readonly HttpClient _http;
+    private readonly CancellationToken _cancellation;
+    private readonly TimeSpan _timeout;
+
+    public NodeApi(Uri url, string token, TimeSpan timeout, CancellationToken cancellation)
+    {
+        // A redirect leads to a sign-in page or another address. It would drop the token and turn a POST into a GET.
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10) };
+        _http = new HttpClient(handler) { BaseAddress = url, Timeout = timeout };
+        if (token.Length > 0)
+            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        (_timeout, _cancellation) = (timeout, cancellation);
+    }
+
+    public async Task<JsonNode> Get(string route) => await GetIfServed(route) ?? throw NotServed(route);
+
+    /// <summary>Returns null if the node does not have the route.</summary>
+    public async Task<JsonNode?> GetIfServed(string route)
+    {
+        using var response = await Send(new HttpRequestMessage(HttpMethod.Get, route), HttpCompletionOption.ResponseContentRead);
+        return response is null ? null : await Read(response);
+    }
+
+    /// <summary>Requests a change.</summary>
+    public async Task<JsonNode> Post(Target target, string path, object? body = null)
+    {
+        using var response = await Send(await Change(target, path, body), HttpCompletionOption.ResponseContentRead);
+        return await Read(response ?? throw NotServed(target.Route(path)));
+    }
+
+    /// <summary>Reads a response that consists of one JSON object per line.</summary>
+    public IAsyncEnumerable<JsonNode> GetLines(string route) => Lines(new HttpRequestMessage(HttpMethod.Get, route), _cancellation);
+
+    /// <summary>Requests a change whose response consists of one JSON object per line.</summary>
+    public async Task<IAsyncEnumerable<JsonNode>> PostForLines(Target target, string path, object body) =>
+        Lines(await Change(target, path, body), _cancellation);
+
+    /// <summary>Copies a response to a stream, and reports the number of bytes so far.</summary>
+    public async Task Download(string route, Stream destination, Action<long> report)
+    {
+        using var response = await Send(new HttpRequestMessage(HttpMethod.Get, route), HttpCompletionOption.ResponseHeadersRead)
+            ?? throw NotServed(route);
+        var body = await response.Content.ReadAsStreamAsync(_cancellation);
+        var buffer = new byte[1 << 16];
+        for (var total = 0L; await ReadBlock(body, buffer) is > 0 and var count; report(total += count))
+            await destination.WriteAsync(buffer.AsMemory(0, count), _cancellation);
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static JsonObject? Parse(string text)
+    {
+        try
+        {
+            return JsonNode.Parse(text) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<int> ReadBlock(Stream body, byte[] buffer)
+    {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
+        idle.CancelAfter(_timeout);
+        try
+        {
+            return await body.ReadAsync(buffer, idle.Token);
+        }
+        catch (Exception failure) when (IsTransportFailure(failure))
+        {
+            throw new CommandException(
+                ExitCode.Unavailable,
+                $"The download from {_http.BaseAddress} broke off: {ReasonOf(failure)} The node's log may give the cause. Try again.");
+        }
+    }
+
+    private async IAsyncEnumerable<JsonNode> Lines(HttpRequestMessage request, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (route, isChange) = (request.RequestUri!.OriginalString, request.Method == HttpMethod.Post);
+        using var response = await Send(request, HttpCompletionOption.ResponseHeadersRead) ?? throw NotServed(route);
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
+        while (await ReadLine(reader, isChange) is { } text)
+        {
+            var line = Parse(text) ?? throw NotThisApi(response);
+            yield return line.Text("error") is not { } error ? line : throw new CommandException(
+                error == "unavailable" ? ExitCode.Unavailable : error == "unknown" ? ExitCode.Unknown : ExitCode.Refused,
+                line.Text("detail") ?? error);
+        }
+    }
+
+    private async Task<string?> ReadLine(StreamReader reader, bool isChange)
+    {
+        try
+        {
+            return await reader.ReadLineAsync(_cancellation);
+        }
+        catch (Exception failure) when (IsTransportFailure(failure))
+        {
+            throw Lost(failure, isChange);
+        }
+    }
+
+    /// <summary>Creates a POST request with the antiforgery token. The handler keeps the cookie that belongs to the token.</summary>
+    private async Task<HttpRequestMessage> Change(Target target, string path, object? body)
+    {
+        var token = await Get(target.Route("token"));
+        var request = new HttpRequestMessage(HttpMethod.Post, target.Route(path))
+        {
+            Content = new StringContent(Printer.Compact(body ?? new JsonObject()), Encoding.UTF8, "application/json"),
+        };
+        request.Headers.Add(token.Text("header") ?? throw NotServed(target.Route("token")), token.Text("token"));
+        return request;
+    }
+
+    /// <summary>Returns a successful response, or null if the node does not have the route.</summary>
+    private async Task<HttpResponseMessage?> Send(HttpRequestMessage request, HttpCompletionOption completion)
+    {
+        var isChange = request.Method == HttpMethod.Post;
+        try
+        {
+            var response = await _http.SendAsync(request, completion, _cancellation);
+            if (response.IsSuccessStatusCode)
+                return response;
+            using (response)
+            {
+                var body = Parse(await response.Content.ReadAsStringAsync(_cancellation));
+                var detail = body?["error"] is JsonValue ? (body["detail"] ?? body["error"])!.ToString() : null;
+                return response.StatusCode == HttpStatusCode.NotFound && detail is null ? null : throw Failure(response, detail, isChange);
+            }
+        }
+        catch (HttpRequestException failure) when (failure.HttpRequestError
+            is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError)
+        {
+            throw new CommandException(
+                ExitCode.Unavailable, $"Cannot reach {_http.BaseAddress}: {ReasonOf(failure)} Check the URL, or use another node.");
+        }
+        catch (Exception failure) when (IsTransportFailure(failure))
+        {
+            throw Lost(failure, isChange);
+        }
+        finally
+        {
+            request.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Interprets an error status. Without a detail, it comes from ASP.NET or a proxy, and the outcome of a change is open.
+    /// </summary>
+    private CommandException Failure(HttpResponseMessage response, string? detail, bool isChange)
+    {
+        var status = $"{_http.BaseAddress} answers with status {(int)response.StatusCode} ({response.ReasonPhrase}).";
+        return (int)response.StatusCode switch
+        {
+            401 => new(ExitCode.Denied, $"{detail ?? status} Pass the token in SMR_TOKEN, or with --token-file."),
+            403 => new(ExitCode.Denied, detail ?? $"{status} Check that the token satisfies the application's authorization policy."),
+            >= 300 and < 400 => new(
+                ExitCode.Denied,
+                $"{status} It redirects to {response.Headers.Location}. Use that URL, or pass a token if it is a sign-in page."),
+            503 when detail is not null => new(ExitCode.Unavailable, detail),
+            >= 500 when isChange => new(ExitCode.Unknown, $"{detail ?? status} The change may have been made: check with smr status."),
+            >= 500 => new(ExitCode.Unavailable, detail ?? $"{status} The node's log may give the cause."),
+            _ => new(ExitCode.Refused, detail ?? status),
+        };
+    }
+
+    private async Task<JsonNode> Read(HttpResponseMessage response) =>
+        Parse(await response.Content.ReadAsStringAsync(_cancellation)) ?? throw NotThisApi(response);
+
+    private bool IsTransportFailure(Exception failure) =>
+        failure is HttpRequestException or IOException or OperationCanceledException && !_cancellation.IsCancellationRequested;
+
+    private static string ReasonOf(Exception failure) =>
+        failure is OperationCanceledException ? "it timed out." : $"{failure.GetBaseException().Message.TrimEnd('.')}.";
+
+    private CommandException Lost(Exception failure, bool isChange) => new(
+        isChange ? ExitCode.Unknown : ExitCode.Unavailable,
+        $"The request to {_http.BaseAddress} got no complete response: {ReasonOf(failure)} "
+        + (isChange ? "The change may have been made: check with smr status." : "Try again, or use another node."));
+
+    private CommandException NotThisApi(HttpResponseMessage response) => new(
+        ExitCode.Refused,
+        $"{response.RequestMessage?.RequestUri ?? _http.BaseAddress} does not answer with JSON. The URL must end with the prefix that "
+        + "the application passes to MapSmr, such as /smr.");
+
+    private CommandException NotServed(string route) => new(
+        ExitCode.Refused,
+        $"{_http.BaseAddress}{route.Split('?')[0]} does not exist. The URL must end with the prefix that the application passes to "
+        + "MapSmr, such as /smr, and the node must not run an older version than this tool.");
+}

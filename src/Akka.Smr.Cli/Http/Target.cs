@@ -1,0 +1,65 @@
+namespace Akka.Smr.Cli.Http;
+
+/// <summary>A group or a region, with the prefix of its routes.</summary>
+internal sealed record Target(string Name, bool IsRegion)
+{
+    private const string GroupPrefix = "group:";
+    private const string RegionPrefix = "region:";
+
+    public static Target Group(string name) => new(name, IsRegion: false);
+
+    public static Target Region(string name) => new(name, IsRegion: true);
+
+    /// <summary>Lists the regions of a node, and the groups that belong to none of them.</summary>
+    public static async Task<List<Target>> All(NodeApi api)
+    {
+        var groups = (await api.Get("groups")).Items("groups").Select(static group => group.Text("name")!);
+        var regions = await RegionsOf(api);
+        return [.. groups.Where(group => !regions.Exists(region => IsShardOf(region, group))).Select(Group), .. regions.Select(Region)];
+    }
+
+    /// <summary>
+    /// Finds out whether a name is that of a group or of a region. The prefixes "group:" and "region:" say so explicitly.
+    /// </summary>
+    public static async Task<Target> Find(NodeApi api, string name)
+    {
+        if (name.StartsWith(GroupPrefix, StringComparison.Ordinal))
+            return Group(name[GroupPrefix.Length..]);
+        if (name.StartsWith(RegionPrefix, StringComparison.Ordinal))
+            return Region(name[RegionPrefix.Length..]);
+
+        // A region's name has no dot, so such a name is a group, possibly a shard.
+        if (name.Contains('.', StringComparison.Ordinal))
+            return Group(name);
+        var all = await All(api);
+        return all.FindAll(target => target.Name == name) switch
+        {
+            [var only] => only,
+            [] when all.Count == 0 => throw new CommandException(ExitCode.Unavailable, "The node has not started any group yet."),
+            [] => throw new CommandException(
+                ExitCode.Refused,
+                $"The node has no group or region called {name}: choose one of {string.Join(", ", all.Select(static each => each.Name))}."),
+            _ => throw new CommandException(
+                ExitCode.Usage, $"Both a group and a region are called {name}. Write {GroupPrefix}{name} or {RegionPrefix}{name}."),
+        };
+    }
+
+    public string Route(string path) => $"{(IsRegion ? "regions/" : "")}{Uri.EscapeDataString(Name)}/{path}";
+
+    /// <summary>Returns a route with those query parameters that have a value.</summary>
+    public string Route(string path, params IEnumerable<(string Name, object? Value)> query)
+    {
+        var pairs = query.Where(static pair => pair.Value is not null)
+            .Select(static pair => $"{pair.Name}={Uri.EscapeDataString($"{pair.Value}")}");
+        return $"{Route(path)}?{string.Join('&', pairs)}";
+    }
+
+    public override string ToString() => $"{(IsRegion ? "region" : "group")} {Name}";
+
+    private static bool IsShardOf(string region, string group) =>
+        group.Split('.') is [var prefix, var number] && prefix == region && number.All(char.IsAsciiDigit);
+
+    // Version 1.0.0 does not have the route.
+    private static async Task<List<string>> RegionsOf(NodeApi api) =>
+        (await api.GetIfServed("regions")).Items("regions").ConvertAll(static region => region.Text("name")!);
+}

@@ -1,0 +1,4 @@
+using Akka.Smr.Cli;
+using Akka.Smr.Cli.Output;
+
+return await SmrTool.Run(args, Terminal.OfProcess(), CancellationToken.None);

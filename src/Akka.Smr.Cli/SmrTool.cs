@@ -1,0 +1,57 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using Akka.Smr.Cli.Commands;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli;
+
+/// <summary>Parses a command line and runs its command.</summary>
+internal static class SmrTool
+{
+    public static async Task<int> Run(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken cancellationToken)
+    {
+        // Without response files, an aggregate id may start with '@'.
+        var parsed = Define(terminal).Parse(
+            arguments.Count == 0 ? ["--help"] : arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        if (parsed.Errors.Count > 0)
+        {
+            var problems = string.Join(" ", parsed.Errors.Select(static error => error.Message).Distinct());
+            var usage = new CommandException(ExitCode.Usage, $"{problems} See: {PathOf(parsed.CommandResult.Command)} --help");
+            return (int)new Printer(terminal, arguments.Contains("--json")).Report(usage);
+        }
+
+        return await parsed.InvokeAsync(
+            new InvocationConfiguration { Output = terminal.Out, Error = terminal.Error, EnableDefaultExceptionHandler = false },
+            cancellationToken);
+    }
+
+    /// <summary>Creates the tree of all commands.</summary>
+    public static Command Define(Terminal terminal)
+    {
+        var verbs = new Verbs(terminal);
+        var root = new Command("smr", "Operates the groups and regions of an Akka.Smr cluster, and checks their stored data.")
+        {
+            StatusCommand.Define(verbs),
+            MembersCommands.Define(verbs),
+            GroupCommands.Transfer(verbs),
+            GroupCommands.Snapshot(verbs),
+            DivergedCommands.Define(verbs),
+            RegionCommands.Define(verbs),
+            DataCommands.Aggregate(verbs),
+            DataCommands.Events(verbs),
+            BackupCommand.Define(verbs),
+            RecoveryCommands.Survivors(verbs),
+            RecoveryCommands.Recover(verbs),
+            RecoveryCommands.Resume(verbs),
+            StorageCommands.Inspect(verbs),
+            StorageCommands.Entries(verbs),
+            StorageCommands.Verify(verbs),
+        };
+        foreach (var option in verbs.Options.All.Append(new HelpOption()).Append(new VersionOption()))
+            root.Options.Add(option);
+        return root;
+    }
+
+    private static string PathOf(Command command) =>
+        command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? $"{PathOf(parent)} {command.Name}" : command.Name;
+}

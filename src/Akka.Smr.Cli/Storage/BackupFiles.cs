@@ -1,0 +1,54 @@
+using Akka.Smr.Cli.Commands;
+using Akka.Smr.Cli.Output;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Cli.Storage;
+
+/// <summary>Reads and shows backup files.</summary>
+internal static class BackupFiles
+{
+    /// <summary>Returns true if a file starts like a backup of any format.</summary>
+    public static bool IsBackup(string path) => new FileInfo(path).Length > 0 && Protocol.Records.BackupHeader.IsEmptyOrBackup(path);
+
+    /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
+    public static Task<BackupInfo> Verify(Invocation call, string path) => call.Printer.WithProgress(
+        "Verifying", report => Task.Run(() => SmrBackups.Verify(path, new Reporter(report), call.Cancellation)), isBytes: true);
+
+    /// <summary>Returns the index of a group's snapshot, and the entries after it.</summary>
+    public static (long SnapshotIndex, IEnumerable<Entry> Log) LogOf(string path, string? group)
+    {
+        var groups = SmrBackups.Describe(path).Groups;
+        var matches = groups.Where(each => group is null || each.Group == group || each.Group.Length == 0).ToList();
+        return matches is [var only]
+            ? (only.SnapshotIndex, BackupFile.Open(path, only.Group).Entries())
+            : throw new CommandException(
+                matches.Count == 0 ? ExitCode.Refused : ExitCode.Usage,
+                $"{matches.Count} groups in {path} match. Choose one with --group: "
+                + string.Join(", ", groups.Select(static each => each.Group)));
+    }
+
+    public static void Print(Printer printer, BackupInfo backup)
+    {
+        printer.Line(
+            $"Backup of {(backup.Region is null ? "a group" : $"the region {backup.Region}")}, taken at "
+            + $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss'Z'}: format {backup.Format}, {Printer.Size(backup.FileBytes)}.");
+        printer.Table(
+            ["Group", "Snapshot index", "Last index", "Last term", "Last event", "State", "Log", "Events"],
+            backup.Groups.Select(static group => new object?[]
+            {
+                group.Group, group.SnapshotIndex, group.Index, group.Term > 0 ? group.Term : null, group.LastEvent,
+                Printer.Size(group.SnapshotBytes), Printer.Size(group.LogBytes), Printer.Size(group.EventBytes),
+            }));
+
+        // Format 1 does not record the confirmation.
+        if (backup.Format > 1 && backup.Groups.Any(static group => !group.IsConfirmed))
+            printer.Line("Warning: no leader has confirmed the last index. Acknowledged commands may be missing, and others included.");
+    }
+
+    // Unlike Progress<T>, it reports synchronously and in order.
+    private sealed class Reporter(Action<long, long> report) : IProgress<BackupProgress>
+    {
+        public void Report(BackupProgress value) => report(value.Bytes, value.TotalBytes);
+    }
+}

@@ -1,0 +1,59 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Sessions;
+
+namespace Akka.Smr.Cli.Storage;
+
+/// <summary>A log entry, as far as it can be interpreted without the application's types and serializers.</summary>
+/// <param name="Index">The entry's index.</param>
+/// <param name="Term">The entry's term.</param>
+/// <param name="At">The wall-clock time of the leader that logged it.</param>
+/// <param name="Kind">The kind of entry.</param>
+/// <param name="Checksum">The entry's hash, as the route <c>log</c> shows it.</param>
+/// <param name="Session">The session and the sequence number of a command; null for none.</param>
+/// <param name="Content">A command's JSON or serializer, or a configuration's members; null for other entries.</param>
+/// <param name="Payload">The stored bytes.</param>
+internal sealed record EntrySummary(
+    long Index, long Term, DateTimeOffset At, string Kind, string Checksum, string? Session, string? Content, ReadOnlyMemory<byte> Payload)
+{
+    // The header of Akka.NET's own JSON, and the size of a header without its manifest; see UserPayload.
+    private static ReadOnlySpan<byte> AkkaJson => [1, 1, 0, 0, 0, 0, 0];
+
+    public static DateTimeOffset TimeOf(Entry entry) => new(Math.Clamp(entry.UtcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
+
+    public static EntrySummary Of(Entry entry)
+    {
+        var (session, content) = Interpret(entry);
+        return new EntrySummary(
+            entry.Index.Value, entry.Term.Value, TimeOf(entry), entry.Kind.ToString(),
+            entry.Hash.ToString("x16", CultureInfo.InvariantCulture), session, content, entry.Payload);
+    }
+
+    private static (string? Session, string? Content) Interpret(Entry entry)
+    {
+        var kind = entry.Kind.Unchecked;
+        if (kind == EntryKind.Configuration)
+            return (null, string.Join(", ", ReplicaSummary.NamesOf(ConfigurationCodec.TryDecode(entry.Payload.Span))));
+        if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
+            return (null, Describe(entry.Payload.Span));
+        if ((kind != EntryKind.SessionCommand && kind != EntryKind.VettedSessionCommand)
+            || !SessionCommand.TryDecode(entry.Payload, out var sent))
+            return default;
+        var session = sent.Name.IsEmpty ? $"{sent.SessionId}" : Encoding.UTF8.GetString(sent.Name.Span);
+        return ($"{session} #{sent.Sequence}", Describe(sent.Body.Span));
+    }
+
+    private static string? Describe(ReadOnlySpan<byte> payload)
+    {
+        var head = UserPayload.HeadOf(payload);
+        if (head is [2] || head.SequenceEqual(AkkaJson))
+            return Encoding.UTF8.GetString(payload[head.Length..]);
+        return head.Length < AkkaJson.Length
+            ? null
+            : $"serializer {BinaryPrimitives.ReadInt32LittleEndian(head[1..])} {Encoding.UTF8.GetString(head[AkkaJson.Length..])}".Trim();
+    }
+}

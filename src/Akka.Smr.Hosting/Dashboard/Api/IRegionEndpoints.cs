@@ -1,0 +1,27 @@
+using Microsoft.AspNetCore.Routing;
+
+namespace Akka.Smr.Hosting.Dashboard.Api;
+
+/// <summary>
+/// The routes of regions. Akka.Smr.Aggregates.Hosting implements them and depends on this package, so the implementation is loaded by name.
+/// </summary>
+internal interface IRegionEndpoints
+{
+    private const string Implementation = "Akka.Smr.Aggregates.Hosting.Endpoints.RegionEndpoints, Akka.Smr.Aggregates.Hosting";
+
+    /// <summary>Returns the implementation; null if the application does not reference its package.</summary>
+    static IRegionEndpoints? Load() =>
+        Type.GetType(Implementation, throwOnError: false) is { } type ? (IRegionEndpoints?)Activator.CreateInstance(type) : null;
+
+    /// <summary>Lists the regions that were started on a node, sorted by name.</summary>
+    IReadOnlyList<RegionSummary> List(Smr smr);
+
+    /// <summary>Maps the routes of all regions, under the route parameter <c>{region}</c>.</summary>
+    void Map(IEndpointRouteBuilder routes, JsonResponder responder);
+}
+
+/// <summary>The regions of a node.</summary>
+internal sealed record RegionsView(IReadOnlyList<RegionSummary> Regions);
+
+/// <summary>A region, and this node's name in it.</summary>
+internal sealed record RegionSummary(string Name, string Node);

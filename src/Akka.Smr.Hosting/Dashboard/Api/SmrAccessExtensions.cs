@@ -1,0 +1,49 @@
+using Akka.Smr.Hosting.Dashboard.Api;
+using Microsoft.AspNetCore.Builder;
+
+namespace Akka.Smr.Hosting;
+
+/// <summary>
+/// Controls access to the routes of <c>MapSmr</c>, <c>MapSmrGroup</c> and <c>MapSmrRegion</c> in applications without ASP.NET
+/// authentication.
+/// </summary>
+public static class SmrAccessExtensions
+{
+    /// <summary>
+    /// Opens the routes to requests with the header <c>Authorization: Bearer TOKEN</c>, and answers all others with status 401. A browser
+    /// asks for the token as a password, with any user name. Serve the routes over HTTPS, or only on a trusted network.
+    /// </summary>
+    /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
+    /// <param name="tokens">
+    /// The accepted tokens; pass two while you replace one. Null and empty values are ignored, so that they can come directly from the
+    /// configuration. Without any token, every request gets status 403.
+    /// </param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">A token has fewer than 16 characters, or one that is not visible ASCII.</exception>
+    public static IEndpointConventionBuilder RequireBearerToken(this IEndpointConventionBuilder routes, params string?[] tokens) =>
+        Apply(routes, new BearerTokens(tokens ?? []), nameof(RequireBearerToken));
+
+    /// <summary>
+    /// Opens all routes to every client that can reach them, for development. Unlike <c>AllowAnonymous</c>, this includes the routes that
+    /// return the application's data or can discard it: backups, events, aggregates and disaster recovery.
+    /// </summary>
+    /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
+    /// <returns>The same builder.</returns>
+    public static IEndpointConventionBuilder AllowAnonymousFullAccess(this IEndpointConventionBuilder routes) =>
+        Apply(routes, new AnonymousFullAccess(), nameof(AllowAnonymousFullAccess)).AllowAnonymous();
+
+    private static IEndpointConventionBuilder Apply(IEndpointConventionBuilder routes, object metadata, string method)
+    {
+        ArgumentNullException.ThrowIfNull(routes);
+        routes.Add(endpoint =>
+        {
+            // Only these routes evaluate the metadata. Any other endpoint would appear to be protected, and be open.
+            if (!endpoint.Metadata.OfType<OperatorRoute>().Any())
+                throw new InvalidOperationException(
+                    $"{method} cannot be applied to {endpoint.DisplayName}: call it directly on the result of MapSmr, MapSmrGroup or "
+                    + "MapSmrRegion.");
+            endpoint.Metadata.Add(metadata);
+        });
+        return routes;
+    }
+}

@@ -1,0 +1,22 @@
+using Akka.Smr.Hosting.Dashboard.Api;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Smr.Hosting.Dashboard;
+
+/// <summary>The data of the dashboard's first page, apart from the shards, which each region reports itself.</summary>
+/// <param name="Regions">The regions on this node.</param>
+/// <param name="Groups">The groups on this node that belong to no region, each with all its members.</param>
+internal sealed record Overview(IReadOnlyList<RegionSummary> Regions, IReadOnlyList<GroupView> Groups)
+{
+    public static async Task<IResult> Serve(NodeMonitor node, IRegionEndpoints? endpoints)
+    {
+        var smr = Smr.Get(node.System);
+        var regions = endpoints?.List(smr) ?? [];
+        var groups = smr.Groups.Where(group => !regions.Any(region => IsOf(region.Name, group.Name)));
+        return Json.Of(new Overview(regions, await Task.WhenAll(groups.Select(group => node.Of(group).Poll())).ConfigureAwait(false)));
+    }
+
+    // A region's groups are named REGION.NUMBER.
+    private static bool IsOf(string region, string group) =>
+        group.Split('.') is [var name, [_, ..] number] && name == region && number.All(char.IsAsciiDigit);
+}

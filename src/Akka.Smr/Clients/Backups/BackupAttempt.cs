@@ -1,0 +1,113 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Clients.Backups;
+
+/// <summary>
+/// One attempt to back up one or more groups: it fixes their positions, then copies their data. Disposing it releases the replicas. A step
+/// that fails throws <see cref="SmrRejectedException"/>.
+/// </summary>
+[ExtensionApi]
+internal sealed class BackupAttempt : IDisposable
+{
+    private const int OpenAttempts = 3;
+
+    private readonly ActorSystem _system;
+    private readonly List<BackupSource> _sources;
+    private readonly BackupOptions _options;
+    private readonly CancellationToken _cancellationToken;
+    private readonly TimeSpan _renewInterval;
+    private readonly Guid _id;
+    private TimeSpan _renewedAt;
+    private long _utcTicks;
+
+    public BackupAttempt(IReadOnlyList<SmrClient> groups, BackupOptions options, CancellationToken cancellationToken)
+    {
+        (_system, _options, _cancellationToken) = (groups[0].System, options, cancellationToken);
+        var random = RandomSource.For(_system, "backup");
+        (_id, _renewInterval) = (random.NextGuid(), groups[0].BackupSettings.PinTimeout / 4);
+        var id = random.NextLong() | 1;
+        _sources = [.. groups.Select(group => new BackupSource(group, id, !options.WithoutEvents, cancellationToken))];
+    }
+
+    /// <summary>Writes the backup of a single group.</summary>
+    public static async Task<BackupInfo> OfGroup(
+        SmrClient group, Stream destination, BackupOptions options, CancellationToken cancellationToken)
+    {
+        var isConfirmed = true;
+        for (var number = 1; ; number++)
+        {
+            using var attempt = new BackupAttempt([group], options, cancellationToken);
+            var source = attempt._sources[0];
+            try
+            {
+                attempt.RecordStart();
+                await source.Open(isConfirmed).ConfigureAwait(false);
+            }
+            catch (SmrRejectedException rejected) when (number < OpenAttempts)
+            {
+                // If the group has lost its majority, a backup of what one replica still has is better than none.
+                isConfirmed &= rejected.Reason != SmrRejection.NoLeader || options.RequireLeader;
+                continue;
+            }
+
+            if (source.Contents is null && !options.WithoutEvents)
+            {
+                Logging.GetLogger(group.System, typeof(SmrClient)).Warning(
+                    "Group {0}: the backup has no stored events, because it is read from a replica of version 1.0.0.", group.Group);
+            }
+
+            return await attempt.Write(destination, region: null, plan: []).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Fixes the positions of all groups as if they had crashed at the same moment, without relying on clocks. That moment is when the last
+    /// leader has confirmed its pause: no leader admits a command between its pause and its cut.
+    /// </summary>
+    public async Task CutTogether()
+    {
+        await Task.WhenAll(_sources.Select(static source => source.Prepare())).ConfigureAwait(false);
+        await Task.WhenAll(_sources.Select(static source => source.Pause())).ConfigureAwait(false);
+        RecordStart();
+        await Task.WhenAll(_sources.Select(static source => source.Cut())).ConfigureAwait(false);
+    }
+
+    /// <summary>Copies the groups one after the other, and writes the manifest last.</summary>
+    public async Task<BackupInfo> Write(Stream destination, string? region, byte[] plan)
+    {
+        var writer = new BackupArchiveWriter(destination, _id, _cancellationToken);
+        var (total, done) = (_sources.Sum(static source => source.TotalBytes), 0L);
+        var groups = new List<ManifestGroup>();
+        foreach (var source in _sources)
+        {
+            OnCopied(0);
+            groups.Add(await source.CopyTo(writer, OnCopied).ConfigureAwait(false));
+
+            void OnCopied(int bytes)
+            {
+                done += bytes;
+                _options.Progress?.Report(new BackupProgress(source.Group, done, Math.Max(done, total)));
+                RenewIfDue();
+            }
+        }
+
+        return await writer.Finish(new BackupManifest(_utcTicks, region, plan, groups)).ConfigureAwait(false);
+    }
+
+    public void Dispose() => _sources.ForEach(static source => source.Release());
+
+    private void RecordStart() => (_utcTicks, _renewedAt) = (_system.Scheduler.Now.UtcTicks, _system.Scheduler.MonotonicClock);
+
+    /// <summary>Keeps the data of the groups that wait for their turn.</summary>
+    private void RenewIfDue()
+    {
+        var now = _system.Scheduler.MonotonicClock;
+        if (now - _renewedAt < _renewInterval)
+            return;
+        _renewedAt = now;
+        _sources.ForEach(static source => source.Renew());
+    }
+}

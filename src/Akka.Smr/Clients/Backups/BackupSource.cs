@@ -1,0 +1,107 @@
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+
+namespace Akka.Smr.Clients.Backups;
+
+/// <summary>
+/// The caller's side of one attempt to back up one group: it takes a replica through the <see cref="BackupStep"/>s and copies the data.
+/// A step that fails throws <see cref="SmrRejectedException"/>.
+/// </summary>
+internal sealed class BackupSource(SmrClient client, long id, bool withEvents, CancellationToken cancellationToken)
+{
+    // The last reply, which names the replica and holds the token or cursor for the next request.
+    private BackupPart? _last;
+    private BackupPart? _first;
+    private bool _isConfirmed = true;
+    private bool _isReleased;
+
+    public string Group => client.Group;
+
+    /// <summary>The sizes of the pinned data; null from version 1.0.0, which neither pins data nor delivers events.</summary>
+    public BackupContents? Contents => _first!.Contents;
+
+    public long TotalBytes => SnapshotBytes + (Contents is { } contents ? contents.LogBytes + contents.EventBytes : 0);
+
+    private long SnapshotBytes => BackupHeader.Read(_first!.Bytes, out _).Snapshot.Length;
+
+    /// <summary>Pins the data of any replica: up to a confirmed index, or its whole log.</summary>
+    public async Task Open(bool isConfirmed)
+    {
+        _isConfirmed = isConfirmed;
+        _first = await Ask(BackupStep.Read, isConfirmed ? default : BackupCursor.StartFromLocalState).ConfigureAwait(false);
+    }
+
+    public async Task Prepare()
+    {
+        if ((await Ask(BackupStep.Prepare).ConfigureAwait(false)).Token != 0)
+            return;
+        _isReleased = true;
+        throw new SmrRejectedException(
+            SmrRejection.NotHandled, $"Cannot back up {Group}: {_last!.Address} runs version 1.0.0. Upgrade all nodes first.");
+    }
+
+    public Task Pause() => Ask(BackupStep.Pause);
+
+    public async Task Cut() => _first = await Ask(BackupStep.Cut).ConfigureAwait(false);
+
+    public void Renew() => Notify(BackupStep.Renew);
+
+    public void Release()
+    {
+        Notify(BackupStep.Release);
+        _isReleased = true;
+    }
+
+    /// <summary>Copies the pinned data, reports the size of each part, and returns the group's entry for the manifest.</summary>
+    public async Task<ManifestGroup> CopyTo(BackupArchiveWriter writer, Action<int> copied)
+    {
+        var snapshot = await CopySection(writer, SnapshotBytes, copied).ConfigureAwait(false);
+        var log = await CopySection(writer, Contents?.LogBytes, copied).ConfigureAwait(false);
+        var events = await CopySection(writer, Contents?.EventBytes, copied).ConfigureAwait(false);
+        Release();
+        var contents = Contents ?? new BackupContents(0, 0, 0, 0, 0, 0);
+        return new ManifestGroup(Group, _first!.Bytes.ToArray(), contents.Term, _isConfirmed, contents.LastEvent, snapshot, log, events)
+        {
+            FirstChunk = contents.FirstChunk,
+            Chunks = contents.Chunks,
+        };
+    }
+
+    /// <summary>Copies parts until a section has its length, or all remaining parts if the length is unknown.</summary>
+    private async Task<BackupSection> CopySection(BackupArchiveWriter writer, long? length, Action<int> copied)
+    {
+        for (var left = length ?? long.MaxValue; left > 0 && !_last!.Next.IsEmpty;)
+        {
+            var bytes = (await Ask(BackupStep.Read, _last.Next).ConfigureAwait(false)).Bytes;
+            await writer.Append(bytes).ConfigureAwait(false);
+            left -= bytes.Length;
+            copied(bytes.Length);
+        }
+
+        var section = await writer.EndSection().ConfigureAwait(false);
+        return length is null || section.Bytes == length
+            ? section
+            : throw new SmrRejectedException(
+                SmrRejection.Unavailable, $"Cannot back up {Group}: {_last!.Address} sent {section.Bytes} bytes instead of {length}.");
+    }
+
+    private async Task<BackupPart> Ask(BackupStep step, ReadOnlyMemory<byte> cursor = default)
+    {
+        var result = await client.AskForBackup(Request(step, cursor), _last?.Address, cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return _last = result.IsDone ? result.Value! : throw new SmrRejectedException(
+            result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable,
+            $"Cannot back up {Group}. {result.Detail}");
+    }
+
+    // The reply does not matter: a pause and a pin also end by themselves.
+    private void Notify(BackupStep step)
+    {
+        if (_last is not null && !_isReleased && _first is not { Contents: null })
+            _ = client.AskForBackup(Request(step, default), _last.Address, CancellationToken.None);
+    }
+
+    private ReadBackup Request(BackupStep step, ReadOnlyMemory<byte> cursor) =>
+        new(cursor) { Step = step, Id = id, Token = _last?.Token ?? 0, WithEvents = withEvents };
+}

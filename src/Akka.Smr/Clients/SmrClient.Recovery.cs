@@ -1,0 +1,50 @@
+using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr;
+
+/// <content>Recovery from the permanent loss of a majority.</content>
+public sealed partial class SmrClient
+{
+    /// <summary>
+    /// Asks the replicas what they hold, and describes what <see cref="Recover"/> would keep and may lose. It changes nothing and needs no
+    /// leader. It waits <c>request-timeout</c> for members that do not answer.
+    /// </summary>
+    /// <param name="addresses">The addresses of other nodes to ask: members that have moved, and new nodes with empty storage.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="ArgumentException">An address is malformed.</exception>
+    public async Task<RecoveryPlan> InspectSurvivors(
+        IReadOnlyList<string>? addresses = null, CancellationToken cancellationToken = default)
+    {
+        if (addresses?.FirstOrDefault(static address => !AddressCache.TryParse(address, out _)) is { } malformed)
+        {
+            throw new ArgumentException(
+                $"\"{malformed}\" is not the address of a node. Write it as in akka.tcp://store@10.0.0.4:4051.", nameof(addresses));
+        }
+
+        var recovery = new GroupRecovery(this, progress: null, cancellationToken);
+        return (await recovery.Inspect(addresses ?? [], discovers: true).ConfigureAwait(false)).ToPlan();
+    }
+
+    /// <summary>
+    /// Replaces a group that has lost its majority for good with a successor, which starts from the whole stored log of the best survivor.
+    /// <b>Commands that only the missing members have are lost.</b> The call completes when a majority of the successor's members has the
+    /// state. If it fails or is interrupted, repeat it: it founds no second successor. Pending timers and effects stay suspended until
+    /// <see cref="ResumeAfterRestore"/>.
+    /// </summary>
+    /// <param name="plan">The result of <see cref="InspectSurvivors"/>. All its usable survivors must still be running.</param>
+    /// <param name="options">The operator's confirmation and choices.</param>
+    /// <param name="progress">Receives a sentence for each step.</param>
+    /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
+    /// <exception cref="ArgumentException">The plan is for another group, or the options lack the confirmation.</exception>
+    /// <exception cref="SmrRejectedException">The group needs no recovery, or cannot be recovered now.</exception>
+    public Task<RecoveryReport> Recover(
+        RecoveryPlan plan, RecoveryOptions options, IProgress<string>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        if (plan.Group != Group)
+            throw new ArgumentException($"The plan is for the group \"{plan.Group}\", and not for \"{Group}\".", nameof(plan));
+        RecoveryOptions.Check(options);
+        return new GroupRecovery(this, progress, cancellationToken).Recover(plan, options);
+    }
+}

@@ -1,0 +1,61 @@
+namespace Akka.Smr;
+
+/// <summary>A description of a backup of one group or of a region.</summary>
+public sealed record BackupInfo
+{
+    /// <summary>Identifies the backup. Copies of a file have the same id.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The version of the file format. Format 1 is not compressed, and holds only the most recent events.</summary>
+    public int Format { get; init; }
+
+    /// <summary>The region's name; null for the backup of a single group.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>The time at which the backup was taken.</summary>
+    public DateTimeOffset TakenAt { get; init; }
+
+    /// <summary>The size of the file.</summary>
+    public long FileBytes { get; init; }
+
+    /// <summary>The group, or the region's shards in order.</summary>
+    public IReadOnlyList<GroupBackupInfo> Groups { get; init; } = [];
+}
+
+/// <summary>The position and size of one group or shard in a backup. Sizes are those before compression.</summary>
+public sealed record GroupBackupInfo
+{
+    /// <summary>The group's name; empty in format 1. Shard 7 of the region "orders" is the group "orders.7".</summary>
+    public required string Group { get; init; }
+
+    /// <summary>The index of the snapshot. It is the lowest value for <see cref="GroupSettings.RestoreAt"/>.</summary>
+    public long SnapshotIndex { get; init; }
+
+    /// <summary>The last log index in the backup.</summary>
+    public long Index { get; init; }
+
+    /// <summary>The term of that entry; zero if the data came from version 1.0.0.</summary>
+    public long Term { get; init; }
+
+    /// <summary>
+    /// True if a leader confirmed that the backup holds every acknowledged command and only committed entries. Format 1 does not record
+    /// this, so it is false there.
+    /// </summary>
+    public bool IsConfirmed { get; init; }
+
+    /// <summary>The size of the snapshot.</summary>
+    public long SnapshotBytes { get; init; }
+
+    /// <summary>The size of the log entries after the snapshot.</summary>
+    public long LogBytes { get; init; }
+
+    /// <summary>The size of the stored events. The most recent events are part of the snapshot or the log, and do not count.</summary>
+    public long EventBytes { get; init; }
+
+    /// <summary>
+    /// A lower bound for the sequence number of the last event: the backup's last entries may publish more. Zero for none or unknown.
+    /// </summary>
+    public long LastEvent { get; init; }
+
+    internal long TotalBytes => SnapshotBytes + LogBytes + EventBytes;
+}

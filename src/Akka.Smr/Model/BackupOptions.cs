@@ -1,0 +1,26 @@
+namespace Akka.Smr;
+
+/// <summary>The options of one backup.</summary>
+public sealed record BackupOptions
+{
+    /// <summary>Receives a report after each part that was copied; null for no reports.</summary>
+    public IProgress<BackupProgress>? Progress { get; init; }
+
+    /// <summary>
+    /// Leaves out the stored events. The restored feed then has only the most recent events, and a reader with an earlier position gets
+    /// <see cref="SmrEventsGoneException"/>.
+    /// </summary>
+    public bool WithoutEvents { get; init; }
+
+    /// <summary>
+    /// Fails the backup of a group that has no leader. Otherwise such a backup holds one replica's whole log; see
+    /// <see cref="GroupBackupInfo.IsConfirmed"/>. The backup of a region always requires the leaders of all its groups.
+    /// </summary>
+    public bool RequireLeader { get; init; }
+}
+
+/// <summary>The progress of a backup or of its verification. Sizes are those before compression, and cover all groups.</summary>
+/// <param name="Group">The group or shard that is being processed.</param>
+/// <param name="Bytes">The number of bytes processed so far. It restarts at zero if the backup has to start over.</param>
+/// <param name="TotalBytes">The total number of bytes.</param>
+public sealed record BackupProgress(string Group, long Bytes, long TotalBytes);

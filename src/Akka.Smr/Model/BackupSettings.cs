@@ -1,0 +1,20 @@
+namespace Akka.Smr;
+
+/// <summary>The schedule and the limits of the backups of a group or region: the <c>backup</c> section.</summary>
+public sealed record BackupSettings
+{
+    /// <summary>The directory to which this node writes scheduled backups; empty for no schedule. Several nodes may share it.</summary>
+    public string Directory { get; init; } = "";
+
+    /// <summary>A scheduled backup starts when the newest one in the directory is this old.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>The number of scheduled backups to keep. Older ones are deleted after a new one has been verified.</summary>
+    public int Keep { get; init; } = 7;
+
+    /// <summary>The longest time for which one attempt to back up a region delays a shard's commands.</summary>
+    public TimeSpan MaxPause { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>A replica releases the data of a backup when the caller has been silent for this long.</summary>
+    public TimeSpan PinTimeout { get; init; } = TimeSpan.FromMinutes(1);
+}

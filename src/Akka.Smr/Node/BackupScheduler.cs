@@ -1,0 +1,123 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Node;
+
+/// <summary>
+/// Takes the scheduled backups of one group or region on this node. The directory is its only state, so the schedule survives restarts and
+/// nodes that share the directory take each backup once. It runs on the default dispatcher, because it reads the directory.
+/// </summary>
+[ExtensionApi]
+internal sealed class BackupScheduler : UntypedActor, IDisposable
+{
+    // The delay before the first attempt and after a failure. The directory is read this often for the backups of other nodes.
+    private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(1);
+
+    // A scheduled backup without a leader would be stale, and would still displace a good one.
+    private static readonly BackupOptions Options = new() { RequireLeader = true };
+
+    private readonly ActorTimers _timers = new(Context);
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly GroupSettings _settings;
+    private readonly Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> _backUp;
+    private readonly BackupDirectory _directory;
+    private readonly BackupMetrics _metrics;
+
+    public BackupScheduler(GroupSettings settings, Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
+    {
+        (_settings, _backUp) = (settings, backUp);
+        _directory = new BackupDirectory(settings.Name, settings.Backup);
+        _metrics = new BackupMetrics(settings.Name, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
+    }
+
+    private TimeSpan CheckInterval => _settings.Backup.Interval < MaxCheckInterval ? _settings.Backup.Interval : MaxCheckInterval;
+
+    /// <summary>Starts the schedule of a group or region, if its settings name a directory.</summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="actorName">The name of the actor.</param>
+    /// <param name="settings">The settings, with the name of the group or region.</param>
+    /// <param name="backUp">Writes a backup to a file.</param>
+    public static void Start(
+        ExtendedActorSystem system, string actorName, GroupSettings settings,
+        Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
+    {
+        if (settings.Backup.Directory.Length > 0)
+            system.SystemActorOf(Props.Create(() => new BackupScheduler(settings, backUp)), actorName);
+    }
+
+    public void Dispose()
+    {
+        _metrics.Dispose();
+        _stopped.Dispose();
+    }
+
+    protected override void PreStart() => _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: false, _stopped.Token);
+
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        _stopped.Cancel();
+        Dispose();
+    }
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case CheckDue:
+                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: true, _stopped.Token);
+                break;
+            case Checked result:
+                OnChecked(result);
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void OnChecked(Checked result)
+    {
+        if (result.Failure is { } failure)
+        {
+            _log.Warning(
+                "The scheduled backup of {0} to \"{1}\" failed, and is retried in {2} s: {3}",
+                _settings.Name, _settings.Backup.Directory, CheckInterval.TotalSeconds, failure);
+        }
+
+        if (result.Newest is { } newest)
+            _metrics.Record(newest);
+        var untilDue = result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
+        _timers.StartSingleTimer(this, new CheckDue(), untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
+    }
+
+    // Runs outside the actor after its first await, so it uses only immutable fields.
+    private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, CancellationToken stopped)
+    {
+        var result = new Checked(null, null);
+        try
+        {
+            result = result with { Newest = _directory.Newest(now) };
+            if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval)
+                && await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } taken)
+                result = result with { Newest = taken };
+        }
+        catch (Exception failure)
+        {
+            result = result with { Failure = failure.Message };
+        }
+
+        if (!stopped.IsCancellationRequested)
+            self.Tell(result, ActorRefs.NoSender);
+    }
+
+    private sealed record CheckDue : ILocalMessage;
+
+    private sealed record Checked(DateTimeOffset? Newest, string? Failure) : ILocalMessage;
+}

@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Observability;
+
+/// <summary>Gauges of the meter "Akka.Smr" that read their values from a changing set of objects. Thread-safe.</summary>
+[ExtensionApi]
+internal sealed class GaugeSet<TSource>
+    where TSource : class
+{
+    private readonly ConcurrentDictionary<TSource, bool> _sources = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The objects that are currently reported.</summary>
+    public IEnumerable<TSource> Sources => _sources.Keys;
+
+    public void Add(TSource source) => _sources[source] = true;
+
+    public void Remove(TSource source) => _sources.TryRemove(source, out _);
+
+    /// <summary>Creates a gauge that reports any number of measurements for the current objects.</summary>
+    public void Define<T>(string name, string unit, string description, Func<IEnumerable<TSource>, IEnumerable<Measurement<T>>> read)
+        where T : struct =>
+        SmrMetrics.Meter.CreateObservableGauge(name, () => read(Sources), unit, description);
+}

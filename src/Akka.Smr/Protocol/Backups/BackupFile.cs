@@ -1,0 +1,70 @@
+using System.Buffers.Binary;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Protocol.Backups;
+
+/// <summary>
+/// The data of one group in a backup of either format. Each enumeration opens the file, needs bounded memory, and verifies what it returns.
+/// All members throw <see cref="InvalidDataException"/> for invalid data and <see cref="IOException"/> for an unreadable file.
+/// </summary>
+internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
+{
+    public BackupHeader Header { get; } = BackupHeader.Read(group.Header, out _);
+
+    /// <summary>The file's format version. Format 1 has no event chunks.</summary>
+    public int Format => archive.Format;
+
+    /// <summary>True if the group is a shard in the backup of a region.</summary>
+    public bool IsOfRegion => archive.Manifest.Region is not null;
+
+    /// <summary>The numbers of the first and the last of <see cref="EventChunks"/>; (0, -1) if there are none.</summary>
+    public (long First, long Last) EventChunkNumbers => (group.FirstChunk, group.FirstChunk + group.Chunks - 1);
+
+    /// <summary>Opens a shard of a region's backup, or the only group of any other backup, whatever its name.</summary>
+    public static BackupFile Open(string path, string group) => BackupArchive.Open(path).Group(group);
+
+    /// <summary>Returns the bytes of the snapshot, in pieces of any size up to <see cref="BackupBlock.MaxBytes"/>.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> SnapshotPieces() => group.Snapshot.Bytes == Header.Snapshot.Length
+        ? archive.Blocks(group.Snapshot)
+        : throw BackupBlock.Corrupt($"its snapshot has {group.Snapshot.Bytes} bytes instead of {Header.Snapshot.Length}");
+
+    /// <summary>Returns the log entries after the snapshot, up to the last index.</summary>
+    public IEnumerable<Entry> Entries()
+    {
+        using var log = archive.Read(group.Log);
+        var index = Header.Snapshot.Id.Index;
+        while (log.Remaining > 0)
+        {
+            index = index.Next;
+
+            // The header of an entry ends with the length of its payload.
+            var head = log.Read(EntryCodec.HeaderBytes);
+            var bytes = log.Read(BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(^sizeof(int))), head);
+            yield return EntryCodec.TryRead(bytes, out _) is { } entry && entry.Index == index && index <= Header.Last
+                ? entry
+                : throw new InvalidDataException(
+                    $"Cannot read entry {index} of the backup. The backup may have been written by a newer version of Akka.Smr.");
+        }
+
+        if (index != Header.Last)
+            throw BackupBlock.Corrupt($"its log ends at index {index} instead of {Header.Last}");
+    }
+
+    /// <summary>
+    /// Returns the full chunks that the feed retained when the backup was taken, in order. They may include chunks that
+    /// <see cref="Entries"/> close, and lack chunks of the snapshot that those entries trim.
+    /// </summary>
+    public IEnumerable<FilledChunk> EventChunks()
+    {
+        using var events = archive.Read(group.Events);
+        for (var number = group.FirstChunk; number <= EventChunkNumbers.Last; number++)
+        {
+            var filled = BackupChunk.Read(events);
+            yield return filled.Chunk.Number == number ? filled : throw BackupBlock.Corrupt($"chunk {number} of its events is missing");
+        }
+
+        if (events.Remaining > 0)
+            throw BackupBlock.Corrupt("it has more events than its manifest states");
+    }
+}

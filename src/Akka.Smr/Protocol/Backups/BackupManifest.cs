@@ -1,0 +1,92 @@
+using System.Text.Json;
+using Akka.Smr.Protocol.Records;
+
+namespace Akka.Smr.Protocol.Backups;
+
+/// <summary>
+/// The table of contents of a backup in format 2. It is stored as JSON at the end of the file, so the property names of these records are
+/// part of the format.
+/// </summary>
+/// <param name="UtcTicks">The time at which the backup was taken.</param>
+/// <param name="Region">The region's name; null for a single group.</param>
+/// <param name="Plan">The region's own description of its shards; empty for a single group.</param>
+/// <param name="Groups">The groups, in the order of their data.</param>
+internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan, IReadOnlyList<ManifestGroup> Groups)
+{
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+
+    /// <summary>Throws <see cref="InvalidDataException"/> for bytes that <see cref="Encode"/> did not write.</summary>
+    public static BackupManifest Decode(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<BackupManifest>(bytes, Json) is { Groups.Count: > 0 } manifest
+                && manifest.Groups.All(static group => group is not null)
+                ? manifest
+                : throw BackupBlock.Corrupt("its manifest lists no group");
+        }
+        catch (JsonException malformed)
+        {
+            throw new InvalidDataException(
+                $"Cannot read the backup's manifest. A newer version of Akka.Smr may have written it. {malformed.Message}", malformed);
+        }
+    }
+
+    public BackupInfo Describe(string id, int format, long fileBytes) => new()
+    {
+        Id = id,
+        Format = format,
+        Region = Region,
+        TakenAt = new DateTimeOffset(Math.Clamp(UtcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero),
+        FileBytes = fileBytes,
+        Groups = [.. Groups.Select(static group => group.Describe())],
+    };
+}
+
+/// <summary>The manifest's entry for one group; see <see cref="GroupBackupInfo"/>.</summary>
+/// <param name="Name">The group's name.</param>
+/// <param name="Header">An encoded <see cref="BackupHeader"/>.</param>
+/// <param name="Term">The term of the last entry.</param>
+/// <param name="IsConfirmed">True if a leader confirmed the last index.</param>
+/// <param name="LastEvent">A lower bound for the last event.</param>
+/// <param name="Snapshot">The bytes of the snapshot.</param>
+/// <param name="Log">The entries after the snapshot, in <see cref="Raft.Log.EntryCodec"/> format.</param>
+/// <param name="Events">The full chunks of the feed, in <see cref="BackupChunk"/> format.</param>
+internal sealed record ManifestGroup(
+    string Name, byte[] Header, long Term, bool IsConfirmed, long LastEvent,
+    BackupSection Snapshot, BackupSection Log, BackupSection Events)
+{
+    /// <summary>The number of the first chunk in <see cref="Events"/>.</summary>
+    public long FirstChunk { get; init; }
+
+    /// <summary>The number of chunks in <see cref="Events"/>.</summary>
+    public long Chunks { get; init; }
+
+    public GroupBackupInfo Describe()
+    {
+        var header = BackupHeader.Read(Header, out _);
+        return new GroupBackupInfo
+        {
+            Group = Name,
+            SnapshotIndex = header.Snapshot.Id.Index.Value,
+            Index = header.Last.Value,
+            Term = Term,
+            IsConfirmed = IsConfirmed,
+            SnapshotBytes = Snapshot.Bytes,
+            LogBytes = Log.Bytes,
+            EventBytes = Events.Bytes,
+            LastEvent = LastEvent,
+        };
+    }
+}
+
+/// <summary>A sequence of bytes in a backup.</summary>
+/// <param name="Offset">The position of its first block in the file.</param>
+/// <param name="Bytes">Its length before compression.</param>
+internal sealed record BackupSection(long Offset, long Bytes);

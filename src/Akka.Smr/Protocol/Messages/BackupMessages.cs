@@ -1,0 +1,68 @@
+namespace Akka.Smr.Protocol.Messages;
+
+/// <summary>
+/// Asks a replica for a step of a backup. The reply is a <see cref="BackupPart"/> or an <see cref="AdministrationDone"/> with an error.
+/// Every step is idempotent. Version 1.0.0 sends and reads only the cursor.
+/// </summary>
+/// <param name="Cursor">The cursor that the previous part returned; empty for the first part.</param>
+internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage
+{
+    public BackupStep Step { get; init; }
+
+    /// <summary>The caller's random number for this attempt; zero from version 1.0.0.</summary>
+    public long Id { get; init; }
+
+    /// <summary>The <see cref="BackupPart.Token"/> of the previous step.</summary>
+    public long Token { get; init; }
+
+    /// <summary>True if the backup includes the stored events.</summary>
+    public bool WithEvents { get; init; }
+}
+
+/// <summary>The steps of a backup. A group starts with <see cref="Read"/>, and a shard with <see cref="Prepare"/>.</summary>
+internal enum BackupStep : byte
+{
+    /// <summary>Pins the replica's data and returns the header, or returns the part at the cursor.</summary>
+    Read = 0,
+
+    /// <summary>Finds the leader, which confirms that it is ready.</summary>
+    Prepare = 1,
+
+    /// <summary>Makes the leader hold back new commands, for at most <c>backup.max-pause</c>.</summary>
+    Pause = 2,
+
+    /// <summary>Pins the leader's data at its commit index, and ends the pause. It fails if the pause has already ended.</summary>
+    Cut = 3,
+
+    /// <summary>Keeps the pinned data for another <c>backup.pin-timeout</c>.</summary>
+    Renew = 4,
+
+    /// <summary>Ends the pause and releases the pinned data.</summary>
+    Release = 5,
+}
+
+/// <summary>The answer to <see cref="ReadBackup"/>. The parts of a backup are its header, snapshot, log entries and event chunks.</summary>
+/// <param name="Bytes">The bytes of this part.</param>
+/// <param name="Next">The cursor of the next part; empty after the last part.</param>
+/// <param name="Address">The node that serves the next part.</param>
+/// <param name="Index">The last log index in the backup.</param>
+internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Next, string Address, long Index) : ISmrMessage
+{
+    /// <summary>
+    /// The leader's term after <see cref="BackupStep.Prepare"/>, and the pause's number after <see cref="BackupStep.Pause"/>. Version 1.0.0
+    /// leaves it zero.
+    /// </summary>
+    public long Token { get; init; }
+
+    /// <summary>Set in the first part, except by version 1.0.0.</summary>
+    public BackupContents? Contents { get; init; }
+}
+
+/// <summary>The data that a replica has pinned for a backup, beyond what the header states.</summary>
+/// <param name="Term">The term of the last entry.</param>
+/// <param name="LogBytes">The size of the entries.</param>
+/// <param name="EventBytes">The size of the event chunks.</param>
+/// <param name="FirstChunk">The number of the first chunk; zero if there is none.</param>
+/// <param name="Chunks">The number of chunks.</param>
+/// <param name="LastEvent">The last event that the replica had applied.</param>
+internal sealed record BackupContents(long Term, long LogBytes, long EventBytes, long FirstChunk, long Chunks, long LastEvent);

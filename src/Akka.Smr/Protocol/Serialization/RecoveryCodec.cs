@@ -1,0 +1,85 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>Serializes the messages with which a client recovers a group that has lost its majority.</summary>
+internal static class RecoveryCodec
+{
+    public static byte[] Write(RecoveryRequest request) => new Proto.RecoveryRequest
+    {
+        GroupName = request.GroupName,
+        Step = (uint)request.Step,
+        Successor = request.Successor.ToProto(),
+        Round = request.Round,
+        Configuration = Write(request.Configuration),
+        Revision = request.Revision,
+        KeepsMissingEvents = request.KeepsMissingEvents,
+        Attempt = request.Attempt,
+    }.ToByteArray();
+
+    public static RecoveryRequest ReadRequest(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.RecoveryRequest.Parser.Read(bytes);
+        return new RecoveryRequest(message.GroupName, (RecoveryStep)Small(message.Step, (int)RecoveryStep.Supersede))
+        {
+            Successor = message.Successor.ToCore(),
+            Round = message.Round,
+            Configuration = ReadConfiguration(message.Configuration),
+            Revision = Count(message.Revision),
+            KeepsMissingEvents = message.KeepsMissingEvents,
+            Attempt = message.Attempt,
+        };
+    }
+
+    public static byte[] Write(SurvivorReport report)
+    {
+        var message = new Proto.SurvivorReport
+        {
+            Self = BootstrapCodec.ToProto(report.Self),
+            Stage = (uint)report.Stage,
+            Group = report.Group.ToProto(),
+            FenceEpoch = report.Fence.Epoch,
+            FenceRound = report.Fence.Round,
+            LastIndex = report.Last.Index.Value,
+            LastTerm = report.Last.Term.Value,
+            LastUtcTicks = report.LastUtcTicks,
+            CommitIndex = report.CommitIndex,
+            Configuration = Write(report.Configuration),
+            MissingEvents = report.MissingEvents,
+            GapAfter = report.Gap.After,
+            GapUpTo = report.Gap.UpTo,
+        };
+        if (report.Fault is { } fault)
+            message.Fault = fault;
+        return message.ToByteArray();
+    }
+
+    public static SurvivorReport ReadReport(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.SurvivorReport.Parser.Read(bytes);
+        var self = BootstrapCodec.ToCore(message.Self ?? throw ProtoReader.Malformed("a survivor's report has no member"));
+        return new SurvivorReport(self, (SurvivorStage)Small(message.Stage, (int)SurvivorStage.Unusable))
+        {
+            Group = message.Group.ToCore(),
+            Fence = new RecoveryFence(Count(message.FenceEpoch), message.FenceRound),
+            Last = new EntryId(new LogIndex(Count(message.LastIndex)), new Term(Count(message.LastTerm))),
+            LastUtcTicks = message.LastUtcTicks,
+            CommitIndex = Count(message.CommitIndex),
+            Configuration = ReadConfiguration(message.Configuration),
+            MissingEvents = Count(message.MissingEvents),
+            Gap = new RestoreIndexGap(Count(message.GapAfter), Count(message.GapUpTo)),
+            Fault = message.HasFault ? message.Fault : null,
+        };
+    }
+
+    private static ByteString Write(Raft.Membership.Configuration? configuration) =>
+        configuration is null ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(ConfigurationCodec.Encode(configuration));
+
+    private static Raft.Membership.Configuration? ReadConfiguration(ByteString bytes) =>
+        bytes.IsEmpty ? null : ConfigurationCodec.TryDecode(bytes.Span) ?? throw ProtoReader.Malformed("a configuration can't be read");
+}

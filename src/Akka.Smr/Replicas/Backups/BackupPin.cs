@@ -1,0 +1,79 @@
+using System.Buffers;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Replicas.Backups;
+
+/// <summary>
+/// The data of one backup, which a replica retains while the caller reads it. The entries are held in memory. The snapshot and the event
+/// chunks are only protected from deletion.
+/// </summary>
+/// <param name="number">Identifies the pin in cursors. It is random, so a cursor from before a restart is not accepted.</param>
+/// <param name="header">The backup's header.</param>
+/// <param name="entries">The entries after the snapshot, up to the last index.</param>
+/// <param name="chunks">The full chunks of the feed; empty for a backup without events.</param>
+internal sealed class BackupPin(long number, BackupHeader header, Entry[] entries, IReadOnlyList<FeedChunk> chunks)
+{
+    public long Number => number;
+
+    /// <summary>The caller's <see cref="ReadBackup.Id"/>.</summary>
+    public required long Caller { get; init; }
+
+    /// <summary>The replica's term when the data was pinned.</summary>
+    public required Term PinnedIn { get; init; }
+
+    /// <summary>See <see cref="BackupContents.LastEvent"/>.</summary>
+    public required long LastEvent { get; init; }
+
+    public BackupHeader Header => header;
+
+    public IReadOnlyList<FeedChunk> Chunks => chunks;
+
+    public BackupPart FirstPart(string address) => Part(header.Encode(), new BackupCursor(number, BackupStage.Snapshot), address) with
+    {
+        Contents = new BackupContents(
+            (entries is [.., var last] ? last.Term : header.Snapshot.Id.Term).Value,
+            entries.Sum(static entry => (long)entry.Size),
+            chunks.Sum(static chunk => (long)BackupChunk.SizeOf(chunk)),
+            chunks is [var first, ..] ? first.Number : 0,
+            chunks.Count,
+            LastEvent),
+    };
+
+    /// <summary>Returns true if the cursor points to data.</summary>
+    public bool Has(BackupCursor cursor) => cursor.Stage switch
+    {
+        BackupStage.Snapshot => header.Snapshot.Length > 0,
+        BackupStage.Log => cursor.Item < entries.Length,
+        _ => cursor.Item < chunks.Count && cursor.Offset < BackupChunk.SizeOf(chunks[cursor.Item]),
+    };
+
+    /// <summary>Returns as many entries as fit in a size, but at least one.</summary>
+    public BackupPart LogPart(BackupCursor cursor, int maxBytes, string address)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        var next = cursor.Item;
+        for (; next < entries.Length && (bytes.WrittenCount == 0 || bytes.WrittenCount + entries[next].Size <= maxBytes); next++)
+            bytes.Advance(EntryCodec.Write(entries[next], bytes.GetSpan(entries[next].Size)));
+        return Part(bytes.WrittenMemory, cursor with { Item = next }, address);
+    }
+
+    /// <summary>Returns the rest of the chunk at the cursor, or as much of it as fits in a size.</summary>
+    public BackupPart EventsPart(BackupCursor cursor, ReadOnlyMemory<byte> events, int maxBytes, string address)
+    {
+        var rest = BackupChunk.Encode(new FilledChunk(chunks[cursor.Item], events)).AsMemory(cursor.Offset);
+        return rest.Length > maxBytes
+            ? Part(rest[..maxBytes], cursor with { Offset = cursor.Offset + maxBytes }, address)
+            : Part(rest, cursor with { Item = cursor.Item + 1, Offset = 0 }, address);
+    }
+
+    /// <summary>Builds a part whose cursor points to the first data at or after a position.</summary>
+    public BackupPart Part(ReadOnlyMemory<byte> bytes, BackupCursor next, string address)
+    {
+        while (!Has(next) && next.Stage < BackupStage.Events)
+            next = new BackupCursor(number, next.Stage + 1);
+        return new BackupPart(bytes, Has(next) ? next.Encode() : default(ReadOnlyMemory<byte>), address, header.Last.Value);
+    }
+}

@@ -1,0 +1,73 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas.Backups;
+
+/// <summary>The data that an incarnation retains for running backups. A pin expires, so a dead caller holds nothing back.</summary>
+internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ReplicaFeed feed)
+{
+    private const int MaxPins = 16;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<BackupPin> _pins = [];
+
+    /// <summary>Returns the pin of a caller; null if it has none, or sends no id.</summary>
+    public BackupPin? OfCaller(long id) => id == 0 ? null : _pins.Find(pin => pin.Caller == id);
+
+    public BackupPin? Find(long number) => _pins.Find(pin => pin.Number == number);
+
+    /// <summary>Returns the reason why the replica cannot pin its data at the moment; null if it can.</summary>
+    public string? Obstacle(bool withEvents) =>
+        snapshots.Latest is not { } snapshot ? "This replica is not a member of the group yet."
+        : _pins.Count >= MaxPins ? $"This replica already serves {MaxPins} backups, which is the limit. Try again when one has ended."
+        : incarnation.Core.LogBase.Index > snapshot.Id.Index || (withEvents && feed.IsCounting)
+            ? "This replica is still loading a snapshot. Try again, or take the backup on another node."
+        : null;
+
+    /// <summary>Pins the data up to an index, or up to the snapshot if that is newer. There must be no <see cref="Obstacle"/>.</summary>
+    public BackupPin Add(ReadBackup request, LogIndex last)
+    {
+        var snapshot = snapshots.Latest!;
+        var entries = incarnation.Core.Read(snapshot.Id.Index.Next, last, int.MaxValue).ToArray();
+        var end = entries.LastOrDefault();
+        var header = new BackupHeader(
+            snapshot, end?.Index ?? snapshot.Id.Index, end?.ClusterTimeTicks ?? snapshot.ClusterTimeTicks, _host.Now.UtcTicks);
+
+        // The feed's state is from between the snapshot and the last index. A restore rebuilds later chunks from the entries.
+        var pin = new BackupPin(_host.Random.NextLong(), header, entries, request.WithEvents ? feed.State.Closed : [])
+        {
+            Caller = request.Id,
+            PinnedIn = incarnation.Core.Term,
+            LastEvent = feed.State.LastPublished,
+        };
+        _pins.Add(pin);
+        snapshots.Pinned.Add(snapshot);
+        ProtectChunks(pin);
+        Renew(pin);
+        return pin;
+    }
+
+    public void Renew(BackupPin pin) => _host.Timers.StartSingleTimer(pin, new Expired(pin), _host.Settings.Backup.PinTimeout);
+
+    public void Remove(BackupPin pin)
+    {
+        if (!_pins.Remove(pin))
+            return;
+        _host.Timers.Cancel(pin);
+        snapshots.Pinned.Remove(pin.Header.Snapshot);
+        if (pin.Header.Snapshot != snapshots.Latest)
+            snapshots.DeleteOlder();
+        ProtectChunks(pin);
+    }
+
+    private void ProtectChunks(BackupPin changed)
+    {
+        if (changed.Chunks.Count > 0)
+            feed.Pin(_pins.Min(static pin => pin.Chunks is [var first, ..] ? first.Number : (long?)null) ?? long.MaxValue);
+    }
+
+    /// <summary>The caller of a backup has been silent for <c>backup.pin-timeout</c>.</summary>
+    public sealed record Expired(BackupPin Pin) : ILocalMessage;
+}

@@ -1,0 +1,254 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Feeds;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Replicas.Recovery;
+
+/// <summary>
+/// Builds the initial snapshot of a group that is founded from a survivor's log or from a backup. It replays the log on a temporary state
+/// machine, one batch at a time, and stores the result. It reports to its parent once and stops. The journal does not refer to anything
+/// that it writes until the parent has stored the founding record, so it can be interrupted at any point.
+/// </summary>
+internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachine, Identity self, FoundingOrder order) : UntypedActor
+{
+    private const int BatchEntries = 1024;
+    private const int BatchBytes = 4 << 20;
+
+    // Proxies follow the leader with the highest term, so the terms continue far above those that the earlier group may have reached.
+    private const long TermGap = 1_000_000;
+
+    private readonly HashSet<long> _restoredChunks = [];
+    private SnapshotStoreClient _client = null!;
+    private ChunkStore _chunks = null!;
+    private IActorRef _store = ActorRefs.Nobody;
+    private IActorRef _machine = ActorRefs.Nobody;
+    private IEnumerator<Predicate<object>>? _steps;
+    private object? _received;
+    private string? _childFailure;
+    private bool _hasEnded;
+
+    public static Props Props(GroupSettings settings, Props stateMachine, Identity self, FoundingOrder order) =>
+        Actor.Props.Create(() => new SuccessorBuilder(settings, stateMachine, self, order));
+
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
+    {
+        _childFailure = cause.GetBaseException().Message;
+        return Directive.Stop;
+    });
+
+    protected override void PreStart()
+    {
+        _steps = Steps().GetEnumerator();
+        Next();
+    }
+
+    protected override void PostStop() => _steps?.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        if (_hasEnded)
+            return;
+        switch (message)
+        {
+            case SnapshotStoreCall.Answered answer:
+                _client.OnAnswered(answer);
+                break;
+            case MachineFailed failed:
+                Fail($"The state machine failed at entry {failed.At}: {failed.Cause.Message}");
+                break;
+            case SnapshotNotStored failed:
+                Fail($"A snapshot could not be stored: {failed.Reason}");
+                break;
+            case Terminated:
+                Fail($"The state machine or the snapshot store could not be started: {_childFailure}");
+                break;
+            case var _ when _steps!.Current(message):
+                _received = message;
+                Next();
+                break;
+            default:
+                // Reports of progress and scheduled work. Only the state machine of a running replica has side effects.
+                break;
+        }
+    }
+
+    /// <summary>Each step starts an operation, and yields the test for the message that completes it.</summary>
+    private IEnumerable<Predicate<object>> Steps()
+    {
+        var source = order.Survivor is var (group, state) ? FoundingSource.Of(group, state) : FoundingSource.OfBackup(settings);
+        var events = new SnapshotIds(settings, self.Storage).Events;
+        _client = new SnapshotStoreClient(Context, settings);
+        _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
+        _store = Context.Watch(Context.ActorOnSameDispatcher(SnapshotsActor.Props(settings, order.Group, self), ReplicaActor.StoreName));
+        _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ReplicaActor.MachineName));
+        _machine.Tell(new StartMachine(settings) { Group = source.Group });
+
+        foreach (var step in source.Backup is { } backup ? CopyToStore(backup, events) : [])
+            yield return step;
+        _chunks.Open();
+        foreach (var step in Load(source).Concat(Replay(source)))
+            yield return step;
+    }
+
+    /// <summary>Copies a backup's snapshot to the store, because the state machine may have to read it again for a rollback.</summary>
+    private IEnumerable<Predicate<object>> CopyToStore(BackupFile backup, string events)
+    {
+        // An interrupted attempt may have stored the events of another backup.
+        _client.DeleteUpTo(events, long.MaxValue, outcome =>
+        {
+            if (outcome.Failure is { } failure)
+                Fail($"The snapshot store failed: {failure}");
+            else
+                Self.Tell(StepDone.Instance);
+        });
+        yield return static message => message is StepDone;
+
+        var snapshot = backup.Header.Snapshot;
+        if (snapshot.Length == 0)
+            yield break;
+        _store.Tell(new BeginSnapshot(snapshot));
+        foreach (var piece in backup.SnapshotPieces())
+        {
+            _store.Tell(new AppendSnapshot(snapshot.Id, piece, IsLast: false));
+            yield return static message => message is SnapshotAppended;
+        }
+
+        _store.Tell(new AppendSnapshot(snapshot.Id, default, IsLast: true));
+        yield return static message => message is SnapshotStored;
+        if (((SnapshotStored)_received!).Snapshot.Transfer != snapshot.Transfer)
+            throw new InvalidDataException("The backup is corrupt: its snapshot does not match its header. Restore another backup.");
+    }
+
+    /// <summary>Loads the snapshot into the state machine, and establishes which of the events that it refers to are stored.</summary>
+    private IEnumerable<Predicate<object>> Load(FoundingSource source)
+    {
+        if (source.Snapshot is not { } snapshot)
+            yield break;
+        _machine.Tell(new RestoreSnapshot(snapshot, _store));
+        yield return static message => message is EntriesApplied;
+
+        var feed = ((EntriesApplied)_received!).Feed?.State ?? FeedState.Empty;
+        if (source.Backup is not { } backup)
+        {
+            _chunks.Expect(feed.Closed, static () => { });
+            yield break;
+        }
+
+        foreach (var filled in backup.EventChunks().Where(filled => feed.ChunkAt(filled.Chunk.Number) == filled.Chunk))
+            yield return Store([filled]);
+    }
+
+    private IEnumerable<Predicate<object>> Replay(FoundingSource source)
+    {
+        var (last, clusterTime, hasCommands) = (source.Snapshot?.Id ?? default, source.Snapshot?.ClusterTimeTicks ?? 0, false);
+        foreach (var batch in BatchesOf(source.Entries))
+        {
+            _machine.Tell(new ApplyEntries(batch, WantReplies: false));
+            yield return static message => message is EntriesApplied;
+            yield return Store(((EntriesApplied)_received!).Feed?.Closed ?? []);
+            (last, clusterTime) = (batch[^1].Id, batch[^1].ClusterTimeTicks);
+            hasCommands |= Array.Exists(batch, static entry => !IsBookkeeping(entry.Kind));
+        }
+
+        yield return Store([]);
+        var request = Describe(source, last.Term, clusterTime) with { UnchangedSince = hasCommands ? null : source.Snapshot?.Id.Index };
+        _machine.Tell(request);
+        yield return static message => message is SuccessorPrepared;
+        yield return Store(((SuccessorPrepared)_received!).Closed is { } closed ? [closed] : []);
+
+        // Only this version founds groups in this way, so all members read the newest payload format.
+        var snapshot = new SnapshotMeta(order.Group, request.At, order.Configuration, request.At.Index, clusterTime, self.Storage, 0, 0);
+        _store.Tell(new BeginSnapshot(snapshot));
+        _machine.Tell(new TakeSnapshot(snapshot, _store) { FormatVersion = Enum.GetValues<PayloadFormatVersion>().Max() });
+        yield return message => message is SnapshotStored stored && stored.Snapshot.Id == snapshot.Id;
+        End(new SuccessorBuilt(((SnapshotStored)_received!).Snapshot));
+    }
+
+    private PrepareSuccessor Describe(FoundingSource source, Term lastTerm, long clusterTime)
+    {
+        // The clock keeps two groups that are founded from the same log from using the same indexes, which are also session ids.
+        var now = (Context.System.Scheduler.Now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        var index = Math.Max(RestoreIndexGap.StartIndexAfter(source.Highest.Index.Value), now);
+        var term = ((Math.Max(lastTerm.Value, source.Highest.Term.Value) / TermGap) + 1) * TermGap;
+        var succession = new Succession
+        {
+            IsRecovery = source.Backup is null,
+            Members = StatusReports.Of(order.Configuration),
+            ClusterTimeTicks = clusterTime,
+            UtcMicroseconds = now,
+            Revision = order.Revision,
+
+            // A shard without timers may receive some from a handover that was in progress.
+            SuspendsScheduledWork = source.Backup is { IsOfRegion: true },
+        };
+        HashSet<long> missing = order.KeepsMissingEvents ? [] : [.. _chunks.Missing];
+        HashSet<long>? restored = source.Backup is null ? null : [.. _restoredChunks];
+        return new PrepareSuccessor(
+            new EntryId(new LogIndex(index), new Term(term)), order.Configuration, succession,
+            chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number));
+    }
+
+    private Predicate<object> Store(IReadOnlyList<FilledChunk> chunks)
+    {
+        foreach (var filled in chunks)
+            _chunks.Put(filled, () => _restoredChunks.Add(filled.Chunk.Number));
+        _chunks.Await(() => Self.Tell(StepDone.Instance));
+        return static message => message is StepDone;
+    }
+
+    private static bool IsBookkeeping(EntryKind kind) =>
+        kind == EntryKind.Noop || kind == EntryKind.Configuration || kind == EntryKind.OpenSession || kind == EntryKind.Receipt
+        || kind == EntryKind.MachineVersion || kind == EntryKind.DecisionsOn;
+
+    private static IEnumerable<Entry[]> BatchesOf(IEnumerable<Entry> entries)
+    {
+        var (batch, bytes) = (new List<Entry>(), 0);
+        foreach (var entry in entries)
+        {
+            batch.Add(entry);
+            if ((bytes += entry.Size) < BatchBytes && batch.Count < BatchEntries)
+                continue;
+            yield return [.. batch];
+            (batch, bytes) = ([], 0);
+        }
+
+        if (batch.Count > 0)
+            yield return [.. batch];
+    }
+
+    private void Next()
+    {
+        try
+        {
+            _steps!.MoveNext();
+        }
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            Fail(unusable.Message);
+        }
+    }
+
+    private void Fail(string reason) => End(new SuccessorNotBuilt(reason));
+
+    private void End(ILocalMessage result)
+    {
+        if (_hasEnded)
+            return;
+        _hasEnded = true;
+        Context.Parent.Tell(result);
+        Context.Stop(Self);
+    }
+
+    private sealed record StepDone : ILocalMessage
+    {
+        public static StepDone Instance { get; } = new();
+    }
+}

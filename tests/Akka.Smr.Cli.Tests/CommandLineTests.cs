@@ -1,0 +1,115 @@
+using System.CommandLine;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Output;
+using Akka.Smr.Cluster.Tests;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Akka.Smr.Cli.Tests;
+
+/// <summary>Tests invalid command lines, the exit codes of failed requests, and the reference page.</summary>
+public sealed class CommandLineTests
+{
+    private static string Page => File.ReadAllText(Path.Combine(Tool.Root, "docs", "reference", "cli.md"));
+
+    [Theory]
+    [InlineData("stats", "smr --help")]
+    [InlineData("members add accounts n4", "smr members add --help")]
+    [InlineData("members add accounts n4 h:1 --kind boss", "witness")]
+    [InlineData("region split orders one", "one")]
+    [InlineData("events accounts --last -1", "--last must be a whole number from 0")]
+    [InlineData("events accounts --last 1 --after 2", "either --last or --after")]
+    [InlineData("status --timeout 0", "--timeout must be a whole number from 1")]
+    [InlineData("status", "Pass --url or set SMR_URL")]
+    [InlineData("status --url localhost:8080", "is not an HTTP URL")]
+    [InlineData("backup accounts", "--output")]
+    public async Task Invalid_command_line_exits_with_2_and_an_explanation(string line, string words)
+    {
+        var outcome = (await new Tool().Run($"{line} --json")).Expect(ExitCode.Usage, words);
+        Assert.Equal("usage", outcome.Json.Text("error"));
+    }
+
+    [Fact]
+    public async Task Node_that_is_not_running_is_unavailable_even_for_a_change() =>
+        (await new Tool($"http://127.0.0.1:{FreePorts.Take(1)[0]}/smr").Run("transfer accounts")).Expect(
+            ExitCode.Unavailable, "Cannot reach");
+
+    [Theory]
+    [InlineData(409, """{"error":"invalid_change","detail":"why"}""", 1)]
+    [InlineData(503, """{"error":"no_leader","detail":"why"}""", 3)]
+    [InlineData(504, """{"error":"unknown","detail":"why"}""", 4)]
+    [InlineData(503, "<html>A proxy has lost its connection.</html>", 4)]
+    [InlineData(0, "", 4)]
+    [InlineData(403, "", 5)]
+    [InlineData(302, "", 5)]
+    [InlineData(200, "<html>Welcome</html>", 1)]
+    public async Task Exit_code_of_a_change_tells_whether_it_may_have_been_made(int status, string body, int code)
+    {
+        await using var site = await Serve(http =>
+        {
+            if (status == 0)
+                http.Abort();
+            return Results.Text(body, statusCode: Math.Max(status, 200));
+        });
+
+        (await new Tool(site.Urls.First()).Run("transfer accounts")).Expect((ExitCode)code, body.Contains("why") ? "why" : "");
+    }
+
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 6)]
+    public async Task Download_that_breaks_off_or_is_corrupt_leaves_no_file(bool breaksOff, int code)
+    {
+        var folder = Directory.CreateTempSubdirectory("smr-cli-");
+        await using var site = await Serve(http =>
+        {
+            http.Response.ContentLength = breaksOff ? 100 : 8;
+            return Results.Stream(body => body.WriteAsync("SMRBACK1"u8.ToArray()).AsTask());
+        });
+
+        var outcome = await new Tool(site.Urls.First()).Run("backup group:accounts --output", Path.Combine(folder.FullName, "b"));
+
+        Assert.Empty(folder.GetFiles());
+        folder.Delete();
+        outcome.Expect((ExitCode)code);
+    }
+
+    [Fact]
+    public async Task Tool_without_arguments_prints_its_help() => (await new Tool().Run("")).Expect(ExitCode.Success, "survivors <name>");
+
+    [Fact]
+    public void Reference_page_names_every_command_option_and_exit_code()
+    {
+        var root = SmrTool.Define(new Terminal(TextReader.Null, TextWriter.Null, TextWriter.Null, static _ => null));
+        var lines = Page.Split('\n');
+        foreach (var (path, command) in Leaves("smr", root))
+        {
+            var row = Assert.Single(lines, line => line.StartsWith($"| `{path} ", StringComparison.Ordinal));
+            Assert.All(command.Options, option => Assert.Contains(option.Name, row, StringComparison.Ordinal));
+        }
+
+        Assert.All(root.Options, option => Assert.Contains($"`{option.Name}", Page, StringComparison.Ordinal));
+        Assert.All(Enum.GetValues<ExitCode>(), code =>
+            Assert.Contains($"| {(int)code} | `{Printer.Compact(code).Trim('"')}` |", Page, StringComparison.Ordinal));
+
+        static IEnumerable<(string Path, Command Command)> Leaves(string path, Command command) => command.Subcommands.Count == 0
+            ? [(path, command)]
+            : command.Subcommands.SelectMany(child => Leaves($"{path} {child.Name}", child));
+    }
+
+    /// <summary>Starts a stand-in for a node, which issues a token and gives one answer to everything else.</summary>
+    private static async Task<WebApplication> Serve(Func<HttpContext, IResult> answer)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        var app = builder.Build();
+        app.MapGet("/accounts/token", static () => new { Header = "Smr-Change", Token = "yes" });
+        app.Map("/{**rest}", http => answer(http).ExecuteAsync(http));
+        await app.StartAsync();
+        return app;
+    }
+}

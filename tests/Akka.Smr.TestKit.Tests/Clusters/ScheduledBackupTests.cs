@@ -1,0 +1,70 @@
+using System.Diagnostics.Metrics;
+using Xunit;
+
+namespace Akka.Smr.TestKit.Tests.Clusters;
+
+/// <summary>Tests the backup schedule of a group whose nodes share a directory, in virtual time.</summary>
+public sealed class ScheduledBackupTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-backup-");
+
+    private string Schedule => $"backup {{ directory = \"{_folder.FullName.Replace('\\', '/')}\", interval = 10 s, keep = 2 }}";
+
+    private List<string> Backups => [.. _folder.GetFiles("paper-2026*.backup").Select(file => file.FullName).Order(StringComparer.Ordinal)];
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void Nodes_take_each_backup_once_and_delete_only_their_own_oldest_files() => SimulatedWorld.Run(1, world =>
+    {
+        string[] others = ["paper-manual.backup", "paper-x-20200101T000000Z.backup"];
+        foreach (var name in others.Append("paper-20200101T000000Z.backup.part"))
+            File.WriteAllText(Path.Combine(_folder.FullName, name), "");
+        var paper = new BackupWorld(world, Schedule);
+        paper.Print(20);
+
+        world.RunFor(TimeSpan.FromSeconds(40));
+
+        Assert.Equal(
+            ["paper-20260101T000030Z.backup", "paper-20260101T000040Z.backup", .. others, "paper.lock"],
+            _folder.GetFiles().Select(file => file.Name).Order(StringComparer.Ordinal));
+        Assert.All(Backups, file => Assert.Equal(20, SmrBackups.Verify(file).Groups[0].LastEvent));
+    });
+
+    [Fact]
+    public void Group_without_a_leader_keeps_its_backups_and_their_age_grows_also_after_a_restart() => SimulatedWorld.Run(2, world =>
+    {
+        const string Longer = "interval = 11 s";
+        var paper = new BackupWorld(world, Schedule.Replace("interval = 10 s", Longer, StringComparison.Ordinal));
+        world.RunFor(TimeSpan.FromSeconds(20));
+        var good = Backups;
+        Assert.Equal(2, good.Count);
+        Assert.InRange(Ages().Min(), 2, 4);
+
+        Array.ForEach(["n1", "n2", "n3"], node => world[node].Kill());
+        paper.Group.Start("n1");
+        world.RunFor(TimeSpan.FromSeconds(40));
+
+        Assert.Equal(good, Backups);
+        Assert.InRange(Ages().Min(), 42, 44);
+    });
+
+    /// <summary>Returns the gauges of this test's schedules, which it recognizes by their interval.</summary>
+    private static List<double> Ages()
+    {
+        var values = new Dictionary<string, List<double>> { ["smr.backup.age"] = [], ["smr.backup.interval"] = [] };
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (values.ContainsKey(instrument.Name))
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((instrument, value, _, _) => values[instrument.Name].Add(value));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        List<double> ages = [.. values["smr.backup.age"].Zip(values["smr.backup.interval"]).Where(pair => pair.Second == 11).Select(
+            pair => pair.First)];
+        Assert.NotEmpty(ages);
+        return ages;
+    }
+}
