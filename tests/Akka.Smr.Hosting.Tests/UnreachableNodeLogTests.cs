@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
-using Akka.Hosting.Logging;
 using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.Logging;
 using Xunit;

@@ -40,7 +40,7 @@ internal sealed class BackupHandler(
                 Prepare(request, requester);
                 break;
             case BackupStep.Pause:
-                requester.Tell(Pause(request), _host.Me);
+                Pause(request, requester);
                 break;
             case BackupStep.Cut:
                 Cut(request, requester);
@@ -131,10 +131,13 @@ internal sealed class BackupHandler(
         { IsRetryable = true };
     }
 
-    private ISmrMessage Pause(ReadBackup request) =>
-        !LeadsIn(request.Token) ? Refusal(LeaderChanged)
-        : _pins.OfCaller(request.Id) is not null ? Refusal("The request is a late duplicate.")
-        : EmptyPart with { Token = _pauses.Start(request.Id) };
+    private void Pause(ReadBackup request, IActorRef requester)
+    {
+        var refusal = !LeadsIn(request.Token) ? LeaderChanged
+            : _pins.OfCaller(request.Id) is not null ? "The request is a late duplicate."
+            : null;
+        requester.Tell(refusal is null ? EmptyPart with { Token = _pauses.Start(request.Id) } : Refusal(refusal), _host.Me);
+    }
 
     /// <summary>
     /// The caller asks for the cut after all shards have paused. Every command up to the commit index was admitted before that moment.

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 

@@ -14,7 +14,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Observability;
 
 /// <summary>Tests the metrics of a region, its feeds and its projections, on one node.</summary>
-public sealed class MetricsTests : IAsyncLifetime
+public sealed class MetricsTests : IAsyncLifetime, IDisposable
 {
     private const string Region = "measured";
 
@@ -92,11 +92,9 @@ public sealed class MetricsTests : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    public Task DisposeAsync()
-    {
-        _listener.Dispose();
-        return _system.Terminate();
-    }
+    public Task DisposeAsync() => _system.Terminate();
+
+    public void Dispose() => _listener.Dispose();
 
     private async Task Publish(int events)
     {
