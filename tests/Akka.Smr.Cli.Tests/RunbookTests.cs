@@ -155,8 +155,12 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         {
             AssertEachOnce(load.Acknowledged(id), AddedTo(id, history));
             AssertEachOnce(beforeBackup[id], AddedTo(id, covered));
-            Assert.Equal(AddedTo(id, covered), NumbersOf(await Aggregate(2, id)));
-            Assert.Equal(AddedTo(id, covered), AddedTo(id, restored));
+
+            // The backup's last entries may publish events after the announced one.
+            var numbers = NumbersOf(await Aggregate(2, id));
+            Assert.InRange(numbers.Count, AddedTo(id, covered).Count, AddedTo(id, history).Count - 1);
+            Assert.Equal(AddedTo(id, history).Take(numbers.Count), numbers);
+            Assert.Equal(numbers, AddedTo(id, restored));
         }
     }
 

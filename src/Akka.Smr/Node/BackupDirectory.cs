@@ -1,5 +1,7 @@
 using System.Globalization;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Node;
 
@@ -15,10 +17,10 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
     private readonly string _path = ValueText.ExpandHome(settings.Directory);
 
     /// <summary>
-    /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns its time, or null if
-    /// it took none.
+    /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
+    /// that are exempt from deletion, or null if it took no backup.
     /// </summary>
-    public async Task<DateTimeOffset?> BackUpIfDue(DateTimeOffset now, Func<string, Task> backUp)
+    public async Task<int?> BackUpIfDue(DateTimeOffset now, Func<string, Task> backUp)
     {
         Directory.CreateDirectory(_path);
         using var exclusive = TryLock();
@@ -39,9 +41,12 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
             throw;
         }
 
-        foreach (var (old, _) in List(Suffix).Where(other => other.File != file).Skip(settings.Keep - 1))
+        // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
+        var own = GroupIdsIn(file);
+        var others = List(Suffix).Where(other => other.File != file).ToLookup(other => GroupIdsIn(other.File).Overlaps(own));
+        foreach (var (old, _) in others[true].Skip(settings.Keep - 1))
             File.Delete(old);
-        return now;
+        return others[false].Count();
     }
 
     /// <summary>
@@ -49,20 +54,21 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
     /// not suspend the schedule.
     /// </summary>
     public DateTimeOffset? Newest(DateTimeOffset now) => List(Suffix)
-        .Where(backup => backup.Time - now <= settings.Interval && IsReadable(backup.File))
+        .Where(backup => backup.Time - now <= settings.Interval && GroupIdsIn(backup.File).Count > 0)
         .Select(static backup => (DateTimeOffset?)backup.Time)
         .FirstOrDefault();
 
-    private static bool IsReadable(string file)
+    /// <summary>Returns the ids of a backup's groups; none if it is unreadable. A restore changes them; a recovery does not.</summary>
+    private static HashSet<Guid> GroupIdsIn(string file)
     {
         try
         {
-            SmrBackups.Describe(file);
-            return true;
+            var groups = BackupArchive.Open(file).Manifest.Groups;
+            return [.. groups.Select(static each => BackupHeader.Read(each.Header, out _).Snapshot.Group.Id)];
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
         {
-            return false;
+            return [];
         }
     }
 

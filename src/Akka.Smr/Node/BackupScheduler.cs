@@ -25,6 +25,7 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
     private readonly Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> _backUp;
     private readonly BackupDirectory _directory;
     private readonly BackupMetrics _metrics;
+    private int _reportedExemptFiles;
 
     public BackupScheduler(GroupSettings settings, Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
     {
@@ -91,6 +92,16 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
                 _settings.Name, _settings.Backup.Directory, CheckInterval.TotalSeconds, failure);
         }
 
+        if (result.ExemptFiles > _reportedExemptFiles)
+        {
+            _reportedExemptFiles = result.ExemptFiles;
+            _log.Warning(
+                "\"{0}\" has {1} backups named {2} that are unreadable or belong to another group or region of that name. They are never "
+                + "deleted. If the storage of {2} was lost, restore one of them. If another cluster writes them, give it its own "
+                + "directory. Otherwise delete them when they are no longer needed.",
+                _settings.Backup.Directory, result.ExemptFiles, _settings.Name);
+        }
+
         if (result.Newest is { } newest)
             _metrics.Record(newest);
         var untilDue = result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
@@ -105,8 +116,8 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
         {
             result = result with { Newest = _directory.Newest(now) };
             if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval)
-                && await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } taken)
-                result = result with { Newest = taken };
+                && await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } exempt)
+                result = result with { Newest = now, ExemptFiles = exempt };
         }
         catch (Exception failure)
         {
@@ -119,5 +130,5 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
 
     private sealed record CheckDue : ILocalMessage;
 
-    private sealed record Checked(DateTimeOffset? Newest, string? Failure) : ILocalMessage;
+    private sealed record Checked(DateTimeOffset? Newest, string? Failure, int ExemptFiles = 0) : ILocalMessage;
 }

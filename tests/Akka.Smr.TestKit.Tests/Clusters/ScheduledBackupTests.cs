@@ -49,6 +49,27 @@ public sealed class ScheduledBackupTests : IDisposable
         Assert.InRange(Ages().Min(), 42, 44);
     });
 
+    [Fact]
+    public void Empty_group_that_starts_after_a_loss_of_all_storage_keeps_the_backups_of_the_old_one() => SimulatedWorld.Run(3, world =>
+    {
+        var paper = new BackupWorld(world, Schedule);
+        paper.Print(20);
+        world.RunFor(TimeSpan.FromSeconds(30));
+        var old = Backups;
+
+        foreach (var node in world.Nodes)
+        {
+            node.Crash();
+            node.Disk.Wipe();
+        }
+
+        paper.Group.Start();
+        world.RunFor(TimeSpan.FromSeconds(50));
+
+        Assert.Equal([20, 20, 0, 0], Backups.Select(file => SmrBackups.Verify(file).Groups[0].LastEvent));
+        Assert.Equal(old, Backups.Take(2));
+    });
+
     /// <summary>Returns the gauges of this test's schedules, which it recognizes by their interval.</summary>
     private static List<double> Ages()
     {
