@@ -171,4 +171,7 @@ public enum ReplicaFault : byte
 
     /// <summary>The group was recovered without this replica. It keeps its data, and never takes part again.</summary>
     Superseded = 21,
+
+    /// <summary>The replica cannot found its group from the backup that <c>restore-from</c> names. It keeps trying.</summary>
+    RestoreFailed = 22,
 }

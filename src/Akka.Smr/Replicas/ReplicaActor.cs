@@ -110,7 +110,10 @@ internal sealed partial class ReplicaActor : UntypedActor
     private void OnStartupCompleted(StartupResult startup)
     {
         _startup = null;
-        _host.Health.Recover();
+
+        // A failed restore stays reported while it is retried.
+        if (startup.Restore is null)
+            _host.Health.Recover();
         if (TryBecomeDormant(startup))
             return;
         startup = startup with { IsInvited = startup.IsInvited || startup.Group == _invitedBy };
@@ -146,7 +149,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _host.Health.Report(fault, detail);
         ReleaseIncarnation();
         var restarts = _host.RestartsOnRequest
-            || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck;
+            || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck or ReplicaFault.RestoreFailed;
         _host.RestartsOnRequest = false;
         if (isPermanent || !restarts)
         {

@@ -177,6 +177,8 @@ internal sealed class ReplicaStartup
             Restore(bootstrap, new FoundingOrder(founded.Group, founded.Configuration, _host.Settings.RestoreRevision));
         else if (founded is not null)
             Complete(bootstrap, founded);
+        else if (bootstrap is { BlockingReason: { } obstacle, IsRestoreExpected: true })
+            _host.Health.Report(ReplicaFault.RestoreFailed, $"The group can't be restored: {obstacle}");
         else if (bootstrap.BlockingReason is { } reason && reason != before)
             _host.Log.Warning("Group {0} can't be bootstrapped: {1}", _host.Settings.Name, reason);
     }

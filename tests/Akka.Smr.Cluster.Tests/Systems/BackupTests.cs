@@ -56,7 +56,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Earlier_index_can_be_restored_and_a_corrupt_backup_does_not_bootstrap()
+    public async Task Earlier_index_can_be_restored()
     {
         long second;
         await using (var old = await TestNodes.Start("remote"))
@@ -67,14 +67,8 @@ public sealed class BackupTests : IDisposable
             await old.All[0].Client.Backup(_file);
         }
 
-        await using (var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(second)))
-            Assert.Equal(new Sum(3), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
-
-        var bytes = await File.ReadAllBytesAsync(_file);
-        bytes[^40] ^= 1;
-        await File.WriteAllBytesAsync(_file, bytes);
-        await using var damaged = await TestNodes.Start("remote", extraConfig: $"{RestoreFrom(0)}\nakka.smr.group.request-timeout = 3 s");
-        Assert.False((await damaged.All[0].Client.Query<Sum>(new GetSum())).IsDone);
+        await using var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(second));
+        Assert.Equal(new Sum(3), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
     }
 
     [Fact]

@@ -83,21 +83,21 @@ public sealed class ReplayCheckTests : IDisposable
     }
 
     [Fact]
-    public void Member_that_diverges_during_a_restore_keeps_the_id_of_its_own_group()
+    public void Member_with_changed_code_receives_the_restored_state_and_the_id_of_the_new_group()
     {
         Backup(_ => { });
         SimulatedWorld.Run(3, world =>
         {
             var wallets = new Deployment(world, $"akka.smr.group.restore-from = \"{_file.Replace('\\', '/')}\"");
             foreach (var node in wallets.Group.Members)
-                wallets.Group.Start(node, node == "n3" ? Wallet.Strict : Wallet.Generous);
-            wallets.AwaitDiverged("n3");
-            wallets.TopUp("n1", 1);
+                wallets.Group.Start(node, node == "n1" ? Wallet.Strict : Wallet.Generous);
 
-            Assert.True(wallets.Await(wallets.Client("n1").ReplaceDivergedState(wallets.Member("n3"))).IsDone);
+            // Only the founder, n3, replays the backup.
+            var index = wallets.Await(wallets.Client("n2").Execute<long>(new TopUp(1))).Index;
+            wallets.AwaitStatus("n1", status => status is { IsHealthy: true, AppliedIndex: > 0 } && status.AppliedIndex >= index);
 
-            Assert.Equal(5121, wallets.LocalFunds("n3"));
-            Assert.Equal(GroupIdOn("n1"), GroupIdOn("n3"));
+            Assert.Equal(5121, wallets.LocalFunds("n1"));
+            Assert.Equal(GroupIdOn("n3"), GroupIdOn("n1"));
 
             string? GroupIdOn(string node) =>
                 wallets.Await(wallets.Client(node).Query<string>(new GetGroupId(), ReadConsistency.Local)).Value;

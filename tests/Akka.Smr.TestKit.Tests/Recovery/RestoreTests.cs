@@ -62,10 +62,50 @@ public sealed class RestoreTests : IDisposable
         Assert.False(group.Await(group["n2"].Query<int[]>(new GetNotes())).IsDone);
     });
 
-    private void Configure(RecoveryWorld group, string more)
+    [Fact]
+    public void Founder_without_the_setting_reports_a_fault_instead_of_founding_an_empty_group() => Run(3, 3, group =>
+    {
+        group.Write("n1", 1, 2);
+        group.Await(group["n1"].Backup(_file));
+        group.Wipe(Nodes);
+        Configure(group, "", ["n1"]);
+        group.Start(Nodes);
+
+        var status = group.AwaitStatus(Founder, static status => status.FaultKind == ReplicaFault.RestoreFailed);
+        Assert.Contains("n1 has restore-from, but n3 does not", status.Fault, StringComparison.Ordinal);
+
+        group.Crash(Founder);
+        Configure(group, "", [Founder]);
+        group.Start(Founder);
+        Assert.Equal([1, 2], group.Read("n2"));
+    });
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(-40)]
+    public void Corrupt_file_is_reported_and_the_restore_completes_when_it_is_replaced(int offset) => Run(4, 3, group =>
+    {
+        group.Write("n1", 1, 2);
+        group.Await(group["n1"].Backup(_file));
+        var (good, corrupt) = (File.ReadAllBytes(_file), File.ReadAllBytes(_file));
+        corrupt[offset < 0 ? corrupt.Length + offset : offset] ^= 1;
+        File.WriteAllBytes(_file, corrupt);
+        group.Wipe(Nodes);
+        Configure(group, "");
+        group.Start(Nodes);
+
+        var status = group.AwaitStatus(Founder, static status => status.FaultKind == ReplicaFault.RestoreFailed);
+        Assert.Contains("The backup is corrupt", status.Fault, StringComparison.Ordinal);
+
+        File.WriteAllBytes(_file, good);
+        Assert.Equal([1, 2], group.Read("n2"));
+        group.AwaitStatus(Founder, static status => status.IsHealthy);
+    });
+
+    private void Configure(RecoveryWorld group, string more, string[]? nodes = null)
     {
         var config = ConfigurationFactory.ParseString(
             $"akka.smr.groups.{Name} {{\n restore-from = \"{_file.Replace('\\', '/')}\"\n {more}\n }}");
-        Array.ForEach(Nodes, node => group.World[node].Reconfigure(config));
+        Array.ForEach(nodes ?? Nodes, node => group.World[node].Reconfigure(config));
     }
 }

@@ -141,6 +141,7 @@ internal static class Samples
         new GroupExists("bank", Group, At.Index),
         new GroupExists("", default, LogIndex.Zero),
         new GroupExists("bank", Group, LogIndex.Zero) { IsMember = true },
+        new BootstrapHello("bank", new Member(Bob, MemberRole.Voter), true, default) { Restores = true },
         new RecoveryRequest("bank", RecoveryStep.Inspect),
         new RecoveryRequest("bank", RecoveryStep.Found)
         {

@@ -20,6 +20,9 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
     /// The newest entry format version that the replica reads; zero if it does not report one, which means a version before 3.
     /// </summary>
     public int SupportedVersion { get; init; } = EntryCodec.Version;
+
+    /// <summary>True if the replica has <c>restore-from</c>, so that no empty group may be founded with it.</summary>
+    public bool Restores { get; init; }
 }
 
 /// <summary>

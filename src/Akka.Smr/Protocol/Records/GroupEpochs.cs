@@ -25,5 +25,6 @@ internal static class GroupEpochs
         (Math.Max((epoch / Restores) + 1, now.ToUnixTimeMilliseconds()) * Restores) + RestoreCount(epoch);
 
     /// <summary>Returns true if a recovery has replaced the other group with this one.</summary>
-    public static bool Succeeds(this GroupId group, GroupId other) => group.Id == other.Id && group.Epoch > other.Epoch;
+    public static bool Succeeds(this GroupId group, GroupId other) =>
+        group.Id == other.Id && group.Epoch > other.Epoch && IsRecovered(group.Epoch);
 }

@@ -34,6 +34,7 @@ internal static class BootstrapCodec
         MayFound = hello.MayBootstrap,
         Group = hello.Group == default ? null : hello.Group.ToProto(),
         SupportedVersion = (uint)hello.SupportedVersion,
+        Restores = hello.Restores,
     }.ToByteArray();
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
@@ -43,6 +44,7 @@ internal static class BootstrapCodec
         return new BootstrapHello(message.GroupName, member, message.MayFound, message.Group.ToCore())
         {
             SupportedVersion = Small(message.SupportedVersion, int.MaxValue),
+            Restores = message.Restores,
         };
     }
 

@@ -62,7 +62,7 @@ internal static class ProtoMessages
                 case { FieldType: FieldType.Bytes }:
                     reader.Bytes();
                     break;
-                case { FieldType: FieldType.Fixed64 }:
+                case { FieldType: FieldType.Fixed64 or FieldType.SFixed64 }:
                     reader.Fixed64();
                     break;
                 case { FieldType: FieldType.UInt32 }:

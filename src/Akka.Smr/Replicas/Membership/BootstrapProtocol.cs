@@ -60,8 +60,13 @@ internal sealed class BootstrapProtocol
     /// </summary>
     public string? BlockingReason { get; private set; }
 
+    /// <summary>True if this replica or a member that it has heard from expects a restore.</summary>
+    public bool IsRestoreExpected => Restores || _hellos.Values.Any(static hello => hello.Restores);
+
+    private bool Restores => _settings.RestoreFrom.Length > 0;
+
     /// <summary>Creates this replica's hello.</summary>
-    public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default);
+    public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default) { Restores = Restores };
 
     /// <summary>Sets the expected members to the oldest nodes of the cluster, once enough have joined.</summary>
     public void Expect(IReadOnlyList<MemberAddress> oldest)
@@ -101,20 +106,28 @@ internal sealed class BootstrapProtocol
         var founding = new Founding(members.Select(member => member.Self.Id), _settings.Lease, sessions);
 
         // A witness cannot build a restored state.
-        var founder = _settings.RestoreFrom.Length == 0
-            ? founding.Founder
-            : members.OrderBy(static member => member.Self.IsWitness).ThenBy(static member => member.Self.Id).First().Self.Id;
+        var founder = Restores
+            ? members.OrderBy(static member => member.Self.IsWitness).ThenBy(static member => member.Self.Id).First().Self.Id
+            : founding.Founder;
         if (founder != Self.Id)
             return null;
+        if (!Restores && members.Find(static member => member.Restores) is { } restoring)
+        {
+            BlockingReason =
+                $"{MemberNames.NameOf(restoring.Self)} has restore-from, but {_settings.NodeName} does not, and would found an empty group. "
+                + "Set restore-from on all members, or on none.";
+            return null;
+        }
+
         foreach (var member in members)
             founding.Introduce(member.Self);
 
         // Release 1.0.0 does not check states for serialization loss.
         var isChecked = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.CheckedVersion);
         if (founding.Configuration is { } configuration)
-            return _settings.RestoreFrom.Length == 0
-                ? SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked), 0), configuration)
-                : BootstrapFromBackup(newGuid, configuration, members);
+            return Restores
+                ? BootstrapFromBackup(newGuid, configuration, members)
+                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked), 0), configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
             $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "

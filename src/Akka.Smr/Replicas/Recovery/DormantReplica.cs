@@ -165,6 +165,6 @@ internal sealed class DormantReplica(
         if (stored.Restore is null)
             host.Log.Error("Group {0} can't be recovered from the log of {1}: {2}", host.Settings.Name, host.Settings.NodeName, reason);
         else
-            fail(ReplicaFault.DiskFault, $"The group can't be restored from \"{host.Settings.RestoreFrom}\": {reason}");
+            fail(ReplicaFault.RestoreFailed, $"The group can't be restored from \"{host.Settings.RestoreFrom}\": {reason}");
     }
 }
