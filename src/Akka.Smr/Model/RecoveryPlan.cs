@@ -20,7 +20,7 @@ public sealed record RecoveryPlan
     /// <summary>The name of the survivor with the best log, from which the successor is founded; null if no survivor has data.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The index of the last entry in that log. A recovery keeps every command up to this index, and no later one.</summary>
+    /// <summary>The index of the last entry in that log. A recovery keeps the whole log, and nothing else.</summary>
     public long LastIndex { get; init; }
 
     /// <summary>The term of that entry.</summary>
@@ -34,6 +34,9 @@ public sealed record RecoveryPlan
     /// <see cref="RecoveryReport.RecoveredIndex"/>. Otherwise, or if no survivor is running, zero.
     /// </summary>
     public long RecoveredIndex { get; init; }
+
+    /// <summary>The term of the entry at <see cref="RecoveredIndex"/>; see <see cref="RecoveryReport.RecoveredTerm"/>.</summary>
+    public long RecoveredTerm { get; init; }
 
     /// <summary>True if the missing members may have acknowledged commands that the source does not have.</summary>
     public bool MayLoseCommands { get; init; }

@@ -40,7 +40,10 @@ internal sealed partial class MachineHost
 
         // A successor that is replaced before it has run a command has nothing to add to the position that it had recovered.
         var isUnused = _indexGap != default && request.UnchangedSince?.Value == _indexGap.UpTo + 1;
-        _indexGap = new RestoreIndexGap(isUnused ? _indexGap.After : _entries.Position.At.Index.Value, request.At.Index.Value - 1);
+        var last = _entries.Position.At;
+        _indexGap = isUnused
+            ? _indexGap with { UpTo = request.At.Index.Value - 1 }
+            : new RestoreIndexGap(last.Index.Value, request.At.Index.Value - 1) { AfterTerm = last.Term.Value };
         _entries.SkipTo(request.At);
 
         // The receipts for the last commands may be lost with the earlier group. The snapshot makes their results final.

@@ -80,6 +80,28 @@ public sealed class GroupRecoveryTests
     });
 
     [Fact]
+    public void Recovered_term_identifies_a_lost_command_whose_index_a_deposed_leader_has_also_used() => Run(8, 3, group =>
+    {
+        group.Write("n1", 1, 1);
+        var deposed = group.AwaitStatus("n1", static status => status.Leader is not null).Leader!;
+        string[] others = [.. group.World.Nodes.Select(static node => node.Name).Where(name => name != deposed)];
+        group.Write(deposed, 2, 1);
+        group.World.Network.Around(deposed).Partition();
+        for (var number = 100; number < 120; number++)
+            _ = group[deposed].Execute<int>(new Note(number), $"note-{number}", 1);
+        var lost = group.Until(() => group[others[0]].Execute<int>(new Note(3), "note-3", 1), static result => result.IsDone);
+        group.Crash(others);
+
+        var plan = group.Inspect(deposed);
+        Assert.Contains(plan.Warnings, static warning => warning.Contains("same event numbers", StringComparison.Ordinal));
+        var report = group.Await(group[deposed].Recover(plan, Confirmed));
+
+        Assert.DoesNotContain(3, group.Read(deposed));
+        Assert.InRange(lost.Index, 1, report.RecoveredIndex);
+        Assert.InRange(report.RecoveredTerm, 1, lost.Term - 1);
+    });
+
+    [Fact]
     public void Group_with_a_majority_or_without_the_confirmation_is_not_recovered() => Run(3, 3, group =>
     {
         group.Write("n1", 1, 1);

@@ -15,7 +15,7 @@ public sealed class RecoverySimulation
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Exactly_the_commands_up_to_the_announced_index_survive_each_recovery(int seed) => Run(
+    public void Commands_up_to_the_announced_position_survive_each_recovery(int seed) => Run(
         (ulong)seed,
         nodes: 3 + (seed % 3),
         group =>
@@ -143,13 +143,14 @@ public sealed class RecoverySimulation
             var notes = group.Read(_random.Pick(_nodes));
             Assert.Equal(_checked, notes.Take(_checked.Length));
             Assert.Equal(notes.Distinct(), notes);
-            Assert.InRange(report.RecoveredIndex, plan.LastIndex, long.MaxValue);
+            Assert.InRange(report.RecoveredIndex, plan.Survivors.Max(static survivor => survivor.CommitIndex), long.MaxValue);
             foreach (var (number, call) in _sent.Where(static sent => sent.Result.IsCompletedSuccessfully))
             {
                 var result = group.Await(call);
-                var isLost = result.Index > report.RecoveredIndex && result.Index < report.FirstIndex;
+                var isLost =
+                    result.Index < report.FirstIndex && (result.Index > report.RecoveredIndex || result.Term > report.RecoveredTerm);
                 if (result.IsDone && !isLost)
-                    Assert.Equal(number, notes[result.Value - 1]);
+                    Assert.True(notes.ElementAtOrDefault(result.Value - 1) == number, $"Command {number} is missing: {result}.");
                 else if (result.Outcome == SmrOutcome.Rejected)
                     Assert.DoesNotContain(number, notes);
                 Assert.False(result.IsDone && isLost && !plan.MayLoseCommands, $"Command {number} was lost without a warning.");

@@ -22,7 +22,7 @@ public sealed class SnapshotParserTests
         {
             HasScheduledWork = hasAgenda,
             MachineVersion = version,
-            IndexGap = new RestoreIndexGap(lost[0], lost[1]),
+            IndexGap = new RestoreIndexGap(lost[0], lost[1]) { AfterTerm = lost[0] % 3 },
         });
 
     private static readonly Gen<Outcome> Outcomes =

@@ -183,6 +183,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
                     Group = client.Group,
                     Epoch = member.Group.Epoch,
                     RecoveredIndex = member.Gap.After,
+                    RecoveredTerm = member.Gap.AfterTerm,
                     FirstIndex = member.Gap.UpTo + 1,
                     Members = [.. members.Select(SurvivorSet.Describe).OrderBy(static member => member.Name, StringComparer.Ordinal)],
                 };

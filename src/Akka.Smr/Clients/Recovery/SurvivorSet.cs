@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Members = Akka.Smr.Raft.Membership.Configuration;
@@ -150,12 +151,16 @@ internal sealed class SurvivorSet
         LastEntryAt = LastEntryAt,
         MayLoseCommands = NeedsRecovery && MayLoseCommands,
         Survivors = [.. All.Select(Describe)],
-        RecoveredIndex = All.Where(report => report.Group.Epoch == Epoch).Select(static report => report.Gap.After).DefaultIfEmpty().Max(),
+        RecoveredIndex = Gap.After,
+        RecoveredTerm = Gap.AfterTerm,
         LastMembers = [.. _members.Select(Describe)],
         Missing = [.. _members.Where(member => Find(member) is not { HasData: true }).Select(Describe)],
         Members = ProposedMembers,
         Warnings = NeedsRecovery && Source is { } source ? [.. WarningsOf(source)] : [],
     };
+
+    private RestoreIndexGap Gap => All.Where(report => report.Group.Epoch == Epoch).Select(static report => report.Gap)
+        .DefaultIfEmpty().MaxBy(static gap => gap.UpTo);
 
     private DateTimeOffset? LastEntryAt => Source is { LastUtcTicks: > 0 } source
         ? new DateTimeOffset(Math.Min(source.LastUtcTicks, DateTime.MaxValue.Ticks), TimeSpan.Zero)
@@ -198,14 +203,18 @@ internal sealed class SurvivorSet
         if (MayLoseCommands)
         {
             var time = LastEntryAt is { } at ? $", logged at {at:u}," : "";
-            yield return $"Commands after index {source.Last.Index}{time} are lost, if there are any. The missing members may have "
-                + $"acknowledged them without {name}.";
+            yield return $"Commands after index {source.Last.Index}{time} and commands of a term after {source.Last.Term} are lost, if "
+                + $"there are any. The missing members may have acknowledged them without {name}.";
         }
 
         if (source.Last.Index.Value > source.CommitIndex)
         {
             yield return $"The entries from index {source.CommitIndex + 1} to {source.Last.Index} are kept, although {name} does not know "
-                + "whether they were committed. Commands whose outcome was unknown may take effect.";
+                + "whether they were committed. Commands whose outcome was unknown may take effect."
+                + (MayLoseCommands
+                    ? $" If {name} was cut off while the missing members kept working, they used the same event numbers and idempotency "
+                        + "keys for other commands. Then rebuild the read models, and check the pending effects before you resume them."
+                    : "");
         }
 
         if (source.MissingEvents > 0)

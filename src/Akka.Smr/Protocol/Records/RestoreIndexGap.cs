@@ -10,6 +10,9 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
 {
     private const int GapBits = 32;
 
+    /// <summary>The term of the entry at <see cref="After"/>; zero for a gap in a feed, and after a restore by version 1.0.0.</summary>
+    public long AfterTerm { get; init; }
+
     /// <summary>
     /// Returns the index at which the log of a restored group begins. The old group would need four billion commands to reach it.
     /// </summary>

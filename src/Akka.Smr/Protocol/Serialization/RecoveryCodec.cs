@@ -53,6 +53,7 @@ internal static class RecoveryCodec
             MissingEvents = report.MissingEvents,
             GapAfter = report.Gap.After,
             GapUpTo = report.Gap.UpTo,
+            GapAfterTerm = report.Gap.AfterTerm,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -72,7 +73,7 @@ internal static class RecoveryCodec
             CommitIndex = Count(message.CommitIndex),
             Configuration = ReadConfiguration(message.Configuration),
             MissingEvents = Count(message.MissingEvents),
-            Gap = new RestoreIndexGap(Count(message.GapAfter), Count(message.GapUpTo)),
+            Gap = new RestoreIndexGap(Count(message.GapAfter), Count(message.GapUpTo)) { AfterTerm = Count(message.GapAfterTerm) },
             Fault = message.HasFault ? message.Fault : null,
         };
     }

@@ -9,7 +9,7 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// length (int32): the header, the session table, the scheduled work if there is any, and one
 /// <see cref="Protocol.Serialization.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
 /// little-endian, and a reader rejects unknown versions. Format version 2 adds flags for optional frames and the active state machine
-/// version. It is written only if one of its fields has a non-default value.
+/// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64).
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
@@ -17,6 +17,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte ExtendedVersion = 2;
     private const byte ScheduledWorkFlag = 1;
     private const byte ReceiptsFlag = 4;
+    private const byte GapTermFlag = 8;
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
     // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
@@ -37,7 +38,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     public byte[] Encode()
     {
         var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || IndexGap != default;
-        var head = FixedBytes + (isExtended ? ExtensionBytes : 0);
+        var head = FixedBytes + (isExtended ? ExtensionBytes : 0) + (IndexGap.AfterTerm != 0 ? sizeof(long) : 0);
         var bytes = new byte[head + Chain.Length];
         bytes[0] = isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
@@ -51,6 +52,12 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FixedBytes + 1), MachineVersion);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), IndexGap.After);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), IndexGap.UpTo);
+        }
+
+        if (IndexGap.AfterTerm != 0)
+        {
+            bytes[FixedBytes] |= GapTermFlag;
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + ExtensionBytes), IndexGap.AfterTerm);
         }
 
         Chain.CopyTo(bytes, head);
@@ -70,15 +77,21 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag)) != 0)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
-        return new SnapshotHeader(position, rest[ExtensionBytes..].ToArray())
+        var chainAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
+        if (rest.Length < chainAt)
+            throw new InvalidDataException("The snapshot's header is truncated.");
+        return new SnapshotHeader(position, rest[chainAt..].ToArray())
         {
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             ExpectsReceipts = (rest[0] & ReceiptsFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
             IndexGap = new RestoreIndexGap(
-                BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
+                BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..]))
+            {
+                AfterTerm = chainAt > ExtensionBytes ? BinaryPrimitives.ReadInt64LittleEndian(rest[ExtensionBytes..]) : 0,
+            },
         };
     }
 }
