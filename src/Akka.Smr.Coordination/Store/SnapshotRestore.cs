@@ -57,7 +57,7 @@ internal sealed class SnapshotRestore(StoreState state)
     private void Replay(Protos.Event change)
     {
         var before = _keys.Find(change.Kv.Key);
-        if (change.Kv.ModRevision == _history.First)
+        if (change.Kv.ModRevision == _history.First && !state.StartsWithJump)
         {
             // The keys already include this change.
             change.Kv = before ?? change.Kv;

@@ -25,7 +25,7 @@ internal static class StoreParts
                 MaxHistoryRevisions = state.Limits.Revisions,
                 MaxHistoryBytes = state.Limits.Bytes,
                 TimerAt = state.TimerAt,
-                StartsWithJump = state.Compacted > 1 && state.History.First > state.Compacted,
+                StartsWithJump = state.StartsWithJump,
             },
         };
         var bytes = 0;
@@ -102,7 +102,7 @@ internal static class StoreParts
         foreach (var (bounds, until) in state.Caches.Recalls)
             yield return new StoredRecall { Span = bounds.ToMessage(), Until = until };
 
-        var first = Math.Min(state.History.First, state.Revision);
+        var first = state.StartsWithJump ? state.Compacted : Math.Min(state.History.First, state.Revision);
         foreach (var entry in state.KeysAt(first, KeyBounds.All).All)
             yield return entry;
         for (var revision = state.History.First; revision <= state.Revision; revision++)

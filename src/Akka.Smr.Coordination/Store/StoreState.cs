@@ -38,6 +38,9 @@ internal sealed record StoreState
     /// <summary>The time at which the replicated timer that ends sessions fires; 0 if it is not set.</summary>
     public long TimerAt { get; init; }
 
+    /// <summary>True if a recovery or restore has jumped to <see cref="Compacted"/>, which is readable but has no changes.</summary>
+    public bool StartsWithJump => Compacted > 1 && History.First > Compacted;
+
     /// <summary>Returns an error if a revision cannot be read; otherwise null.</summary>
     public StoreError? Check(long revision) =>
         revision > Revision

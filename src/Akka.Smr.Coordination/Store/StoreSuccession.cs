@@ -9,21 +9,21 @@ namespace Akka.Smr.Coordination.Store;
 /// </summary>
 internal static class StoreSuccession
 {
-    private const long FallbackJump = 1L << 32;
-
-    /// <summary>Returns the state with a revision beyond all earlier ones, without history, and with all sessions expired.</summary>
     public static StoreState Continue(StoreState state, Succession succession, ILoggingAdapter log)
     {
         // The only timer ends sessions, which has no effect outside the group.
         succession.SuspendsScheduledWork = false;
+        return Continue(state, NextRevision(state, succession.UtcMicroseconds, succession.Revision, log), succession.ClusterTimeTicks);
+    }
 
+    /// <summary>Returns the state at a later revision, without history, and with all sessions expired at the given cluster time.</summary>
+    public static StoreState Continue(StoreState state, long revision, long now)
+    {
         // A holder that was cut off may have renewed its session until just now, so its keys stay for another time to live.
-        var now = succession.ClusterTimeTicks;
         var sessions = state.Sessions.All.Where(session => session.IsAliveAt(now))
             .Aggregate(state.Sessions, (all, session) => all.Set(session.RenewedAt(now) with { ExpiresAt = now }));
 
         // Every earlier revision is compacted, so each watch is told that it must read the keys again.
-        var revision = NextRevision(state, succession, log);
         return state with
         {
             Revision = revision,
@@ -39,23 +39,27 @@ internal static class StoreSuccession
     /// A store issues far fewer than a million revisions a second, so it never overtakes the clock. The time therefore exceeds every
     /// revision of every earlier group, including those that were restored from the same backup.
     /// </summary>
-    private static long NextRevision(StoreState state, Succession succession, ILoggingAdapter log)
+    public static long NextRevision(StoreState state, long utcMicroseconds, long minimum, ILoggingAdapter log)
     {
-        if (succession.Revision > 0)
+        // The operator's revision is a minimum, so that a setting that was left over from an earlier restore repeats nothing.
+        var revision = Math.Max(minimum, utcMicroseconds);
+        if (revision <= state.Revision)
         {
-            return succession.Revision > state.Revision
-                ? succession.Revision
-                : throw new InvalidOperationException(
-                    $"The coordination store cannot continue at revision {succession.Revision}, because it has already reached "
-                    + $"{state.Revision}. Set restore-revision or RecoveryOptions.Revision above every revision that was issued, or to 0.");
+            throw new InvalidOperationException(
+                $"The coordination store cannot continue at revision {revision}, because it has already reached {state.Revision}. The "
+                + "clock is behind, or an earlier revision was set ahead of it. Correct the clock, or set restore-revision or "
+                + "RecoveryOptions.Revision above every revision that was issued.");
         }
 
-        if (succession.UtcMicroseconds > state.Revision)
-            return succession.UtcMicroseconds;
-        log.Warning(
-            "The coordination store's revision {0} is ahead of the clock, so it continues at {1}. Founding a group from the same state "
-            + "again would repeat fencing tokens. In that case, set restore-revision or RecoveryOptions.Revision.",
-            state.Revision, state.Revision + FallbackJump);
-        return state.Revision + FallbackJump;
+        if (revision > utcMicroseconds)
+        {
+            log.Warning(
+                "The coordination store continues at revision {0}, which is ahead of the clock ({1}). Until the clock passes it, every "
+                + "recovery and restore needs a higher restore-revision or RecoveryOptions.Revision, also for an older backup. "
+                + "Otherwise fencing tokens repeat or decrease.",
+                revision, utcMicroseconds);
+        }
+
+        return revision;
     }
 }

@@ -38,10 +38,7 @@ public sealed class RecoveryTests : IDisposable
 
         var client = Smr.Get(world["n3"].System).Client("coordination");
         var plan = nodes.Await(client.InspectSurvivors());
-        var options = new RecoveryOptions { MissingMembersAreStopped = true };
-        var refused = Assert.Throws<SmrRejectedException>(() => nodes.Await(client.Recover(plan, options with { Revision = 2 })));
-        Assert.Contains("cannot continue at revision 2", refused.Message, StringComparison.Ordinal);
-        nodes.Await(client.Recover(plan, options));
+        nodes.Await(client.Recover(plan, new RecoveryOptions { MissingMembersAreStopped = true }));
 
         Assert.NotNull(nodes.Await(nodes["n3"].Keys.Get("owned")));
         Assert.True(nodes.Await(nodes["n3"].Lock("printer").Acquire()).Token > lost);
@@ -86,6 +83,17 @@ public sealed class RecoveryTests : IDisposable
         }
 
         Assert.Equal((1L << 60) + 1, tokens[^1]);
+
+        // The clock no longer shows which revisions were issued, so a recovery waits for the operator to name one.
+        world["n2"].Crash();
+        world["n3"].Crash();
+        world.RunFor(TimeSpan.FromSeconds(5));
+        var client = Smr.Get(world["n1"].System).Client("coordination");
+        var (plan, options) = (nodes.Await(client.InspectSurvivors()), new RecoveryOptions { MissingMembersAreStopped = true });
+        var refused = Assert.Throws<SmrRejectedException>(() => nodes.Await(client.Recover(plan, options)));
+        Assert.Contains("RecoveryOptions.Revision", refused.Message, StringComparison.Ordinal);
+        nodes.Await(client.Recover(plan, options with { Revision = 1L << 61 }));
+        Assert.Equal((1L << 61) + 1, nodes.Await(nodes["n1"].Keys.Put("kept", "2")));
 
         long Token() => nodes.Await(nodes["n1"].Lock("printer").Acquire()).Token;
     });
