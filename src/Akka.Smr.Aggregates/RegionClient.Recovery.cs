@@ -28,7 +28,10 @@ public sealed partial class RegionClient
     /// <param name="progress">Receives a sentence for each step.</param>
     /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
     /// <exception cref="ArgumentException">The plan is for another region, or the options lack the confirmation.</exception>
-    /// <exception cref="SmrRejectedException">The region needs no recovery, or it has not finished. The message has the remedy.</exception>
+    /// <exception cref="SmrRejectedException">
+    /// The region needs no recovery, or the recovery has not finished, for example because it would lose whole aggregates without
+    /// <see cref="RecoveryOptions.AcceptLossOfShards"/>. The message has the remedy.
+    /// </exception>
     public Task<RegionRecoveryReport> Recover(
         RegionRecoveryPlan plan, RecoveryOptions options, IProgress<string>? progress = null, CancellationToken cancellationToken = default)
     {

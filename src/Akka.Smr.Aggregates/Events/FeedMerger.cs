@@ -51,6 +51,9 @@ internal sealed class FeedMerger(
         return ready;
     }
 
+    /// <summary>Returns the last event of a shard that has passed; zero for none.</summary>
+    public long PositionIn(int shard) => _positions.GetValueOrDefault(shard);
+
     private void Drain(FeedPage page, List<RegionEvent> ready)
     {
         while (page.Events.TryPeek(out var next))

@@ -53,14 +53,15 @@ internal sealed class RegionReader
         // Created for the first plan, before any feed is read.
         FeedMerger? merger = null;
         return _shards.Numbers(ShardsWithPosition)
-            .SelectAsync(1, async numbers =>
+            .SelectAsync(1, async changes =>
             {
+                var (numbers, abandoned) = (changes.Added, changes.Abandoned.Select(shard => AbandonedShard(shard, merger)));
                 if (merger is not null)
-                    return numbers.Select(number => Feed(number, acceptsTrimmed: false));
+                    return numbers.Select(number => Feed(number, acceptsTrimmed: false)).Concat(abandoned);
                 merger = new FeedMerger(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
                 return ShardsWithPosition.Except(numbers).ToList() is [var unknown, ..]
-                    ? [UnknownShard(unknown)]
-                    : numbers.Select(number => Feed(number, AcceptsTrimmed));
+                    ? [UnknownShard(unknown, _after[unknown])]
+                    : numbers.Select(number => Feed(number, AcceptsTrimmed)).Concat(abandoned);
             })
             .SelectMany(static feeds => feeds)
             .MergeMany(Slices.Count, static feed => feed)
@@ -101,11 +102,16 @@ internal sealed class RegionReader
         return Pages(shard, new FeedReader(ClientOf(shard), _options).From(start));
     }
 
-    private Source<FeedPage, NotUsed> UnknownShard(int shard)
+    private Source<FeedPage, NotUsed> UnknownShard(int shard, long position)
     {
-        var failure = new SmrInvalidPositionException(_shards.NameOf(shard), _after[shard], $"the region has no shard {shard}");
+        var failure = new SmrInvalidPositionException(_shards.NameOf(shard), position, $"the region has no shard {shard}");
         return Pages(shard, Source.Single(FeedEntry.Failed(failure)));
     }
+
+    /// <summary>A reader that has seen events of the shard is ahead of the region. Any other must not wait for those events.</summary>
+    private Source<FeedPage, NotUsed> AbandonedShard(int shard, FeedMerger? merger) => merger?.PositionIn(shard) is > 0 and var position
+        ? UnknownShard(shard, position)
+        : Pages(shard, Source.Single(new FeedEntry(long.MaxValue, 0, null, null) { EndsGap = true }));
 
     private SmrClient ClientOf(int shard) => _smr.Client(_shards.NameOf(shard));
 

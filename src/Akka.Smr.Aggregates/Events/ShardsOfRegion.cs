@@ -26,20 +26,20 @@ internal sealed class ShardsOfRegion
 
     /// <summary>
     /// Emits each shard number once: first those of the current plan, then those added later. Their groups have proxies on this node by
-    /// then.
+    /// then. A shard that a recovery has abandoned is emitted as such, even if it was emitted before.
     /// </summary>
     /// <param name="expected">
     /// Shards that the reader has positions in. If the local plan lacks one, the latest plan is read instead.
     /// </param>
-    public Source<IReadOnlyList<int>, NotUsed> Numbers(IReadOnlyCollection<int> expected) => Source
+    public Source<ShardChanges, NotUsed> Numbers(IReadOnlyCollection<int> expected) => Source
         .UnfoldAsync((Plan: new RegionPlan(), Read: ReadConsistency.Local), known => Next(known.Plan, known.Read, expected))
         .Throttle(MaxPollsPerSecond, TimeSpan.FromSeconds(1), MaxPollsPerSecond, ThrottleMode.Shaping)
-        .Where(static numbers => numbers.Count > 0);
+        .Where(static changes => changes.Added.Count + changes.Abandoned.Count > 0);
 
     /// <summary>Returns the group name of a shard.</summary>
     public string NameOf(int number) => _groups.NameOf(number);
 
-    private async Task<Option<((RegionPlan, ReadConsistency), IReadOnlyList<int>)>> Next(
+    private async Task<Option<((RegionPlan, ReadConsistency), ShardChanges)>> Next(
         RegionPlan known, ReadConsistency read, IReadOnlyCollection<int> expected)
     {
         try
@@ -49,7 +49,7 @@ internal sealed class ShardsOfRegion
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
             {
                 return !known.IsFounded && read == ReadConsistency.Local && expected.Except(Used(plan)).Any()
-                    ? ((known, ReadConsistency.Linearizable), [])
+                    ? ((known, ReadConsistency.Linearizable), ShardChanges.None)
                     : ((plan, ReadConsistency.Local), Connect(plan, known));
             }
 
@@ -61,17 +61,23 @@ internal sealed class ShardsOfRegion
             // No replica can answer at the moment.
         }
 
-        return ((known, read), []);
+        return ((known, read), ShardChanges.None);
     }
 
-    private List<int> Connect(RegionPlan plan, RegionPlan known)
+    private ShardChanges Connect(RegionPlan plan, RegionPlan known)
     {
         foreach (var number in Used(plan))
             _groups.Connect(number, plan.AddressesOf(number));
-        return [.. Used(plan).Except(Used(known))];
+        return new ShardChanges([.. Used(plan).Except(Used(known))], [.. plan.AbandonedShards.Except(known.AbandonedShards)]);
     }
 
     // The group of an unused shard may never be bootstrapped.
     private static IEnumerable<int> Used(RegionPlan plan) =>
-        plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number);
+        plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards);
+}
+
+/// <summary>The shards that a plan has added, and those that it has abandoned.</summary>
+internal sealed record ShardChanges(IReadOnlyList<int> Added, IReadOnlyList<int> Abandoned)
+{
+    public static ShardChanges None { get; } = new([], []);
 }

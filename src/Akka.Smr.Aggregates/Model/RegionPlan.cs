@@ -54,6 +54,10 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     public bool IsRecovering { get; init; }
 
+    /// <summary>The shards that a recovery has given up because no replica had survived, in order. Their numbers are not reused.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<int> AbandonedShards { get; init; } = [];
+
     /// <summary>The initial shard count. Zero until the first handover, because it can be derived from the groups until then.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]
@@ -79,6 +83,10 @@ public sealed record RegionPlan : IRegionMessage
 
     /// <summary>Returns true if a shard is the source or target of a handover. A shard takes part in one handover at a time.</summary>
     internal bool IsHandingOver(int shard) => Handovers.Any(handover => handover.From == shard || handover.To == shard);
+
+    /// <summary>Returns true if a node has left a shard, and its data of that shard holds nothing that a recovery has lost.</summary>
+    internal bool MayErase(RegionGroup shard, string node) =>
+        !IsRecovering && shard.HasLeft(node) && (shard.MembersSinceRecovery.Count == 0 || shard.MembersSinceRecovery.Contains(node));
 
     /// <summary>Returns the addresses of a group's members.</summary>
     internal IReadOnlyList<string> AddressesOf(RegionGroup group) =>
@@ -133,6 +141,14 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal bool IsRestored { get; init; }
+
+    /// <summary>
+    /// The nodes that have been members since a recovery placed the group; empty if none has. The data on any other node may hold commands
+    /// that the recovery has lost.
+    /// </summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal IReadOnlyList<string> MembersSinceRecovery { get; init; } = [];
 
     internal bool IsMoving => Joining is not null || Leaving is not null;
 

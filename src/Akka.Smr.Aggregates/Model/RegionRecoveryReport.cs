@@ -12,7 +12,7 @@ public sealed record RegionRecoveryReport
     /// <summary>All shards, sorted by number.</summary>
     public IReadOnlyList<ShardRecovery> Shards { get; init; } = [];
 
-    /// <summary>The slices on whose owner the shards disagreed, or that no reachable shard holds, sorted by slice.</summary>
+    /// <summary>The slices on whose owner the shards disagreed, or that no shard held, sorted by slice.</summary>
     public IReadOnlyList<SliceInDoubt> SlicesInDoubt { get; init; } = [];
 }
 
@@ -31,7 +31,7 @@ public sealed record ShardRecovery
     /// <summary>The names of its members. The region adds more if they are fewer than <c>replicas</c>.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
-    /// <summary>For a lost shard, the cause and the remedy; otherwise null.</summary>
+    /// <summary>For a lost shard, what has happened to its data; otherwise null.</summary>
     public string? Detail { get; init; }
 }
 
@@ -44,7 +44,7 @@ public enum ShardRecoveryOutcome
     /// <summary>It continues from its best surviving log.</summary>
     Recovered = 1,
 
-    /// <summary>No replica with its data has answered, so it stays out of service.</summary>
+    /// <summary>No replica with its data has answered, so it was removed, as the operator had accepted.</summary>
     Lost = 2,
 }
 
@@ -63,12 +63,15 @@ public enum SliceDoubt
     /// </summary>
     Duplicated = 0,
 
-    /// <summary>A recovered shard had lost the slice after its previous shard had dropped it. <b>Its aggregates are gone.</b></summary>
+    /// <summary>
+    /// No copy has survived, so the slice starts empty. <b>Its aggregates are gone.</b> This needs
+    /// <see cref="RecoveryOptions.AcceptLossOfShards"/>.
+    /// </summary>
     Lost = 1,
 
-    /// <summary>The slice is in a lost shard, and is not served.</summary>
-    Unavailable = 2,
-
-    /// <summary>The slice is in a lost shard, and is served from the older copy that a recovered shard still had.</summary>
-    Stale = 3,
+    /// <summary>
+    /// The slice may have moved on to a shard that has lost it, and continues from the copy in an earlier shard. This needs
+    /// <see cref="RecoveryOptions.AcceptLossOfShards"/>.
+    /// </summary>
+    Stale = 2,
 }

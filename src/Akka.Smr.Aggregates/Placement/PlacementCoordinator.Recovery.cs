@@ -22,7 +22,8 @@ internal sealed partial class PlacementCoordinator
             return (next, next.Recovery);
         });
         Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? Place(state, command) : state, true));
-        Command<RecordFindings>(static (state, found) => (state.Plan.IsRecovering ? Record(state, found) : state, true));
+        Command<RecordFindings>(static (state, found) =>
+            (state.Plan.IsRecovering ? Record(state, found) : state, state.Plan.IsRecovering));
         Command<FinishRecovery>((state, command) =>
         {
             var next = state.Plan.IsRecovering ? Finish(state, command) : state;
@@ -35,17 +36,16 @@ internal sealed partial class PlacementCoordinator
         succession.SuspendsScheduledWork = false;
         var members = succession.Members.Select(static member => new RegionNode(member.Name, member.Address, "")).ToList();
         var recovery = state.Recovery is { IsFinished: false } unfinished ? unfinished : new RecoveryState();
+        var growth = state.Growth ?? new GrowthState(new GrowthSettings());
         return StopForRecovery(
             state with
             {
                 Plan = Place(state.Plan, new ShardPlacement(0, members)),
-                Growth = state.Growth is { } growth
-                    ? growth with
-                    {
-                        LastShard = Math.Max(growth.LastShard, state.Plan.InitialShards) + ShardNumberGap,
-                        LastHandover = growth.LastHandover + HandoverNumberGap,
-                    }
-                    : null,
+                Growth = growth with
+                {
+                    LastShard = Math.Max(growth.LastShard, state.Plan.InitialShards) + ShardNumberGap,
+                    LastHandover = Math.Max(growth.LastHandover + HandoverNumberGap, succession.UtcMicroseconds),
+                },
             },
             recovery with { MinVersion = succession.UtcMicroseconds });
     }
@@ -55,7 +55,14 @@ internal sealed partial class PlacementCoordinator
         var api = new StateMachineApi(this);
         foreach (var (id, _) in api.Effects.ToList())
             api.RemoveEffect(id);
-        return Changed(state, state.Plan with { IsRecovering = true }) with { Recovery = recovery };
+
+        // Replacement nodes must not bootstrap a shard again, which would make a lost shard look like an empty one.
+        var plan = state.Plan with
+        {
+            IsRecovering = true,
+            Groups = [.. state.Plan.Groups.Select(static group => group with { HasMoved = group.HasMoved || !group.IsUnused })],
+        };
+        return Changed(state, plan) with { Recovery = recovery with { LastHandover = state.Growth?.LastHandover ?? 0 } };
     }
 
     private static PlanState Place(PlanState state, PlaceShards command)
@@ -70,6 +77,7 @@ internal sealed partial class PlacementCoordinator
         var group = (known ?? new RegionGroup(placement.Shard, [])) with
         {
             Members = [.. placement.Members.Select(static node => node.Name)],
+            MembersSinceRecovery = [.. placement.Members.Select(static node => node.Name)],
             Joining = null,
             Leaving = null,
             HasMoved = true,
@@ -85,13 +93,19 @@ internal sealed partial class PlacementCoordinator
 
     private static PlanState Record(PlanState state, RecordFindings found)
     {
-        var before = state.Recovery!.IsFinished ? state.Recovery with { RecoveredShards = [], Doubts = [] } : state.Recovery;
-        return state with
+        if (found is { RecoveredShards: [], Doubts: [], AbandonedShards: [] })
+            return state;
+        var before = state.Recovery!.IsFinished
+            ? state.Recovery with { RecoveredShards = [], LostShards = [], Doubts = [] }
+            : state.Recovery;
+        var plan = state.Plan with { AbandonedShards = [.. state.Plan.AbandonedShards.Union(found.AbandonedShards).Order()] };
+        return Changed(state, plan) with
         {
             Recovery = before with
             {
                 IsFinished = false,
                 RecoveredShards = [.. before.RecoveredShards.Union(found.RecoveredShards).Order()],
+                LostShards = [.. before.LostShards.Union(found.LostShards).Order()],
                 Doubts = before.Doubts.Count == 0
                     ? found.Doubts
                     : [.. before.Doubts.Select(
@@ -102,16 +116,21 @@ internal sealed partial class PlacementCoordinator
 
     private PlanState Finish(PlanState state, FinishRecovery command)
     {
-        var recovery = state.Recovery!;
+        var (recovery, growth) = (state.Recovery!, state.Growth ?? new GrowthState(new GrowthSettings()));
+        var lastHandover = Math.Max(growth.LastHandover, command.LastHandover);
         var plan = state.Plan with
         {
-            Version = Math.Max(state.Plan.Version + 1, recovery.MinVersion),
+            // A restore continues the numbers of handovers from the version.
+            Version = Math.Max(Math.Max(state.Plan.Version + 1, recovery.MinVersion), lastHandover),
+            FoundedWith = state.Plan.InitialShards,
             IsRecovering = false,
             IsSuspended = state.Plan.IsSuspended || recovery is { IsFinished: false, RecoveredShards.Count: > 0 },
             Slices = command.Slices,
             Handovers = [],
-            Groups = [.. state.Plan.Groups.Select(
-                group => command.Slices.Contains(group.Number) ? group with { IsUnused = false } : group)],
+
+            // Every remaining shard has answered, so it is bootstrapped. It may have events even if it has no slices.
+            Groups = [.. state.Plan.Groups.Where(group => !state.Plan.AbandonedShards.Contains(group.Number))
+                .Select(static group => group with { IsUnused = false })],
         };
         foreach (var group in plan.Groups)
         {
@@ -125,14 +144,12 @@ internal sealed partial class PlacementCoordinator
         {
             Plan = plan,
             Recovery = recovery with { IsFinished = true },
-            Growth = state.Growth is { } growth
-                ? new GrowthState(growth.Limits)
-                {
-                    Able = growth.Able,
-                    LastHandover = Math.Max(growth.LastHandover, command.LastHandover),
-                    LastShard = Math.Max(growth.LastShard, plan.Groups[^1].Number),
-                }
-                : null,
+            Growth = new GrowthState(growth.Limits)
+            {
+                Able = growth.Able,
+                LastHandover = lastHandover,
+                LastShard = Math.Max(growth.LastShard, state.Plan.Groups[^1].Number),
+            },
         });
     }
 }

@@ -14,7 +14,7 @@ internal sealed partial class PlacementCoordinator
         var next = state.WithHeartbeat(node, Apply.ClusterTime);
         if (state.Plan.IsFounded || !next.Plan.IsFounded || node.Backup is not { } backup)
             return next;
-        next = RestoredPlan.Restore(next, backup);
+        next = RestoredPlan.Restore(next, backup, Apply.UtcNow);
         foreach (var handover in next.Plan.Handovers)
             StartHandover(handover, next.Plan);
         return next;

@@ -134,6 +134,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
             return state;
         group = group with { Members = [.. group.Members, done.Node], Joining = null, HasMoved = true };
+        if (group.MembersSinceRecovery.Count > 0)
+            group = group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Union([done.Node])] };
         state = state with { Plan = state.Plan.With(group) };
         if (group.Leaving is { } leaver)
             Effects.Run(new RemoveReplica(group.Number, leaver, state.Plan.AddressesOf(group)));

@@ -27,9 +27,10 @@ internal static class RestoredPlan
         new ReadPlan(0, int.MaxValue)).Bytes;
 
     /// <summary>Replaces the shards of a region that has just been bootstrapped with those of a backup.</summary>
-    public static PlanState Restore(PlanState state, BackupSeed backup)
+    public static PlanState Restore(PlanState state, BackupSeed backup, DateTimeOffset now)
     {
         var saved = PackedPlan.Read(backup.Plan);
+        var lastShard = saved.AbandonedShards.Append(saved.Groups[^1].Number).Max();
         var fresh = state.Plan with { Groups = [state.Plan.Groups[0]] };
         var placed = InitialPlacement.Place(fresh, saved.Groups.Select(static group => group.Number), fresh.Nodes)
             .Zip(saved.Groups, static (group, old) => group with { IsUnused = old.IsUnused, IsRestored = true });
@@ -37,7 +38,8 @@ internal static class RestoredPlan
         {
             Plan = saved with
             {
-                Version = Math.Max(saved.Version, fresh.Version) + 1,
+                // A proxy that keeps running may hold a plan from after the backup, and adopts only a higher version.
+                Version = Math.Max(Math.Max(saved.Version, fresh.Version) + 1, (long)(now - DateTimeOffset.UnixEpoch).TotalMicroseconds),
                 Replicas = fresh.Replicas,
                 Nodes = fresh.Nodes,
                 Groups = [.. fresh.Groups, .. placed],
@@ -49,7 +51,7 @@ internal static class RestoredPlan
             Growth = (state.Growth ?? new GrowthState(new GrowthSettings())) with
             {
                 LastHandover = saved.Version,
-                LastShard = ((saved.Groups[^1].Number + (ShardNumberStep / 2)) / ShardNumberStep * ShardNumberStep) + ShardNumberStep,
+                LastShard = ((lastShard + (ShardNumberStep / 2)) / ShardNumberStep * ShardNumberStep) + ShardNumberStep,
             },
         };
     }

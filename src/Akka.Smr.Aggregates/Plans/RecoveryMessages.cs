@@ -15,10 +15,16 @@ internal sealed record RecoveryState : IRegionMessage
     /// </summary>
     public long MinVersion { get; init; }
 
+    /// <summary>A number that no handover from before the recovery exceeds.</summary>
+    public long LastHandover { get; init; }
+
     /// <summary>True if the findings are those of a recovery that has finished.</summary>
     public bool IsFinished { get; init; }
 
     public IReadOnlyList<int> RecoveredShards { get; init; } = [];
+
+    /// <summary>The shards without a survivor whose loss the operator has accepted.</summary>
+    public IReadOnlyList<int> LostShards { get; init; } = [];
 
     /// <summary>For each slice, its <see cref="SliceDoubt"/> plus one, or zero. Empty if no slice is in doubt.</summary>
     public IReadOnlyList<int> Doubts { get; init; } = [];
@@ -33,8 +39,18 @@ internal sealed record PlaceShards(IReadOnlyList<ShardPlacement> Shards) : IRegi
 /// <summary>The nodes that run a shard.</summary>
 internal sealed record ShardPlacement(int Shard, IReadOnlyList<RegionNode> Members);
 
-/// <summary>Adds to the <see cref="RecoveryState"/>, before the shards are changed in a way that would hide the findings.</summary>
-internal sealed record RecordFindings(IReadOnlyList<int> RecoveredShards, IReadOnlyList<int> Doubts) : IRegionMessage;
+/// <summary>
+/// Adds to the <see cref="RecoveryState"/>, before the shards are changed in a way that would hide the findings. The reply is false if no
+/// recovery is in progress.
+/// </summary>
+internal sealed record RecordFindings(IReadOnlyList<int> RecoveredShards, IReadOnlyList<int> Doubts) : IRegionMessage
+{
+    /// <summary>See <see cref="RecoveryState.LostShards"/>.</summary>
+    public IReadOnlyList<int> LostShards { get; init; } = [];
+
+    /// <summary>The lost shards, and those without a survivor that never had a slice. They are never used again.</summary>
+    public IReadOnlyList<int> AbandonedShards { get; init; } = [];
+}
 
 /// <summary>Adopts the shards' holdings and resumes moves. The reply is the <see cref="RecoveryState"/>.</summary>
 /// <param name="Slices">The shard of each slice.</param>

@@ -5,11 +5,24 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <summary>Queries a shard for its <see cref="Holdings"/>.</summary>
 internal sealed record GetHoldings : IRegionMessage;
 
+/// <summary>
+/// Makes a shard refuse all further requests of some handovers, which may still be in transit. The reply is its <see cref="Holdings"/>.
+/// </summary>
+/// <param name="UpTo">The number of the last handover to stop.</param>
+internal sealed record StopHandovers(long UpTo) : IRegionMessage;
+
 /// <summary>A shard's position in the handover protocol. Its slices change only together with this value, or by a recovery.</summary>
 /// <param name="Decided">The last incoming batch on which it has decided.</param>
 /// <param name="Closed">The last outgoing handover that it has closed.</param>
 /// <param name="Outgoing">The outgoing batch that awaits a decision; null for none.</param>
-internal readonly record struct HandoverPosition(TransferBatchId Decided, long Closed, TransferBatchId? Outgoing);
+internal readonly record struct HandoverPosition(TransferBatchId Decided, long Closed, TransferBatchId? Outgoing)
+{
+    /// <summary>The last handover of which the shard was the source.</summary>
+    internal long LastOutgoing => Math.Max(Closed, Outgoing?.Handover ?? 0);
+
+    /// <summary>The last handover that the shard knows.</summary>
+    internal long Last => Math.Max(LastOutgoing, Decided.Handover);
+}
 
 /// <summary>What a shard knows about the owners of all slices.</summary>
 /// <param name="Position">Its position in the handover protocol.</param>
@@ -22,10 +35,9 @@ internal sealed record Holdings(
     : IRegionMessage;
 
 /// <summary>
-/// During a recovery, makes a shard discard its copies of slices that belong to other shards. The reply is false, and nothing changes, if
-/// the shard has left the position at which it was inspected.
+/// Ends a shard's part in a recovery. The shard discards its copies of other shards' slices, starts its missing slices empty, and returns
+/// to service. The reply is false, and nothing changes, if the shard has left the position at which it was inspected.
 /// </summary>
 /// <param name="Expected">The position from its <see cref="Holdings"/>.</param>
 /// <param name="Owners">The shard of each slice.</param>
-/// <param name="IsFinal">True if the shard also starts its missing slices empty, and returns to service.</param>
-internal sealed record AssignSlices(HandoverPosition Expected, IReadOnlyList<int> Owners, bool IsFinal) : IRegionMessage;
+internal sealed record AssignSlices(HandoverPosition Expected, IReadOnlyList<int> Owners) : IRegionMessage;

@@ -41,6 +41,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnconfirmed { get; init; }
 
+    /// <summary>A recovery has stopped the handovers up to this number. The shard refuses their requests.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Stopped { get; init; }
+
     /// <summary>True if this shard was added to a region whose states have always been checked for serialization loss.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasCheckedSource { get; init; }

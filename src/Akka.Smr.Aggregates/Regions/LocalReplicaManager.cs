@@ -19,6 +19,10 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     private readonly RestoreSource _restore = new(settings, smr.System.Log);
     private bool _isRegistered;
 
+    // The shards whose load had been measured when this node got its first plan; null until group 0 has answered. They exist, so they are
+    // never bootstrapped again. Otherwise a shard whose members have all lost their storage would silently start empty.
+    private HashSet<int>? _measured;
+
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
     /// <summary>
@@ -30,7 +34,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         WarnOfSingleSeedNode(before, plan);
         ApplyDecisions(before, plan);
         foreach (var removed in before.Groups.Where(
-            group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
+            group => (group.IsUnused || plan.AbandonedShards.Contains(group.Number)) && plan.Find(group.Number) is null
+                && smr.HasReplica(groups.NameOf(group.Number))))
             smr.StopReplica(groups.NameOf(removed.Number), before.AddressesOf(removed));
         foreach (var group in plan.Groups)
         {
@@ -42,6 +47,13 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             else if (hasReplica && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
                 smr.UpdateMembers(groups.ForReplica(group, plan));
         }
+    }
+
+    /// <summary>Called with the answer to <see cref="Plans.ShowLoad"/>, or with null if there was none.</summary>
+    public void OnLoadKnown(RegionLoad? load, RegionPlan plan)
+    {
+        _measured = [.. load?.Shards.Select(static shard => shard.Shard) ?? []];
+        ApplyPlan(plan, plan);
     }
 
     /// <summary>Called after a heartbeat has completed or failed, and after the plan in its reply has been applied.</summary>
@@ -105,9 +117,11 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
 
     private void TryStartReplica(int number, GroupSettings replica, RegionPlan plan)
     {
+        if (number > 0 && replica.Bootstrap == BootstrapMode.New && _measured is null)
+            return;
         try
         {
-            StartReplica(number, replica, plan);
+            StartReplica(number, _measured?.Contains(number) == true ? replica with { Bootstrap = BootstrapMode.Join } : replica, plan);
         }
         catch (ConfigurationException invalid)
         {

@@ -20,7 +20,7 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     /// <summary>Updates the tracked shards from a new plan.</summary>
     public void ApplyPlan(RegionPlan plan, TimeSpan now)
     {
-        var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && delay > TimeSpan.Zero)
+        var away = plan.Groups.Where(group => group.Number > 0 && plan.MayErase(group, node) && delay > TimeSpan.Zero)
             .Select(static group => group.Number).ToHashSet();
         foreach (var shard in _due.Keys.Where(shard => !away.Contains(shard)).ToList())
             _due.Remove(shard);

@@ -120,6 +120,9 @@ internal sealed class RegionActor : UntypedActor
             case RoutingTable.OwnerLookup search:
                 _routes.LookUpOwner(search);
                 break;
+            case RequestCompleted { About: ShowLoad } completed:
+                _replicas!.OnLoadKnown(completed.Result.Value as RegionLoad, Plan);
+                break;
             case RequestCompleted completed when _routes.OnReply(completed, Now):
                 ScheduleExpiry();
                 break;
@@ -127,7 +130,7 @@ internal sealed class RegionActor : UntypedActor
                 break;
             case RequestCompleted completed:
                 if (_watch.OnReply(completed, Plan) is { } plan)
-                    ApplyPlan(plan);
+                    ApplyPlan(plan, isFromLeader: completed.About is NodeHeartbeat);
                 if (completed.About is NodeHeartbeat)
                     _replicas?.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
                 break;
@@ -199,11 +202,18 @@ internal sealed class RegionActor : UntypedActor
         ScheduleExpiry();
     }
 
-    private void ApplyPlan(RegionPlan plan)
+    private void ApplyPlan(RegionPlan plan, bool isFromLeader)
     {
         // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
         if (_replicas is null && plan.IsFounded)
             _coordinator.UpdateMembers(plan.AddressesOf(0));
+        if (_replicas is not null && plan.IsFounded && !Plan.IsFounded)
+        {
+            // The local replica of group 0 may be empty, but the shards must also start while that group has no leader.
+            var (query, consistency) = (new ShowLoad(), isFromLeader ? ReadConsistency.Linearizable : ReadConsistency.Local);
+            _coordinator.Submit(new SmrQuery(query, consistency), MessageKind.Query, new ActorCompletion(Self, query));
+        }
+
         _replicas?.ApplyPlan(Plan, plan);
         _routes.ApplyPlan(plan, Now);
         _stats?.StartIfDue(plan, Now);

@@ -15,6 +15,9 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
 {
     private const int CutAttempts = 5;
 
+    // The shards may disagree about their slices until then, and a timer that fires in a shard that is out of service is lost.
+    private const string Unfinished = "A recovery has not finished. Inspect the survivors and recover the region first.";
+
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
         BackupWriter.ToFile(coordinator.System, file, stream => Write(stream, options, cancellationToken));
 
@@ -50,8 +53,9 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
     /// <summary>Waits for the shard with a query first, because a change that is sent before its replicas exist is not repeated.</summary>
     private static async Task<SmrResult<bool>> Resume(SmrClient shard, CancellationToken cancellationToken)
     {
-        var probe = await shard.Query<ShardStats>(new GetShardStats(), ReadConsistency.Linearizable, cancellationToken)
-            .ConfigureAwait(false);
+        var probe = await shard.Query<Holdings>(new GetHoldings(), ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        if (probe.Value is { IsUnconfirmed: true })
+            return new SmrResult<bool> { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = Unfinished };
         return probe.IsDone
             ? await shard.ResumeAfterRestore(cancellationToken).ConfigureAwait(false)
             : new SmrResult<bool> { Outcome = probe.Outcome, Rejection = probe.Rejection, Unknown = probe.Unknown, Detail = probe.Detail };
@@ -86,9 +90,9 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
         var query = new SmrQuery(new ShowPlan(), ReadConsistency.Linearizable);
         var result = await PlanRequest.Ask<RegionPlan>(coordinator, query, MessageKind.Query, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        return result is { IsDone: true, Value: { IsFounded: true } plan }
-            ? plan
-            : throw Rejected(purpose, result.IsDone ? "It has not started yet." : $"Its plan cannot be read. {result.Detail}");
+        if (result is not { IsDone: true, Value: { IsFounded: true } plan })
+            throw Rejected(purpose, result.IsDone ? "It has not started yet." : $"Its plan cannot be read. {result.Detail}");
+        return plan.IsRecovering ? throw Rejected(purpose, Unfinished) : plan;
     }
 
     private SmrRejectedException Rejected(string purpose, string cause) =>

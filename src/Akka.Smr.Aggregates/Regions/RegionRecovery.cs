@@ -13,16 +13,13 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <list type="number">
 /// <item>Group 0 is recovered, and stops all moves and handovers.</item>
 /// <item>The shards that have lost their majority are recovered. They serve nothing yet, because their slices may have moved on.</item>
-/// <item>Older copies of slices are discarded, open batches are decided, and lost slices start empty.</item>
-/// <item>The recovered shards return to service, and the plan adopts what the shards hold.</item>
+/// <item>All shards stop their handovers and report their slices. The call ends here if a loss has not been accepted.</item>
+/// <item>Each shard keeps exactly the slices of which it has the latest copy, and returns to service. The plan adopts the result.</item>
 /// </list>
 /// </remarks>
 internal sealed class RegionRecovery(
     SmrClient coordinator, RegionGroups groups, IProgress<string>? progress, CancellationToken cancellationToken)
 {
-    // Each pass ends one kind of disagreement. More are needed only while a handover from before the recovery is still making requests.
-    private const int MaxPasses = 32;
-
     private readonly RecoveryCalls _calls = new(coordinator, groups, cancellationToken);
 
     private string Region => groups.Settings.Name;
@@ -42,7 +39,8 @@ internal sealed class RegionRecovery(
             group.Number,
             await _calls.ClientOf(group.Number, []).InspectSurvivors(addresses, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
-        shards = [.. shards.Where(shard => shard.Plan.Source is not null || !plan.Find(shard.Shard)!.IsUnused)];
+        shards = [.. shards.Where(shard => shard.Plan.Source is not null || !plan.Find(shard.Shard)!.IsUnused
+            || plan.IsHandingOver(shard.Shard))];
         var isInterrupted = plan.IsRecovering || (!first.NeedsRecovery && await HasUnconfirmed(shards).ConfigureAwait(false));
         return new RegionRecoveryPlan
         {
@@ -59,32 +57,47 @@ internal sealed class RegionRecovery(
         var first = plan.Coordinator.NeedsRecovery
             ? await coordinator.Recover(plan.Coordinator, options, progress, cancellationToken).ConfigureAwait(false)
             : null;
-        var recoverer = new ShardRecoverer(_calls, await Begin().ConfigureAwait(false), progress, cancellationToken);
-        var holdings = new SortedDictionary<int, Holdings>();
-        for (int[] shards = [.. _calls.Plan.Groups.Skip(1).Select(static group => group.Number)]; shards.Length > 0;)
+        var (live, lastHandover) = await Begin().ConfigureAwait(false);
+        var (begun, holdings) = (_calls.Plan, new SortedDictionary<int, Holdings>());
+        var recoverer = new ShardRecoverer(_calls, live, progress, cancellationToken) { Inspected = plan };
+        for (var shards = NewAmong(begun.Groups.Select(static group => group.Number)); shards.Length > 0;)
         {
+            // No shard is recovered before this check, because the nodes that have a missing shard may also complete other majorities.
+            await recoverer.Locate(shards).ConfigureAwait(false);
+            ThrowUnlessAccepted(options, [.. WithoutSurvivor().Where(IsUsed).Select(static shard => (shard, "has no surviving replica"))]);
             await recoverer.Recover(shards).ConfigureAwait(false);
-            holdings = await Read(recoverer.Shards.Where(static shard => shard.Value.Source is not null).Select(static shard => shard.Key))
-                .ConfigureAwait(false);
+            progress?.Report($"{Region}: stopping the handovers of {shards.Length} shards.");
+            int[] found = [.. shards.Except(WithoutSurvivor())];
+            foreach (var (shard, held) in found.Zip(await Task.WhenAll(found.Select(
+                shard => _calls.Execute<Holdings>(shard, new StopHandovers(lastHandover)))).ConfigureAwait(false)))
+                holdings[shard] = held;
 
             // Only the source of a split may know the shard that the split has created.
-            shards = [.. holdings.Values.SelectMany(static held => held.Owners.Append(held.OutgoingSlices.Count > 0 ? held.OutgoingTo : 0))
-                .Distinct().Where(shard => shard > 0 && !recoverer.Shards.ContainsKey(shard)).Order()];
+            shards = NewAmong(holdings.Values.SelectMany(
+                static held => held.Owners.Append(held.OutgoingSlices.Count > 0 ? held.OutgoingTo : 0)));
         }
 
+        if (holdings.Count == 0)
+            throw _calls.Unavailable("no shard has a surviving replica. Start a node that has one, or restore a backup.");
         progress?.Report($"{Region}: reconciling the plan with the slices that the shards hold.");
-        var finish = await Reconcile(holdings).ConfigureAwait(false);
-        var before = _calls.Plan;
-        var found = await _calls.Execute<RecoveryState>(0, finish).ConfigureAwait(false);
-        return new RegionRecoveryReport
+        var slices = new SliceReconciliation(_calls.Plan, holdings);
+        ThrowUnlessAccepted(options, [.. slices.Losses.Where(loss => !begun.AbandonedShards.Contains(loss.Key))
+            .Select(static loss => (loss.Key, $"had the latest copy of {loss.Value} slices and has lost it"))]);
+        var findings = new RecordFindings(
+            [.. holdings.Where(static pair => pair.Value.IsUnconfirmed).Select(static pair => pair.Key)], slices.Doubts)
         {
-            Region = Region,
-            Coordinator = first,
-            Shards = [.. recoverer.Shards.Where(shard => shard.Value.Source is not null || before.Find(shard.Key) is { IsUnused: false })
-                .Select(shard => Describe(shard.Key, shard.Value, found.RecoveredShards.Contains(shard.Key)))],
-            SlicesInDoubt = [.. found.Doubts.Index().Where(static doubt => doubt.Item > 0)
-                .Select(doubt => new SliceInDoubt(doubt.Index, finish.Slices[doubt.Index], (SliceDoubt)(doubt.Item - 1)))],
+            LostShards = [.. WithoutSurvivor().Where(shard => IsUsed(shard) || slices.Losses.ContainsKey(shard))],
+            AbandonedShards = [.. WithoutSurvivor()],
         };
+        return Describe(await Finish(findings, slices.Owners, holdings).ConfigureAwait(false), recoverer.Shards, first);
+
+        bool IsUsed(int shard) => begun.Find(shard) is not { IsUnused: true };
+
+        IEnumerable<int> WithoutSurvivor() =>
+            recoverer.Shards.Where(static shard => shard.Value.Source is null).Select(static shard => shard.Key);
+
+        int[] NewAmong(IEnumerable<int> shards) =>
+            [.. shards.Except(recoverer.Shards.Keys).Except(begun.AbandonedShards).Where(static shard => shard > 0).Order()];
     }
 
     private static IEnumerable<string> WarningsOf(RecoveryPlan first, ShardRecoveryPlan[] shards, bool isInterrupted)
@@ -99,22 +112,24 @@ internal sealed class RegionRecovery(
         }
         else if (shards.Where(static shard => shard.Plan.Source is null).Select(static shard => shard.Shard).ToList() is [_, ..] lost)
         {
-            yield return $"No replica with data has answered for these shards, which stay out of service: {string.Join(", ", lost)}.";
+            yield return $"No replica with data has answered for these shards: {string.Join(", ", lost)}. The recovery searches all "
+                + "running nodes for them, and then stops unless you accept their loss.";
         }
 
         if (shards.Any(static shard => shard.Plan is { MayLoseCommands: true, Source: not null }))
-            yield return "A shard that loses the end of its log also loses the slices that it received there, with all their aggregates.";
+            yield return "If a shard has lost slices that it had received in a split or merge, the recovery stops unless you accept that.";
     }
 
     private async Task<bool> HasUnconfirmed(ShardRecoveryPlan[] shards)
     {
         var recovered = shards.Where(static shard => shard.Plan is { NeedsRecovery: false, RecoveredIndex: > 0 });
-        var holdings = await Read(recovered.Select(static shard => shard.Shard)).ConfigureAwait(false);
-        return holdings.Values.Any(static held => held.IsUnconfirmed);
+        var holdings = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard.Shard, new GetHoldings())))
+            .ConfigureAwait(false);
+        return Array.Exists(holdings, static held => held.IsUnconfirmed);
     }
 
-    /// <summary>Stops all moves and handovers, and returns the nodes that are running.</summary>
-    private async Task<IReadOnlyList<RegionNode>> Begin()
+    /// <summary>Stops all moves and handovers. Returns the nodes that are running, and the number of the last handover.</summary>
+    private async Task<(IReadOnlyList<RegionNode> Live, long LastHandover)> Begin()
     {
         progress?.Report($"{Region}: waiting for the heartbeats of the nodes that are running.");
         var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
@@ -122,70 +137,67 @@ internal sealed class RegionRecovery(
         for (var end = _calls.Now + _calls.Patience; _calls.Now < end && !(_calls.Plan.IsFounded && _calls.Plan.Nodes.All(IsLive));)
             await _calls.AwaitPlan().ConfigureAwait(false);
         return _calls.Plan.IsFounded
-            ? [.. _calls.Plan.Nodes.Where(IsLive)]
+            ? ([.. _calls.Plan.Nodes.Where(IsLive)], begun.LastHandover)
             : throw _calls.Unavailable("the surviving log of group 0 ends before the region had started. Start its initial nodes.");
 
         bool IsLive(RegionNode node) => node.HeardAt > begun.BegunAt;
     }
 
-    private async Task<SortedDictionary<int, Holdings>> Read(IEnumerable<int> shards) => new((await Task.WhenAll(shards.Select(
-        async shard => KeyValuePair.Create(shard, await _calls.Query<Holdings>(shard, new GetHoldings()).ConfigureAwait(false))))
-        .ConfigureAwait(false)).ToDictionary());
-
-    /// <summary>Changes the shards until each slice has one owner and all are in service, and returns the result for the plan.</summary>
-    private async Task<FinishRecovery> Reconcile(SortedDictionary<int, Holdings> holdings)
+    private void ThrowUnlessAccepted(RecoveryOptions options, List<(int Shard, string Loss)> losses)
     {
-        for (var pass = 0; pass < MaxPasses; pass++)
+        losses.RemoveAll(loss => options.AcceptLossOfShards.Contains(loss.Shard));
+        if (losses.Count == 0)
+            return;
+        throw new SmrRejectedException(
+            SmrRejection.InvalidChange,
+            $"The recovery of the region \"{Region}\" has stopped, because it would lose whole aggregates: "
+            + $"{string.Join("; ", losses.Select(static loss => $"shard {loss.Shard} {loss.Loss}"))}. Start a node of each shard that has "
+            + "no replica and recover again, or restore a backup. To go on without that data, recover again and name "
+            + $"these shards in RecoveryOptions.{nameof(RecoveryOptions.AcceptLossOfShards)}, or with the tool's --accept-loss-of.");
+    }
+
+    /// <summary>Records the findings, gives each slice to its owner, and makes the plan follow.</summary>
+    private async Task<RecoveryState> Finish(RecordFindings findings, IReadOnlyList<int> owners, SortedDictionary<int, Holdings> holdings)
+    {
+        // If another call has finished meanwhile, new handovers may have changed the shards while they were read.
+        if (await _calls.Execute<bool>(0, findings).ConfigureAwait(false))
         {
-            // The shards are read at different times. If none has moved between two readings, they all held this at one time.
-            var earlier = holdings;
-            holdings = await Read(holdings.Keys).ConfigureAwait(false);
-            if (holdings.Any(pair => pair.Value.Position != earlier[pair.Key].Position))
-                continue;
-
-            var slices = new SliceReconciliation(_calls.Plan.Slices, holdings);
-            int[] recovered = [.. holdings.Where(static pair => pair.Value.IsUnconfirmed).Select(static pair => pair.Key)];
-            if (recovered.Length > 0 || slices.Doubts.Count > 0)
-                await _calls.Execute<bool>(0, new RecordFindings(recovered, slices.Doubts)).ConfigureAwait(false);
-
-            // Older copies go first, because deciding a batch changes the evidence of which copy is the later one.
-            if (slices.WithOlderCopies.Count > 0)
-                await Assign(slices.WithOlderCopies, isFinal: false).ConfigureAwait(false);
-            else if (holdings.Where(static pair => pair.Value.Position.Outgoing is not null).ToList() is [_, ..] sources)
-                await Task.WhenAll(sources.Select(source => Decide(source.Key, holdings))).ConfigureAwait(false);
-            else if (Array.TrueForAll(await Assign(slices.ToConfirm, isFinal: true).ConfigureAwait(false), static isDone => isDone))
-                return new FinishRecovery(slices.Owners, holdings.Values.Select(LastHandoverOf).DefaultIfEmpty().Max());
-
-            Task<bool[]> Assign(IEnumerable<int> shards, bool isFinal) => Task.WhenAll(
-                shards.Select(shard => _calls.Execute<bool>(shard, new AssignSlices(holdings[shard].Position, slices.Owners, isFinal))));
+            progress?.Report($"{Region}: returning the shards to service.");
+            var assigned = await Task.WhenAll(holdings.Select(
+                shard => _calls.Execute<bool>(shard.Key, new AssignSlices(shard.Value.Position, owners)))).ConfigureAwait(false);
+            if (assigned.Contains(false))
+                throw _calls.Unavailable("another recovery has changed the shards. Inspect the survivors again.");
         }
 
-        throw _calls.Unavailable("slices keep moving between the shards. Recover again.");
-
-        static long LastHandoverOf(Holdings held) => Math.Max(held.Position.Closed, held.Position.Decided.Handover);
+        progress?.Report($"{Region}: updating the plan.");
+        var finish = new FinishRecovery(owners, holdings.Values.Max(static held => held.Position.Last));
+        var found = await _calls.Execute<RecoveryState>(0, finish).ConfigureAwait(false);
+        await _calls.ReadPlan().ConfigureAwait(false);
+        return found;
     }
 
-    /// <summary>Ends a shard's open batch as a handover would: the target refuses it, unless it has accepted it already.</summary>
-    private async Task Decide(int source, SortedDictionary<int, Holdings> holdings)
+    private RegionRecoveryReport Describe(RecoveryState found, SortedDictionary<int, RecoveryPlan> shards, RecoveryReport? first)
     {
-        const string Reason = "The region is being recovered.";
-        var (held, batch) = (holdings[source], holdings[source].Position.Outgoing!.Value);
-        var ack = holdings.ContainsKey(held.OutgoingTo)
-            ? await _calls.Execute<TransferAck>(held.OutgoingTo, new RejectTransferBatch(batch, Reason)).ConfigureAwait(false)
-            : null;
-        var decision = ack?.Decision is { } decided && decided.Batch == batch ? decided : new TransferDecision(batch, Reason, 0);
-        var handover = new RegionHandover(batch.Handover, source, held.OutgoingTo, held.OutgoingSlices);
-        await _calls.Execute<HandoverProgress>(source, new AdvanceHandover(handover, decision, MaxSlices: null)).ConfigureAwait(false);
+        var lost = found.LostShards.Select(static shard => new ShardRecovery
+        {
+            Shard = shard,
+            Outcome = ShardRecoveryOutcome.Lost,
+            Detail = "No replica has survived. The shard was removed with its events, and other shards serve its slices.",
+        });
+        var kept = shards.Where(static shard => shard.Value.Source is not null).Select(shard => new ShardRecovery
+        {
+            Shard = shard.Key,
+            Outcome = found.RecoveredShards.Contains(shard.Key) ? ShardRecoveryOutcome.Recovered : ShardRecoveryOutcome.Intact,
+            RecoveredIndex = found.RecoveredShards.Contains(shard.Key) ? shard.Value.RecoveredIndex : 0,
+            Members = _calls.Plan.Find(shard.Key)?.Members ?? [],
+        });
+        return new RegionRecoveryReport
+        {
+            Region = Region,
+            Coordinator = first,
+            Shards = [.. kept.Concat(lost).OrderBy(static shard => shard.Shard)],
+            SlicesInDoubt = [.. found.Doubts.Index().Where(static doubt => doubt.Item > 0)
+                .Select(doubt => new SliceInDoubt(doubt.Index, _calls.Plan.Slices[doubt.Index], (SliceDoubt)(doubt.Item - 1)))],
+        };
     }
-
-    private ShardRecovery Describe(int shard, RecoveryPlan plan, bool isRecovered) => new()
-    {
-        Shard = shard,
-        Outcome = plan.Source is null ? ShardRecoveryOutcome.Lost
-            : isRecovered ? ShardRecoveryOutcome.Recovered
-            : ShardRecoveryOutcome.Intact,
-        RecoveredIndex = isRecovered ? plan.RecoveredIndex : 0,
-        Members = _calls.Plan.Find(shard)?.Members ?? [],
-        Detail = plan.Source is null ? plan.Obstacle : null,
-    };
 }

@@ -57,7 +57,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                     OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
             case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } }
-                when (update.Plan ?? plan).Find(shard)?.HasLeft(_node) == true:
+                when (update.Plan ?? plan) is var latest && latest.Find(shard) is { } group && latest.MayErase(group, _node):
                 Erase();
                 break;
             case Erased erased:

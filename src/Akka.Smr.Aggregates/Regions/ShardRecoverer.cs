@@ -22,23 +22,29 @@ internal sealed class ShardRecoverer(
 
     private readonly string[] _addresses = [.. live.Select(static node => node.Address)];
 
-    // For each shard that the plan lacked, the live nodes on which it has not been looked for yet.
+    // For each shard, the live nodes on which it has not been looked for yet.
     private readonly Dictionary<int, Queue<RegionNode[]>> _unsearched = [];
 
     /// <summary>The last inspection of each shard that has been dealt with.</summary>
     public SortedDictionary<int, RecoveryPlan> Shards { get; } = [];
 
+    /// <summary>The plan that the operator has confirmed.</summary>
+    public required RegionRecoveryPlan Inspected { get; init; }
+
+    /// <summary>Recovers those of the located shards that have a survivor but no majority.</summary>
     public async Task Recover(IReadOnlyList<int> shards)
     {
-        foreach (var unknown in shards.Where(shard => calls.Plan.Find(shard) is null))
-            _unsearched[unknown] = new(live.Chunk(MaxMembers));
-        await Locate(shards).ConfigureAwait(false);
         var placements = await Task.WhenAll(shards.Select(RecoverIfNeeded)).ConfigureAwait(false);
+        progress?.Report($"{calls.Settings.Name}: recording the members of {shards.Count} shards.");
         await Place([.. placements.OfType<ShardPlacement>()]).ConfigureAwait(false);
     }
 
-    private async Task Locate(IReadOnlyList<int> shards)
+    /// <summary>Inspects shards until all their replicas on live nodes have answered.</summary>
+    public async Task Locate(IReadOnlyList<int> shards)
     {
+        progress?.Report($"{calls.Settings.Name}: looking for the replicas of {shards.Count} shards.");
+        foreach (var shard in shards)
+            _unsearched[shard] = new(live.Where(node => calls.Plan.Find(shard)?.Needs(node.Name) != true).Chunk(MaxMembers));
         for (var end = calls.Now + calls.Patience; shards.Count > 0;)
         {
             var plans = await Task.WhenAll(shards.Select(
@@ -63,10 +69,18 @@ internal sealed class ShardRecoverer(
         var silent = live.FirstOrDefault(
             node => calls.Plan.Find(shard)?.Needs(node.Name) == true && plan.Survivors.All(survivor => survivor.Name != node.Name));
         return silent is not null ? $"the node {silent.Name} is running, but its replica does not answer. See its log, and recover again."
+            : plan.Missing.FirstOrDefault(member => HasGoneSinceInspection(member.Name)) is { } gone
+                ? $"the node {gone.Name} was running at the inspection, but sends no heartbeats now. Start it and recover again, or "
+                    + "inspect the survivors again to go on without it."
             : plan.Source is not null ? plan.Obstacle
             : plan.Survivors.Any(static one => one is { State: SurvivorState.Unusable, Fault: null }) ? plan.Obstacle
             : null;
     }
+
+    /// <summary>The operator has not accepted the loss of a node that answered the inspection, and it may only be restarting.</summary>
+    private bool HasGoneSinceInspection(string name) => live.All(node => node.Name != name)
+        && Inspected.Shards.Select(static shard => shard.Plan).Append(Inspected.Coordinator)
+            .Any(group => group.Survivors.Any(survivor => survivor.Name == name));
 
     /// <summary>Returns a placement that starts more replicas that may have data; null if there are none.</summary>
     private ShardPlacement? WiderPlacementOf(int shard)

@@ -21,6 +21,19 @@ internal sealed partial class HandoverParticipant
         Ownership = Ownership with { IsUnconfirmed = true };
     }
 
+    /// <summary>
+    /// Returns true if the shard must refuse the requests of a handover. A recovered shard could otherwise pass on an outdated copy of a
+    /// slice, or make that copy look like the latest.
+    /// </summary>
+    public bool IsStopped(long handover) => Ownership.IsUnconfirmed || (Ownership.Stopped > 0 && handover <= Ownership.Stopped);
+
+    public Holdings Stop(StopHandovers command)
+    {
+        if (command.UpTo > Ownership.Stopped)
+            Ownership = Ownership with { Stopped = command.UpTo, IncomingChunks = [] };
+        return Describe();
+    }
+
     public Holdings Describe() => new(
         Position,
         [.. Enumerable.Range(0, Slices.Count).Select(ShardOf)],
@@ -31,14 +44,14 @@ internal sealed partial class HandoverParticipant
     public object Assign(AssignSlices command)
     {
         var owners = command.Owners;
-        if (command.Expected != Position || owners.Count != Slices.Count)
+
+        // A repeated command finds the open batch ended.
+        if ((command.Expected != Position && command.Expected with { Outgoing = null } != Position) || owners.Count != Slices.Count)
             return false;
         shard.InvalidateDecisions();
-        if (Ownership.OutgoingBatch is { } batch && batch.Slices.Keys.Any(IsElsewhere))
+        if (Ownership.OutgoingBatch is { } batch)
             FinishBatch(batch, isAccepted: batch.Slices.Keys.All(IsElsewhere));
         Discard([.. Enumerable.Range(0, Slices.Count).Where(slice => Serves(slice) && IsElsewhere(slice))], owners);
-        if (!command.IsFinal || Ownership.OutgoingBatch is not null)
-            return !command.IsFinal;
 
         // A node may ask this shard for a slice that it never saw or that has moved on, and must be sent to the owner.
         var misdirected = Enumerable.Range(0, Slices.Count).Where(slice => IsElsewhere(slice) && ShardOf(slice) != owners[slice]

@@ -27,9 +27,10 @@ internal sealed partial class ShardActor
     private void DeclareHandovers()
     {
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
-        DeclareShardCommand<AdvanceHandover>(_slices.Advance);
-        DeclareShardCommand<TransferChunk>(_slices.Receive);
-        DeclareShardCommand<RejectTransferBatch>(_slices.Reject);
+        DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Advance);
+        DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
+        DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
+        DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
         DeclareShardCommand<AssignSlices>(_slices.Assign);
         _api.Declare(new Handler<GetHoldings>(_ => _slices.Describe(), isQuery: true));
@@ -37,6 +38,9 @@ internal sealed partial class ShardActor
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
         _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));
     }
+
+    private void DeclareHandoverStep<T>(Func<T, long> handoverOf, Func<T, object> run) => DeclareShardCommand<T>(
+        step => _slices.IsStopped(handoverOf(step)) ? Fail("A recovery of the shard or its region has stopped this handover.") : run(step));
 
     private WrongShard? Redirect(int slice) => _slices.Ownership.IsUnconfirmed ? new WrongShard(0)
         : _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));

@@ -19,16 +19,23 @@ public sealed record RecoveryOptions
     public IReadOnlyList<string> Members { get; init; } = [];
 
     /// <summary>
-    /// For the coordination group: the revision from which the store continues. It must exceed every revision that was ever issued. Zero
-    /// uses the current UTC time, in microseconds since 1970.
+    /// For the coordination group: the lowest revision from which the store may continue. It must exceed every revision that was ever
+    /// issued. The store uses the current UTC time, in microseconds since 1970, if that is higher.
     /// </summary>
     public long Revision { get; init; }
+
+    /// <summary>
+    /// For a region: the shards whose aggregates may be given up. Without this, a recovery stops and names the shards if one has no
+    /// surviving replica, or has lost slices that it had received. Those slices then start empty, or continue from an older copy.
+    /// </summary>
+    public IReadOnlyList<int> AcceptLossOfShards { get; init; } = [];
 
     /// <summary>Throws an <see cref="ArgumentException"/> if the options do not allow a recovery.</summary>
     internal static void Check(RecoveryOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(options.Members);
+        ArgumentNullException.ThrowIfNull(options.AcceptLossOfShards);
         ArgumentOutOfRangeException.ThrowIfNegative(options.Revision);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Revision, MaxRevision);
         if (!options.MissingMembersAreStopped)

@@ -1,10 +1,9 @@
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Replicas;
-using Akka.Smr.Runtime;
 using Akka.Smr.TestKit;
 using Xunit;
+using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
@@ -12,14 +11,10 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 [Trait("Category", "Slow")]
 public sealed class RecoveryWorldTests
 {
-    private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
-    private static readonly RecoveryOptions Confirmed = new() { MissingMembersAreStopped = true };
-    private static readonly string[] Ids = [.. Enumerable.Range(0, 16).Select(static number => $"order-{number}")];
-
     [Fact]
     public void Restarted_sole_survivor_recovers_all_groups_and_the_region_refills_itself() => SimulatedWorld.Run(1, world =>
     {
-        var region = Filled(world, nodes: 3);
+        var region = Filled(world);
         var healthy = world.RunUntil(region.Operator("n1").InspectSurvivors(), Long);
         Assert.Throws<SmrRejectedException>(() => world.RunUntil(region.Operator("n1").Recover(healthy, Confirmed), Long));
         var logged = region.StatusOf(1, "n3").LastLogIndex;
@@ -40,6 +35,7 @@ public sealed class RecoveryWorldTests
         region.Start("n2", wiped: true);
         region.RunAdmin(static client => client.ResumeAfterRestore());
         region.Until(static plan => !plan.IsMoving && plan.Groups.All(static group => group.Members.Count == 3), Long);
+        world.RunFor(TimeSpan.FromSeconds(25));
         Split(region, 1);
         Assert.All(Ids, id => Assert.Equal([1, 2], region.Ask<History>(id, new GetHistory(), "n2").Numbers));
         Assert.False(world.RunUntil(region.Operator("n2").InspectSurvivors(), Long).NeedsRecovery);
@@ -48,14 +44,12 @@ public sealed class RecoveryWorldTests
     [Fact]
     public void Shard_of_a_split_that_group_0_has_lost_is_found_through_its_source() => SimulatedWorld.Run(2, world =>
     {
-        var region = Filled(world, nodes: 3, "replace-after = 1 h");
+        var region = Filled(world, "replace-after = 1 h");
         StopReplica(world, "n3", 0);
         Split(region, 1);
         Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2))));
         world.RunFor(TimeSpan.FromSeconds(3));
-        region.Kill("n1");
-        region.Kill("n2");
-        region.Start("n3");
+        LoseAllButN3(region);
 
         var report = Recover(world, region, "n3");
         Assert.Equal([1, 2, 3], report.Shards.Select(static shard => shard.Shard));
@@ -67,7 +61,7 @@ public sealed class RecoveryWorldTests
     [Fact]
     public void Only_shards_without_a_majority_are_recovered_and_they_serve_nothing_until_confirmed() => SimulatedWorld.Run(4, world =>
     {
-        var region = Filled(world, nodes: 3, "replace-after = 1 h");
+        var region = Filled(world, "replace-after = 1 h");
         StopReplica(world, "n1", 1);
         StopReplica(world, "n2", 1);
         var shard = Smr.Get(world["n3"].System).Client("orders.1");
@@ -88,18 +82,24 @@ public sealed class RecoveryWorldTests
     public void Slices_of_a_merge_that_one_side_has_lost_get_one_owner_and_are_reported(int lagging, SliceDoubt doubt) =>
         SimulatedWorld.Run(3, world =>
         {
-            var region = Filled(world, nodes: 3, "replace-after = 1 h");
+            var region = Filled(world, "replace-after = 1 h");
             region.RunAdmin(static client => client.PauseRebalancing());
             StopReplica(world, "n3", lagging);
             region.RunAdmin(static client => client.Merge(2, into: 1));
             region.Until(static plan => !plan.IsMoving, Long);
             Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2))));
             world.RunFor(TimeSpan.FromSeconds(3));
-            region.Kill("n1");
-            region.Kill("n2");
-            region.Start("n3");
+            LoseAllButN3(region);
+            if (doubt == SliceDoubt.Lost)
+            {
+                var stopped = Assert.Throws<SmrRejectedException>(() => Recover(world, region, "n3"));
+                Assert.Contains("shard 1 had the latest copy of 512 slices", stopped.Message, StringComparison.Ordinal);
+                Assert.ThrowsAny<AkkaException>(() => region.Ask<int>(Ids.First(static id => Slices.Of(id) >= 512), new Add(9)));
+                Assert.False(world.RunUntil(region.Operator("n3").ResumeAfterRestore(), Long).IsDone);
+                Assert.Throws<SmrRejectedException>(() => world.RunUntil(region.Operator("n3").Backup(Stream.Null), Long));
+            }
 
-            var report = Recover(world, region, "n3");
+            var report = Recover(world, region, "n3", doubt == SliceDoubt.Lost ? [1] : []);
             Assert.Equal(Enumerable.Range(512, 512).Select(slice => new SliceInDoubt(slice, 1, doubt)), report.SlicesInDoubt);
             foreach (var id in Ids)
             {
@@ -109,69 +109,65 @@ public sealed class RecoveryWorldTests
             }
         });
 
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Soak.Seeds(regular: 3, soak: 60)).Select(static seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Soak.Seeds(regular: 2, soak: 60)).Select(static seed => (ulong)seed)];
 
+    /// <summary>
+    /// The survivor crashes twice in each step that the recovery reports: when the step begins, and after some of its writes. One of its
+    /// groups may lag, so that the shards and the plan disagree about the handover.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Loss_during_a_split_and_crashes_during_the_recovery_leave_each_slice_served_once(ulong seed) =>
+    public void Loss_during_a_handover_and_crashes_at_every_step_of_the_recovery_leave_each_slice_served_once(ulong seed) =>
         SimulatedWorld.Run(seed, world =>
         {
             var random = world.RandomOf("crashes");
-            var region = Filled(world, nodes: 3);
-            region.RunAdmin(static client => client.Split(1));
-            world.RunUntil(() => region.HasReplica(3, "n3"), Long);
-            world.RunFor(random.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(900)));
-            region.Kill("n1");
-            region.Kill("n2");
+            var region = Filled(world, "replace-after = 1 h");
+            var (merges, lagging) = (seed % 2 == 0, random.Next(4));
+            if (lagging < 3)
+                StopReplica(world, "n3", lagging);
+            region.RunAdmin(client => merges ? client.Merge(1, into: 2) : client.Split(1));
+            world.RunUntil(() => merges || region.HasReplica(3, "n3"), Long);
+            world.RunFor(random.Next(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(merges ? 200 : 900)));
+            LoseAllButN3(region);
 
-            // Each attempt gets a little further than the one before it.
             RegionRecoveryReport? report = null;
+            var (steps, options) = (new Steps(), Confirmed with { AcceptLossOfShards = [1, 2, 3] });
             var plan = world.RunUntil(region.Operator("n3").InspectSurvivors(), Long);
-            for (var writes = random.Next(30); report is null; writes += 30)
+            while (report is null)
             {
-                var recovery = region.Operator("n3").Recover(plan, Confirmed);
-                var (disk, wasWriting, left) = (world["n3"].Disk, false, writes);
-                world.RunUntil(() => recovery.IsCompleted || ((wasWriting != (wasWriting = disk.IsWriting)) && --left < 0), Long);
+                var recovery = region.Operator("n3").Recover(plan, options, steps);
+                world.RunUntil(() => recovery.IsCompleted || steps.Due > 0, Long);
+                var (disk, wasWriting, left) = (world["n3"].Disk, false, steps.Due == 2 ? 1 + random.Next(6) : 0);
+                world.RunUntil(() => recovery.IsCompleted || (wasWriting != (wasWriting = disk.IsWriting) ? --left : left) <= 0, Long);
                 if (recovery.IsCompleted)
                     report = world.RunUntil(recovery, Long);
                 world["n3"].Crash();
+                steps.Due = 0;
                 region.Start("n3");
             }
 
-            var final = region.Until(static plan => !plan.IsMoving, Long);
-            Assert.Equal(Slices.Count, final.Groups.Skip(1).Sum(group => SlicesServedBy(world, region, group.Number)));
+            Assert.InRange(steps.Count, 12, int.MaxValue);
+            var final = region.Until(static plan => !plan.IsMoving && !plan.IsRecovering, Long);
+            foreach (var shard in final.Groups.Skip(1))
+                Assert.Equal(final.SlicesOf(shard.Number), SlicesServedBy(world, "n3", shard.Number));
             var lost = report.SlicesInDoubt.Where(static one => one.Doubt == SliceDoubt.Lost).Select(static one => one.Slice);
             Assert.All(Ids, id => Assert.Equal(lost.Contains(Slices.Of(id)) ? 1 : 2, region.Ask<int>(id, new Add(2))));
         });
 
-    /// <summary>Stops one replica of a node, so that its log falls behind those of the node's other groups.</summary>
-    private static void StopReplica(SimulatedWorld world, string node, int group)
+    /// <summary>Asks for a crash the first and the second time that it receives the report of a step.</summary>
+    private sealed class Steps : IProgress<string>
     {
-        world[node].System.ActorSelection($"/system/{GroupPaths.Replica($"orders.{group}")}").Tell(DeactivateReplica.Instance);
-        world.RunFor(TimeSpan.FromSeconds(2));
-    }
+        private readonly Dictionary<string, int> _crashes = [];
 
-    private static int SlicesServedBy(SimulatedWorld world, SimulatedRegion region, int shard) => world.RunUntil(
-        Smr.Get(world[region.Refs[0].Node].System).Client($"orders.{shard}").Query<Protocol.ShardStats>(new Protocol.GetShardStats()), Long)
-        .Value?.Slices ?? 0;
+        public int Count => _crashes.Count;
 
-    private static SimulatedRegion Filled(SimulatedWorld world, int nodes, string more = "")
-    {
-        var region = new SimulatedRegion(world, nodes, more).StartAll();
-        Assert.All(Ids, id => region.Ask<int>(id, new Add(1)));
-        world.RunFor(TimeSpan.FromSeconds(5));
-        return region;
-    }
+        /// <summary>The number of the crash that is due in the current step; zero for none.</summary>
+        public int Due { get; set; }
 
-    private static void Split(SimulatedRegion region, int shard)
-    {
-        var before = region.RunAdmin(client => client.Split(shard)).SlicesOf(shard).Count;
-        region.Until(plan => plan.Handovers.Count == 0 && plan.SlicesOf(shard).Count < before, Long);
-    }
-
-    private static RegionRecoveryReport Recover(SimulatedWorld world, SimulatedRegion region, string node)
-    {
-        var plan = world.RunUntil(region.Operator(node).InspectSurvivors(), Long);
-        return world.RunUntil(region.Operator(node).Recover(plan, Confirmed), Long);
+        public void Report(string value)
+        {
+            if (Due == 0 && _crashes.GetValueOrDefault(value) is < 2 and var before)
+                Due = _crashes[value] = before + 1;
+        }
     }
 }

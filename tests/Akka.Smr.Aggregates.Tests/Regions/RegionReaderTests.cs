@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Events;
 using Akka.Smr.Events.Tests;
 using Akka.Smr.Raft.Tests;
@@ -95,6 +96,30 @@ public sealed class RegionReaderTests : IAsyncLifetime
         var skipping = new EventStreamOptions { SkipUnreadable = _ => true };
         var rest = await Read(Smr.AggregateEvents(Region, events[^1].Places, skipping).Take(3));
         Assert.Equal([38, 39, 40], rest.Events.Select(read => read.Offset));
+    }
+
+    [Fact]
+    public async Task Abandoned_shard_fails_a_reader_that_has_seen_its_events_and_blocks_no_other()
+    {
+        await Write(shard: 2, Note.Small);
+        var (region, coordinator) = (Smr.Region(Region), Smr.Client($"{Region}.0"));
+        using var timeout = new CancellationTokenSource(RegionNodes.DefaultTimeout);
+        while (!(await region.Merge(2, into: 1)).IsDone)
+            timeout.Token.ThrowIfCancellationRequested();
+        while ((await region.Plan()).Value!.Slices.Contains(2))
+            timeout.Token.ThrowIfCancellationRequested();
+        await Write(shard: 2, Note.Small);
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var running = Smr.AggregateEvents(Region).RunForeach(_ => seen.TrySetResult(), _system.Materializer());
+        await seen.Task.WaitAsync(timeout.Token);
+
+        await coordinator.Execute<RecoveryState>(new BeginRecovery());
+        await coordinator.Execute<bool>(new RecordFindings([], []) { AbandonedShards = [2] });
+        await coordinator.Execute<RecoveryState>(new FinishRecovery([.. Enumerable.Repeat(1, Slices.Count)], 0));
+
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(() => running.WaitAsync(timeout.Token));
+        var read = Assert.Single((await Read(Smr.AggregateEvents(Region).Take(1))).Events);
+        Assert.Equal((1, 2), (read.Shard, read.Happened.Follows.Single().Shard));
     }
 
     private async Task Write(int shard, params Note[] notes)

@@ -64,6 +64,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["finish-recovery-1"] = typeof(FinishRecovery),
         ["recovery-1"] = typeof(RecoveryState),
         ["get-slices-1"] = typeof(GetHoldings),
+        ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),
         ["assign-slices-1"] = typeof(AssignSlices),
     };
