@@ -28,9 +28,14 @@ internal static class RecoveryCommands
                 "A survivor that becomes a member of the successor; repeat it for each. By default, those that the plan proposes.",
             HelpName = "name",
         };
-        var revision = Parameters.Count("--revision", "number", "For the coordination group: its next revision. By default, from UTC.");
+        var revision = Parameters.Count("--revision", "number", "For the coordination group: its lowest next revision. By default, UTC.");
+        var losses = new Option<int[]>("--accept-loss-of")
+        {
+            Description = "For a region: a shard whose aggregates may be given up, as a stopped recovery has named it; repeat it for each.",
+            HelpName = "shard",
+        };
         const string Description = "Continue from the best surviving log after a majority is lost for good. Needs confirmation.";
-        return verbs.Create("recover", Description, [name, addresses, members, revision], async call =>
+        return verbs.Create("recover", Description, [name, addresses, members, revision, losses], async call =>
         {
             var target = await Target.Find(call.Api, call.Get(name));
             var plan = await Inspect(call, target, call.Get(addresses));
@@ -44,7 +49,14 @@ internal static class RecoveryCommands
                 $"This recovers the {target} from its survivors, and cannot be undone. Commands that only the missing members have are "
                 + "lost. Those members must be stopped and must stay stopped: otherwise two groups accept commands.");
 
-            var request = new { Plan = plan, Members = call.Get(members), Revision = call.Get(revision), MissingMembersAreStopped = true };
+            var request = new
+            {
+                Plan = plan,
+                Members = call.Get(members),
+                Revision = call.Get(revision),
+                AcceptLossOfShards = call.Get(losses),
+                MissingMembersAreStopped = true,
+            };
             var report = await call.Printer.WithProgress("Recovering", _ => Run(call, target, request));
             call.Printer.Result(report, () => RecoveryTables.PrintReport(call.Printer, target, report));
             if (RecoveryTables.HasLosses(report))

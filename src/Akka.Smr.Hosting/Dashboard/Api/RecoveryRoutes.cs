@@ -54,6 +54,7 @@ internal static class RecoveryRoutes
             MissingMembersAreStopped = true,
             Members = request.Members ?? [],
             Revision = request.Revision ?? 0,
+            AcceptLossOfShards = request.AcceptLossOfShards ?? [],
         };
         var stopping = http.RequestServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         var steps = new Steps();
@@ -98,7 +99,8 @@ internal static class RecoveryRoutes
     // Kestrel discards writes to a closed connection.
     private static Task Write(HttpContext http, object line) => http.Response.WriteAsync(JsonSerializer.Serialize(line, Options) + "\n");
 
-    private sealed record RecoverRequest<TPlan>(TPlan? Plan, bool MissingMembersAreStopped, string[]? Members, long? Revision)
+    private sealed record RecoverRequest<TPlan>(
+        TPlan? Plan, bool MissingMembersAreStopped, string[]? Members, long? Revision, int[]? AcceptLossOfShards)
         where TPlan : class;
 
     private sealed class Steps : IProgress<string>
