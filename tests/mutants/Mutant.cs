@@ -4,7 +4,8 @@ namespace Akka.Smr.Mutants;
 /// <param name="Name">The mutant's name, unique in the list.</param>
 /// <param name="Rule">The rule that it breaks.</param>
 /// <param name="File">
-/// The file, relative to the core's folder. For a mutant outside the core, it is relative to the project whose tests kill the mutant.
+/// The file, relative to the core's folder. For a mutant outside the core, it is relative to the project whose tests kill the mutant,
+/// and may begin with <c>../</c> and the name of another project.
 /// </param>
 /// <param name="Text">The text to replace. It must occur exactly once.</param>
 /// <param name="Replacement">The replacement text.</param>
@@ -16,8 +17,8 @@ public sealed record Mutant(string Name, string Rule, string File, string Text, 
 
     /// <summary>The project that contains the file.</summary>
     public string Project =>
-        IsOfCore
-            ? "Akka.Smr.Raft"
+        File.Split('/') is ["..", var other, ..] ? other
+            : IsOfCore ? "Akka.Smr.Raft"
             : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
 
     /// <summary>The file's path, relative to the repository root.</summary>
