@@ -150,6 +150,25 @@ public sealed class RegionBackupWorldTests : IDisposable
         Assert.Equal(1, region.Ask<int>(Ids.First(id => plan.Slices[Model.Slices.Of(id)] == 1), new Add(1), caller));
     });
 
+    [Fact]
+    public void Shard_that_has_moved_before_its_first_snapshot_is_backed_up_and_restored()
+    {
+        SimulatedWorld.Run(6, world =>
+        {
+            var region = RecoverySteps.Filled(world, "replicas = 1");
+            var from = region.RunAdmin(admin => admin.PauseRebalancing()).Find(1)!.Members[0];
+            region.RunAdmin(admin => admin.Move(1, from, region.Nodes.First(node => node != from)));
+            region.Until(plan => !plan.IsMoving, Long);
+            world.RunUntil(region.Operator("n1").Backup(BackupPath), Long);
+        });
+
+        SimulatedWorld.Run(7, world =>
+        {
+            var region = new SimulatedRegion(world, 3, $"restore-from = \"{BackupPath}\"").StartAll();
+            Assert.All(RecoverySteps.Ids, id => Assert.Equal([1], NumbersOf(region, id)));
+        });
+    }
+
     /// <summary>The caller is at a different distance from each node, so its requests reach the shards at different moments.</summary>
     private static SimulatedRegion StartWithRemoteCaller(SimulatedWorld world, string settings)
     {

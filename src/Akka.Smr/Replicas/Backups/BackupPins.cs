@@ -1,6 +1,8 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Backups;
@@ -13,6 +15,9 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<BackupPin> _pins = [];
 
+    // A member that was added before the group's first snapshot has the whole log, and no snapshot at all.
+    private EntryId Start => snapshots.Latest?.Id ?? EntryId.Zero;
+
     /// <summary>Returns the pin of a caller; null if it has none, or sends no id.</summary>
     public BackupPin? OfCaller(long id) => id == 0 ? null : _pins.Find(pin => pin.Caller == id);
 
@@ -20,17 +25,17 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
 
     /// <summary>Returns the reason why the replica cannot pin its data at the moment; null if it can.</summary>
     public string? Obstacle(bool withEvents) =>
-        snapshots.Latest is not { } snapshot ? "This replica is not a member of the group yet."
+        incarnation.Core.Configuration is null ? "This replica is not a member of the group yet."
         : _pins.Count >= MaxPins ? $"This replica already serves {MaxPins} backups, which is the limit. Try again when one has ended."
-        : incarnation.Core.LogBase.Index > snapshot.Id.Index || (withEvents && feed.IsCounting)
+        : incarnation.Core.LogBase.Index > Start.Index || (withEvents && feed.IsCounting)
             ? "This replica is still loading a snapshot. Try again, or take the backup on another node."
         : null;
 
     /// <summary>Pins the data up to an index, or up to the snapshot if that is newer. There must be no <see cref="Obstacle"/>.</summary>
     public BackupPin Add(ReadBackup request, LogIndex last)
     {
-        var snapshot = snapshots.Latest!;
-        var entries = incarnation.Core.Read(snapshot.Id.Index.Next, last, int.MaxValue).ToArray();
+        var entries = incarnation.Core.Read(Start.Index.Next, last, int.MaxValue).ToArray();
+        var snapshot = snapshots.Latest ?? InitialSnapshotFor(entries);
         var end = entries.LastOrDefault();
         var header = new BackupHeader(
             snapshot, end?.Index ?? snapshot.Id.Index, end?.ClusterTimeTicks ?? snapshot.ClusterTimeTicks, _host.Now.UtcTicks);
@@ -60,6 +65,13 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         if (pin.Header.Snapshot != snapshots.Latest)
             snapshots.DeleteOlder();
         ProtectChunks(pin);
+    }
+
+    private SnapshotMeta InitialSnapshotFor(Entry[] entries)
+    {
+        var first = Array.Find(entries, static entry => entry.Kind == EntryKind.Configuration);
+        var configuration = first is null ? null : ConfigurationCodec.TryDecode(first.Payload.Span);
+        return SnapshotMeta.Founding(incarnation.Core.Group, configuration ?? incarnation.Core.Configuration!);
     }
 
     private void ProtectChunks(BackupPin changed)
