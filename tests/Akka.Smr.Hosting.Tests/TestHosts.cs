@@ -81,11 +81,11 @@ internal static class TestHostExtensions
 
     public static IActorRef Accounts(this IHost host) => host.Services.GetRequiredService<IRequiredActor<Account>>().ActorRef;
 
-    /// <summary>Runs the health check with the given tag, "live" or "ready".</summary>
+    /// <summary>Runs the health checks with the given tag, "live" or "ready", and returns the worst result.</summary>
     public static async Task<HealthReportEntry> Health(this IHost host, string tag)
     {
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains(tag));
-        return report.Entries.Values.Single();
+        return report.Entries.Values.OrderBy(check => check.Status).First();
     }
 
     /// <summary>Waits until a node is ready.</summary>
