@@ -36,10 +36,10 @@ public class DurationWindowTests
     }
 
     [Fact]
-    public void Commit_rate_ignores_the_index_jump_after_a_replica_restart()
+    public void Commit_rate_ignores_the_index_jump_after_a_replica_restart_or_a_recovery()
     {
         var traffic = new GroupStatistics(_clock);
-        foreach (var index in new[] { 100, 150, 0, 5000, 5010 })
+        foreach (var index in new[] { 100, 150, 0, 5000, 5010, 1_800_000_000_000_000 })
         {
             traffic.Committed(index);
             _clock.Now += TimeSpan.FromSeconds(1);

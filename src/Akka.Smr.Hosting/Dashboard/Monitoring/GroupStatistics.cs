@@ -5,6 +5,9 @@ internal sealed class GroupStatistics(TimeProvider time)
 {
     private const int MaxRates = 120;
 
+    /// <summary>A larger step is the gap that a recovery leaves in the indexes.</summary>
+    private const long MaxStep = 1_000_000_000;
+
     private readonly Queue<double> _rates = new(MaxRates);
     private (long Index, long At)? _last;
 
@@ -21,7 +24,7 @@ internal sealed class GroupStatistics(TimeProvider time)
         {
             var now = time.GetTimestamp();
             // A restarted replica first reports a commit index of zero. The jump that follows was not committed in this second.
-            if (_last is { Index: > 0 } last && index >= last.Index)
+            if (_last is { Index: > 0 } last && index - last.Index is >= 0 and <= MaxStep)
             {
                 if (_rates.Count == MaxRates)
                     _rates.Dequeue();
