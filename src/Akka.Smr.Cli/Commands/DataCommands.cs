@@ -40,7 +40,7 @@ internal static class DataCommands
                 "events", ("last", call.Get(last)), ("after", call.Get(after)), ("id", call.Get(id)), ("follow", call.Get(follow)));
             try
             {
-                await foreach (var line in call.Api.GetLines(route))
+                await foreach (var line in call.Api.GetLines(route, isEndless: call.Get(follow)))
                     call.Printer.Line(call.Printer.IsJson ? Printer.Compact(line) : Describe(line));
             }
             catch (OperationCanceledException) when (call.Get(follow))

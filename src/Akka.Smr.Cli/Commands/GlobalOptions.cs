@@ -19,12 +19,12 @@ internal sealed class GlobalOptions
         Recursive = true,
     };
 
-    public Option<string?> TokenFile { get; } = new("--token-file")
+    public Option<string?> TokenFile { get; } = new Option<string?>("--token-file")
     {
         Description = "A file that contains the bearer token.",
         HelpName = "file",
         Recursive = true,
-    };
+    }.NotEmpty();
 
     public Option<bool> Json { get; } = new("--json") { Description = "Print JSON instead of tables.", Recursive = true };
 

@@ -28,7 +28,18 @@ internal static class Parameters
     public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
     public static Option<string?> Text(string name, string valueName, string description) =>
-        new(name) { Description = description, HelpName = valueName };
+        new Option<string?>(name) { Description = description, HelpName = valueName }.NotEmpty();
+
+    /// <summary>Rejects an empty value, which usually comes from a script's variable that is not set.</summary>
+    public static Option<string?> NotEmpty(this Option<string?> option)
+    {
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value.Length: 0 }])
+                result.AddError($"The value of {option.Name} is empty.");
+        });
+        return option;
+    }
 
     public static Option<long?> Count(string name, string valueName, string description) =>
         new Option<long?>(name) { Description = description, HelpName = valueName }.Within(0, long.MaxValue);

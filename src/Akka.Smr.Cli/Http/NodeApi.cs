@@ -42,11 +42,14 @@ internal sealed class NodeApi : IDisposable
     }
 
     /// <summary>Reads a response that consists of one JSON object per line.</summary>
-    public IAsyncEnumerable<JsonNode> GetLines(string route) => Lines(new HttpRequestMessage(HttpMethod.Get, route), _cancellation);
+    /// <param name="route">The route.</param>
+    /// <param name="isEndless">True if the timeout does not limit the wait for the next line.</param>
+    public IAsyncEnumerable<JsonNode> GetLines(string route, bool isEndless) =>
+        Lines(new HttpRequestMessage(HttpMethod.Get, route), isEndless ? Timeout.InfiniteTimeSpan : _timeout, _cancellation);
 
     /// <summary>Requests a change whose response consists of one JSON object per line.</summary>
     public async Task<IAsyncEnumerable<JsonNode>> PostForLines(Target target, string path, object body) =>
-        Lines(await Change(target, path, body), _cancellation);
+        Lines(await Change(target, path, body), Timeout.InfiniteTimeSpan, _cancellation);
 
     /// <summary>Copies a response to a stream, and reports the number of bytes so far.</summary>
     public async Task Download(string route, Stream destination, Action<long> report)
@@ -89,12 +92,13 @@ internal sealed class NodeApi : IDisposable
         }
     }
 
-    private async IAsyncEnumerable<JsonNode> Lines(HttpRequestMessage request, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<JsonNode> Lines(
+        HttpRequestMessage request, TimeSpan idleTimeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var (route, isChange) = (request.RequestUri!.OriginalString, request.Method == HttpMethod.Post);
         using var response = await Send(request, HttpCompletionOption.ResponseHeadersRead) ?? throw NotServed(route);
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
-        while (await ReadLine(reader, isChange) is { } text)
+        while (await ReadLine(reader, idleTimeout, isChange) is { } text)
         {
             var line = Parse(text) ?? throw NotThisApi(response);
             yield return line.Text("error") is not { } error ? line : throw new CommandException(
@@ -103,11 +107,13 @@ internal sealed class NodeApi : IDisposable
         }
     }
 
-    private async Task<string?> ReadLine(StreamReader reader, bool isChange)
+    private async Task<string?> ReadLine(StreamReader reader, TimeSpan idleTimeout, bool isChange)
     {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(_cancellation);
+        idle.CancelAfter(idleTimeout);
         try
         {
-            return await reader.ReadLineAsync(_cancellation);
+            return await reader.ReadLineAsync(idle.Token);
         }
         catch (Exception failure) when (IsTransportFailure(failure))
         {
