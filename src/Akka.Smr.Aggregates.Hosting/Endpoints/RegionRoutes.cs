@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Builder;
@@ -12,6 +13,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 /// <summary>The JSON endpoints with which operators inspect and change a region.</summary>
 internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, string> nameOf)
 {
+    private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(1.5);
+
     private readonly ConcurrentDictionary<string, ShardSurvey> _surveys = new(StringComparer.Ordinal);
 
     private delegate Task<SmrResult<RegionPlan>> Change(RegionClient region, RegionAdminRequest request, CancellationToken aborted);
@@ -86,26 +89,42 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         return await Respond(change(Region(http), request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
 
+    /// <summary>
+    /// Returns the plan of the nearest coordinator replica, or else the one that this node follows, because shards keep working without
+    /// the coordinator group. Returns null if there is neither.
+    /// </summary>
+    private async Task<RegionPlan?> KnownPlan(string name, RegionInspector inspector, CancellationToken aborted)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);
+        timeout.CancelAfter(PlanTimeout);
+        var nearest = (await inspector.NearestPlan(timeout.Token).ConfigureAwait(false)).Value;
+        var followed = RegionExtension.Find(responder.Node.System, name)?.Plan;
+        return nearest is not { IsFounded: true } && followed is { IsFounded: true } ? followed : nearest;
+    }
+
     private async Task<IResult> Shards(HttpContext http)
     {
         var name = Name(http);
         var inspector = new RegionInspector(Smr, name);
-        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
-        if (!plan.IsDone)
-            return Json.NotDone(plan);
+        if (await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false) is not { } plan)
+            return Json.Failed(
+                StatusCodes.Status503ServiceUnavailable,
+                "no_plan",
+                $"This node has no plan of {name} yet, and no member of the coordinator group answers. Start the region's nodes.");
         var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
-        return Results.Json(await survey.Run(plan.Value!, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
+        return Results.Json(await survey.Run(plan, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
     }
 
     private async Task<IResult> Aggregate(HttpContext http)
     {
-        var inspector = new RegionInspector(Smr, Name(http));
+        var name = Name(http);
+        var inspector = new RegionInspector(Smr, name);
         if (http.Request.Query["id"] is not [{ Length: > 0 } id])
             throw new BadRequestException("id is missing");
         var report = await inspector.Inspect(id, http.RequestAborted).ConfigureAwait(false);
-        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
+        var plan = await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false);
         var slice = Slices.Of(id);
-        var shard = plan is { IsDone: true, Value.IsFounded: true } ? plan.Value.Slices[slice] : (int?)null;
+        var shard = plan is { IsFounded: true } ? plan.Slices[slice] : (int?)null;
         return Results.Json(AggregateView.Of(id, slice, shard, report), RegionJson.Default);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,6 +15,8 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// </summary>
 internal sealed class NodeMonitor
 {
+    private const int MaxListedGroups = 20;
+
     // An application may map both the dashboard and single groups. One monitor serves them all.
     private static readonly ConditionalWeakTable<IServiceProvider, NodeMonitor> Monitors = [];
 
@@ -31,6 +34,9 @@ internal sealed class NodeMonitor
 
     public ActorSystem System => _watched.Value.System;
 
+    /// <summary>Access to regions; null if the application does not reference their package.</summary>
+    public IRegionEndpoints? Regions { get; } = IRegionEndpoints.Load();
+
     /// <summary>The groups started so far.</summary>
     public IEnumerable<GroupMonitor> Groups => Smr.Get(System).Groups.Select(Of);
 
@@ -40,6 +46,8 @@ internal sealed class NodeMonitor
     /// <summary>Returns a group by name. Throws <see cref="BadRequestException"/> if it was not started on this node.</summary>
     public GroupMonitor Group(string name)
     {
+        // A node has a proxy only of the shards that it hosts or has sent requests to.
+        Regions?.ConnectToShard(System, name);
         var groups = Smr.Get(System).Groups;
         return groups.FirstOrDefault(group => group.Name == name) is { } found
             ? Of(found)
@@ -47,7 +55,8 @@ internal sealed class NodeMonitor
                 groups.Count == 0
                     ? "No group was started on this node yet."
                     : $"No group called {name} was started on this node: choose one of "
-                        + $"{string.Join(", ", groups.Select(group => group.Name))}.",
+                        + string.Join(", ", groups.Take(MaxListedGroups).Select(group => group.Name))
+                        + (groups.Count > MaxListedGroups ? $" and {groups.Count - MaxListedGroups} more." : "."),
                 StatusCodes.Status404NotFound);
     }
 

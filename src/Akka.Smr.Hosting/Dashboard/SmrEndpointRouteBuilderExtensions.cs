@@ -39,7 +39,7 @@ public static class SmrEndpointRouteBuilderExtensions
         routes.MapGet("/groups", responder.Handle(responder.Groups));
         GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
 
-        var regions = IRegionEndpoints.Load();
+        var regions = responder.Node.Regions;
         routes.MapGet("/regions", responder.Handle(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
         routes.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));

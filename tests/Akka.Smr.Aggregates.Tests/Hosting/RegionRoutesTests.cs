@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting.Tests.Dashboard;
@@ -83,6 +84,24 @@ public sealed class RegionRoutesTests
         await AssertError(site.Change("orders", "dismiss", """{"node":"n9"}"""), HttpStatusCode.Conflict, "has no node n9; it has n1");
 
         Assert.Equal(before.Version, (long)(await site.Get("orders/plan"))["version"]!);
+    }
+
+    [Fact]
+    public async Task Node_without_replicas_serves_any_shard_and_shows_the_region_after_the_coordinator_is_gone()
+    {
+        await using var nodes = new RegionNodes(initialNodes: 1, later: 1, more: LongTimeouts).StartInitialNodes();
+        nodes.StartProxy("n2");
+        await using var site = await Site.Start(nodes.System("n2"));
+        await Polling.Until("n2 has the plan", () => RegionExtension.Find(nodes.System("n2"), RegionNodes.Region)!.Plan.IsFounded);
+
+        await Polling.Until("shard 3 has a leader", () => site.Get("smr/orders.3/members"), shard => (string?)shard["leader"] == "n1");
+        await AssertError(site.Http.GetAsync("smr/orders.9/members"), HttpStatusCode.NotFound, "No group called orders.9");
+
+        await nodes.Kill("n1");
+
+        var view = await site.Get("smr/regions/orders/shards");
+        Assert.Equal(("unavailable", 5), ((string?)view["health"], view["shards"]!.AsArray().Count));
+        Assert.False((bool)view["nodes"]![0]!["answers"]!);
     }
 
     private static async Task AssertError(Task<HttpResponseMessage> asked, HttpStatusCode status, string words)

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Hosting.Dashboard.Api;
@@ -15,6 +16,9 @@ internal interface IRegionEndpoints
 
     /// <summary>Lists the regions that were started on a node, sorted by name.</summary>
     IReadOnlyList<RegionSummary> List(Smr smr);
+
+    /// <summary>Starts or updates this node's proxy of a shard. Does nothing if the name is not that of a shard.</summary>
+    void ConnectToShard(ActorSystem system, string group);
 
     /// <summary>Maps the routes of all regions, under the route parameter <c>{region}</c>.</summary>
     void Map(IEndpointRouteBuilder routes, JsonResponder responder);
