@@ -32,6 +32,37 @@ public sealed class CommandLineTests
         Assert.Equal("usage", outcome.Json.Text("error"));
     }
 
+    [Theory]
+    [InlineData("status --token-file")]
+    [InlineData("snapshot accounts --on")]
+    public async Task Empty_value_from_an_unset_variable_is_a_usage_error(string line) =>
+        (await new Tool().Run(line, "")).Expect(ExitCode.Usage, "is empty");
+
+    [Fact]
+    public async Task Events_that_stop_arriving_end_at_the_timeout()
+    {
+        await using var site = await Serve(static http => Results.Stream(async body =>
+        {
+            await body.FlushAsync();
+            await Task.Delay(Timeout.Infinite, http.RequestAborted);
+        }));
+
+        var run = new Tool(site.Urls.First()).Run("events group:accounts --timeout 1");
+
+        (await run.WaitAsync(Polling.DefaultTimeout)).Expect(ExitCode.Unavailable, "timed out");
+    }
+
+    [Fact]
+    public async Task Status_says_that_a_healthy_region_has_suspended_its_timers()
+    {
+        await using var site = await Serve(static _ =>
+            Results.Text("""{"regions":[{"name":"orders"}],"health":"healthy","plan":{"suspended":true}}"""));
+        var smr = new Tool(site.Urls.First());
+
+        (await smr.Run("status")).Expect(ExitCode.Success, "timers and effects are suspended");
+        (await smr.Run("status orders")).Expect(ExitCode.Success, "until smr resume");
+    }
+
     [Fact]
     public async Task Node_that_is_not_running_is_unavailable_even_for_a_change() =>
         (await new Tool($"http://127.0.0.1:{FreePorts.Take(1)[0]}/smr").Run("transfer accounts")).Expect(

@@ -47,6 +47,14 @@ groups:
           summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} have a fault."
           description: The node's log and the dashboard name the fault. See the replica faults in the troubleshooting guide.
 
+      - alert: SmrReplicaWarning
+        expr: count by (smr_node, smr_reason) (smr_replica_warning)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} have a problem of the kind {{ $labels.smr_reason }}."
+          description: A snapshot has failed, content is lost in serialization, or a timer or effect cannot run. smr status has the details.
+
       - alert: SmrFrequentElections
         expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (increase(smr_leader_changes_total[15m])) > 8))
         labels: { severity: warning }
@@ -95,6 +103,14 @@ groups:
         annotations:
           summary: "Rebalancing of {{ $labels.smr_region }} has been paused for 12 hours."
           description: The region does not replace lost nodes until rebalancing is resumed.
+
+      - alert: SmrRegionSuspended
+        expr: max by (smr_region) (smr_region_suspended) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The timers and effects of {{ $labels.smr_region }} have been suspended for an hour."
+          description: A restore or recovery has suspended them. Run smr resume.
 
       - alert: SmrProjectionLagging
         expr: max by (smr_group, smr_projection) (smr_projection_lag_seconds) > 300

@@ -22,6 +22,12 @@ internal sealed record RegionAdminRequest(string? Node, long? Group, string? Fro
 internal sealed record PlanView(
     long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)
 {
+    /// <summary>See <see cref="RegionPlan.IsSuspended"/>.</summary>
+    public bool Suspended { get; init; }
+
+    /// <summary>See <see cref="RegionPlan.IsRecovering"/>.</summary>
+    public bool Recovering { get; init; }
+
     public static PlanView Of(RegionPlan plan) => new(
         plan.Version,
         plan.IsHeld,
@@ -30,7 +36,11 @@ internal sealed record PlanView(
             new PlannedNode(node.Name, node.Address, node.Zone, node.IsLeaving, plan.Groups.Count(group => group.Needs(node.Name))))],
         [.. plan.Groups.Select(
             group => new PlannedGroup(group.Number, plan.SlicesOf(group.Number).Count, group.Members, group.Joining, group.Leaving))],
-        [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))]);
+        [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))])
+    {
+        Suspended = plan.IsSuspended,
+        Recovering = plan.IsRecovering,
+    };
 }
 
 internal sealed record PlannedNode(string Name, string Address, string Zone, bool Dismissed, int Groups);

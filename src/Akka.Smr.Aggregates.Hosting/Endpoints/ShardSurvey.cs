@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Health;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
@@ -68,11 +70,11 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
 
         // During a move the leader's configuration is ahead of the plan.
         var voters = leader?.Members.Where(static member => member.Kind != "learner").Select(static member => member.Name).ToList() ?? [];
-        var healthy = statuses.Where(static status => status.IsHealthy).Select(static status => status.Node).ToHashSet();
+        var replicating = statuses.Where(static status => status.Replicates()).Select(static status => status.Node).ToHashSet();
         var complete = statuses.Where(static status => status is { IsHealthy: true, MissingEvents: 0 })
             .Select(static status => status.Node).Intersect(voters).ToList();
-        var health = voters.Count(healthy.Contains) <= voters.Count / 2 ? Unavailable
-            : leader?.ScheduledWorkFault is not null ? Degraded
+        var health = leader?.FaultKind == ReplicaFault.HandlerStuck || voters.Count(replicating.Contains) <= voters.Count / 2 ? Unavailable
+            : statuses.Exists(static status => status.Warning() is not null) ? Degraded
             : complete.Count >= targetSize && group.Members.Except(complete).All(member => member == group.Leaving) ? Healthy
             : Degraded;
         return new ShardView(
@@ -137,12 +139,16 @@ internal sealed record ShardMemberView(
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,
-        ScheduledWorkFault = status?.ScheduledWorkFault,
+        FaultKind = ReplicaView.FaultKindOf(status),
+        Warning = status?.Warning(),
     };
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
     public string? HandlerChangeWarning { get; init; }
 
-    /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
-    public string? ScheduledWorkFault { get; init; }
+    /// <summary>The name of the <see cref="ReplicaFault"/>; null if there is none.</summary>
+    public string? FaultKind { get; init; }
+
+    /// <summary>See <see cref="ReplicaConditions.Warning"/>.</summary>
+    public string? Warning { get; init; }
 }

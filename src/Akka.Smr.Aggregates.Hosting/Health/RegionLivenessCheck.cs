@@ -26,14 +26,13 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
             .Where(group => group.HasReplica && group.Name.StartsWith($"{region}.", StringComparison.Ordinal))
             .Select(group => ReplicaStatusProbe.Ask(system, group.Name, system.OwnAddress(), cancellationToken))).ConfigureAwait(false);
         var faulty = replicas.OfType<GroupStatus>()
-            .Where(static status =>
-                status is { FaultKind: not (ReplicaFault.None or ReplicaFault.NotAMember) } or { ScheduledWorkFault: not null })
+            .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)
             .ToList();
         if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
             return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
         return faulty is [var first, ..]
             ? HealthCheckResult.Degraded(
-                $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.ScheduledWorkFault}")
+                $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.Warning()}")
             : HealthCheckResult.Healthy($"{replicas.Length} replicas of {region} run on this node.");
     }
 }

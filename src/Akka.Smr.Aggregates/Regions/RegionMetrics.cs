@@ -26,6 +26,8 @@ internal sealed class RegionMetrics(string region, string node)
             static region => region.Plan.Groups.Count(static group => group.IsMoving));
         OfRegion("smr.region.handovers", "{handover}", "Splits and merges in progress.", static region => region.Plan.Handovers.Count);
         OfRegion("smr.region.paused", "", "1 if rebalancing is paused, otherwise 0.", static region => region.Plan.IsHeld ? 1 : 0);
+        OfRegion("smr.region.suspended", "", "1 if a restore or recovery has suspended the timers and effects, otherwise 0.",
+            static region => region.Plan.IsSuspended ? 1 : 0);
         OfRegion("smr.region.buffered", "{request}", "Requests that wait for the region to start or for their aggregate to move.",
             static region => region._buffered);
         OfShard("smr.shard.aggregates", "{aggregate}", "Aggregates in a shard, as last measured.", static load => load.Aggregates);

@@ -23,25 +23,38 @@ internal static class GroupHealth
         }
 
         view["health"] = view.Text("leader") is null || view.Number("may_fail") < 0 ? "unavailable"
-            : view.Items("members").TrueForAll(static member => ProblemOf(member) is null) ? Healthy
+            : view.Items("members").TrueForAll(static member => StateOf(member) is null) ? Healthy
             : "degraded";
         return view;
     }
 
-    /// <summary>Describes what is wrong with a member; null if nothing is.</summary>
+    /// <summary>Says briefly why a member is not in full service; null if it is.</summary>
     public static string? ProblemOf(JsonNode member) =>
         !member.Is("answers") ? "does not answer"
-        : !member["said"].Is("healthy") ? member["said"].Text("fault") ?? "is starting"
+        : !member["said"].Is("healthy") ? FaultOf(member["said"])
         : member.Text("becomes") is { } kind ? $"becomes {kind}"
         : member["said"].Number("missing_events") is > 0 and var missing ? $"is fetching {missing} events"
-        : member["said"].Text("snapshot_fault");
+        : null;
+
+    /// <summary>Says briefly what is wrong with a member, including a warning; null if nothing is.</summary>
+    public static string? StateOf(JsonNode member) => ProblemOf(member) ?? (WarningOf(member["said"]) is null ? null : "has a warning");
+
+    /// <summary>Names the fault of a replica that is not healthy.</summary>
+    public static string FaultOf(JsonNode? replica) =>
+        replica.Text("fault_kind") ?? (replica.Text("fault") is null ? "is starting" : "has a fault");
+
+    /// <summary>Returns the full text of a replica's fault or warning; null if it has neither.</summary>
+    public static string? DetailOf(JsonNode? replica) => replica.Text("fault_kind") == "Diverged"
+        ? $"{replica.Text("fault")} With this tool, see: smr diverged --help"
+        : replica.Text("fault") ?? WarningOf(replica);
 
     public static void Print(Printer printer, JsonNode view)
     {
         var mayFail = view.Number("may_fail");
         printer.Line(
             $"Group {view.Text("group")} is {view.Text("health")}. Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. "
-            + $"Commit index: {view.Number("commit")}. {(mayFail < 0 ? "It has no majority." : $"Members that may fail: {mayFail}.")}");
+            + $"Commit index: {view.Number("commit")}. "
+            + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}."));
         printer.Table(
             ["Member", "Address", "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
             view.Items("members").Select(static member => new object?[]
@@ -49,7 +62,17 @@ internal static class GroupHealth
                 member.Text("name"), member.Text("address"), member.Text("kind"), member.Is("answers") ? member["said"].Text("role") : null,
                 member["said"].Number("applied"), member.Number("behind"),
                 member["said"].Number("log_bytes") is { } log ? Printer.Size(log) : null,
-                member["said"].Number("snapshot_index"), ProblemOf(member) is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
+                member["said"].Number("snapshot_index"), StateOf(member) is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
             }));
+
+        // These texts are too long for a cell.
+        foreach (var member in view.Items("members"))
+        {
+            if (member.Is("answers") && DetailOf(member["said"]) is { } detail)
+                printer.Line($"{member.Text("name")}: {detail}");
+        }
     }
+
+    // Version 1.0.0 reports only the failure of a snapshot.
+    private static string? WarningOf(JsonNode? replica) => replica.Text("warning") ?? replica.Text("snapshot_fault");
 }

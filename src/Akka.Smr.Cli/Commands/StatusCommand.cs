@@ -8,6 +8,8 @@ namespace Akka.Smr.Cli.Commands;
 /// <summary>The command <c>status</c>.</summary>
 internal static class StatusCommand
 {
+    private const int MaxDetails = 10;
+
     public static Command Define(Verbs verbs)
     {
         var name = new Argument<string?>("name") { Description = "A group or region; all if omitted.", Arity = ArgumentArity.ZeroOrOne };
@@ -65,8 +67,8 @@ internal static class StatusCommand
         return
         [
             report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
-            members.Where(static member => GroupHealth.ProblemOf(member) is not null)
-                .Select(static member => $"{member.Text("name")}: {GroupHealth.ProblemOf(member)}"),
+            members.Where(static member => GroupHealth.StateOf(member) is not null)
+                .Select(static member => $"{member.Text("name")}: {GroupHealth.StateOf(member)}"),
         ];
     }
 
@@ -75,11 +77,13 @@ internal static class StatusCommand
         var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
         var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
         var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
-            .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"));
+            .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
+            .Concat(report.View["plan"].Is("recovering") ? ["a recovery has not finished"] : [])
+            .Concat(report.View["plan"].Is("suspended") ? ["timers and effects are suspended"] : []);
         return
         [
-            report.Target.Name, "region", Cell.OfHealth(report.Health), null, Answering(nodes), Math.Max(0, shards.Count - 1),
-            (object?)report.View.Text("detail") ?? problems,
+            report.Target.Name, "region", Cell.OfHealth(report.Health), null, Answering(nodes),
+            shards.Count(static shard => shard.Number("slices") > 0), (object?)report.View.Text("detail") ?? problems,
         ];
     }
 
@@ -111,14 +115,36 @@ internal static class StatusCommand
             view.Items("shards").Select(static shard => new object?[]
             {
                 shard.Number("number") is > 0 and var number ? number : "0 (plan)", Cell.OfHealth(shard.Text("health")!),
-                shard.Text("leader"), shard.Items("members").Select(DescribeReplica), shard.Number("commit"), shard.Number("slices"),
+                shard.Text("leader"), shard.Items("members").Select(replica => DescribeReplica(shard, replica)),
+                shard.Number("commit"), shard.Number("slices"),
                 shard["load"].Number("aggregates"), shard["load"].Number("bytes") is { } bytes ? Printer.Size(bytes) : null,
                 shard["load"].Number("commands"),
             }));
+        PrintDetails(printer, view.Items("shards"));
     }
 
-    private static string DescribeReplica(JsonNode replica) =>
-        replica.Text("name") + (!replica.Is("answers") ? " (down)" : replica.Is("healthy") ? "" : " (faulty)");
+    /// <summary>Prints each distinct fault or warning once. A moving replica is not a member for a while, which is no fault.</summary>
+    private static void PrintDetails(Printer printer, List<JsonNode> shards)
+    {
+        var details = (
+            from shard in shards
+            from replica in shard.Items("members")
+            where !IsMoving(shard, replica) && GroupHealth.DetailOf(replica) is not null
+            group $"{shard.Text("group")} on {replica.Text("name")}" by GroupHealth.DetailOf(replica)).ToList();
+        foreach (var same in details.Take(MaxDetails))
+            printer.Line($"{same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key}");
+        if (details.Count > MaxDetails)
+            printer.Line($"{details.Count - MaxDetails} more faults and warnings are not shown. --json has all of them.");
+    }
+
+    private static bool IsMoving(JsonNode shard, JsonNode replica) =>
+        replica.Text("name") == shard.Text("joining") || replica.Text("name") == shard.Text("leaving");
+
+    private static string DescribeReplica(JsonNode shard, JsonNode replica) => replica.Text("name") + (
+        IsMoving(shard, replica) ? replica.Text("name") == shard.Text("joining") ? " (joining)" : " (leaving)"
+        : !replica.Is("answers") ? " (down)"
+        : !replica.Is("healthy") ? $" ({GroupHealth.FaultOf(replica)})"
+        : replica.Text("warning") is null ? "" : " (warning)");
 
     private sealed record Report(Target Target, JsonNode View)
     {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Akka.Smr.Hosting.Health;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 
@@ -150,8 +151,17 @@ internal sealed record MemberReport(
 internal sealed record ReplicaView(
     string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes,
     bool Healthy, string? Fault, string? SnapshotFault,
-    long? MissingEvents, string? HandlerChangeWarning, string? ScheduledWorkFault)
+    long? MissingEvents, string? HandlerChangeWarning, string? ScheduledWorkFault, string? SerializationLoss)
 {
+    /// <summary>The name of the <see cref="ReplicaFault"/>; null if there is none.</summary>
+    public string? FaultKind { get; init; }
+
+    /// <summary>See <see cref="ReplicaConditions.Warning"/>.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>See <see cref="ReplicaConditions.Replicates"/>.</summary>
+    public bool Replicates { get; init; }
+
     public static ReplicaView Of(GroupStatus status) => new(
         status.Role,
         status.Term,
@@ -167,7 +177,16 @@ internal sealed record ReplicaView(
         status.SnapshotFault,
         MissingOf(status),
         status.HandlerChangeWarning,
-        status.ScheduledWorkFault);
+        status.ScheduledWorkFault,
+        status.SerializationLoss)
+    {
+        FaultKind = FaultKindOf(status),
+        Warning = status.Warning(),
+        Replicates = status.Replicates(),
+    };
+
+    public static string? FaultKindOf(GroupStatus? status) =>
+        status?.FaultKind is { } kind and not ReplicaFault.None ? kind.ToString() : null;
 
     /// <summary>Returns the number of missing events; null while it is not known.</summary>
     public static long? MissingOf(GroupStatus status) => status.IsCountingEvents ? null : status.MissingEvents;

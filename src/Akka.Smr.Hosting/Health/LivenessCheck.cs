@@ -29,6 +29,7 @@ internal sealed class LivenessCheck(string group) : IAkkaHealthCheck
             null => HealthCheckResult.Healthy($"The replica of {group} is busy."),
             { FaultKind: ReplicaFault.Quarantined } => new HealthCheckResult(context.Registration.FailureStatus, status.Fault),
             { Fault: { } fault } => HealthCheckResult.Degraded($"{status.Role}: {fault}"),
+            _ when status.Warning() is { } warning => HealthCheckResult.Degraded($"{status.Role}: {warning}"),
             _ => HealthCheckResult.Healthy($"{status.Node} is {status.Role}."),
         };
     }

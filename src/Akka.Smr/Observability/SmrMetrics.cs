@@ -42,6 +42,10 @@ internal static class SmrMetrics
         Gauge(Replicas, "smr.replica.has_leader", "", "1 if the replica knows a leader, otherwise 0.",
             static group => group.HasLeader ? 1 : 0);
         Gauge(Replicas, "smr.replica.fault", "", "The value of the replica's ReplicaFault; 0 for none.", static group => (long)group.Fault);
+        Replicas.Define(
+            "smr.replica.warning", "", "1 for each kind of problem that leaves the replica in service but needs an operator.",
+            static groups => groups.SelectMany(static group => group.Warnings().Select(reason =>
+                new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
         Gauge(Replicas, "smr.replica.voters", "{member}", "Voters in the replica's configuration.", static group => group.Voters);
         Gauge(Replicas, "smr.replica.unreachable_members", "{member}", "On the leader, the members that do not respond; otherwise 0.",
             static group => group.Role == ReplicaRole.Leader ? group.UnreachableMembers : 0);

@@ -124,6 +124,17 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             $"The members are {Describe(core.Configuration)}.");
     }
 
+    // These change without a step of the core, so the gauge reads them when it is observed.
+    private static IEnumerable<string> WarningsOf(ReplicaHealth health)
+    {
+        if (health.SnapshotFault is not null)
+            yield return "snapshot";
+        if (health.BlockedWork is not null)
+            yield return "scheduled_work";
+        if (health.SerializationLoss is not null)
+            yield return "serialization";
+    }
+
     private void CheckMembers(RaftReplica core)
     {
         if (core.Configuration is not { } next)
@@ -140,6 +151,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
         }
 
         _configuration = next;
+        var health = _host.Health;
+        _host.Metrics.Warnings = () => WarningsOf(health);
         _host.Metrics.Voters = next.Members.ToArray().Count(static member => member.IsVoter);
     }
 }

@@ -89,6 +89,42 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than a phone");
     }
 
+    [BrowserFact]
+    public async Task Warnings_and_suspended_timers_are_shown_and_a_region_without_a_plan_hides_nothing_else()
+    {
+        StartRegion(nodes: 1);
+        await using var site = await Site.Start(_systems[0]);
+        await using var tab = await Tab.Open();
+        var region = await Polling.Until(
+            "a healthy region", () => site.Get("smr/regions/orders/shards"), view => (string?)view["health"] == "healthy");
+        var group = await Polling.Until(
+            "an answer",
+            () => site.Get("smr/orders.1/members"),
+            view => (bool?)view["members"]!.AsArray().FirstOrDefault()?["answers"] == true);
+        var (status, shards, overview) = (200, "", "");
+        region["plan"]!["suspended"] = true;
+        Publish();
+        await tab.Page.RouteAsync("**/orders/shards", route => route.FulfillAsync(new() { Status = status, Body = shards }));
+        await tab.Page.RouteAsync("**/smr/overview", route => route.FulfillAsync(new() { Body = overview }));
+        await tab.Page.GotoAsync($"{site.Url}smr");
+        await tab.Shows("The timers and effects of orders are suspended.");
+
+        group["members"]![0]!["said"]!["warning"] = "Content is lost.";
+        region["shards"]![2]!["members"]![0]!["warning"] = "A timer cannot run.";
+        Publish();
+        await tab.Shows("2 replicas have a warning.");
+        await tab.Shows("Shard 2 A timer cannot run.");
+        await Expect(tab, "#groups .dot.degraded, #nodes .dot.degraded", 2);
+
+        tab.Tolerate("Failed to load resource");
+        (status, shards) = (503, """{"error":"no_plan","detail":"Start the region's nodes."}""");
+        await tab.Shows("The state of orders is unknown.");
+        await tab.Shows("n1 leads. n1 has a warning.");
+
+        void Publish() => (shards, overview) = (
+            region.ToJsonString(), $$"""{"regions":[{"name":"orders","node":"n1"}],"groups":[{{group.ToJsonString()}}]}""");
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => Task.WhenAll(_systems.Select(system => system.Terminate()));

@@ -38,7 +38,8 @@ public sealed class MetricsTests : IAsyncLifetime, IDisposable
         await Polling.Until("the pause", () => Gauge("smr.region.paused") == 1);
         await Polling.Until("the subscription", () => Gauge("smr.feed.subscription.lag", "smr.subscription=mailer") == 3);
         Assert.Equal(
-            [1, 1, 2, 0, 0, 0], "shards nodes replicas moves handovers buffered".Split().Select(name => Gauge($"smr.region.{name}")));
+            [1, 1, 2, 0, 0, 0, 0],
+            "shards nodes replicas moves handovers buffered suspended".Split().Select(name => Gauge($"smr.region.{name}")));
         Assert.Equal(
             [1, 1, 0, 5, 5],
             "replica.has_leader replica.voters replica.fault feed.last_sequence feed.retained".Split()

@@ -9,12 +9,20 @@ internal static class Quorum
     /// </summary>
     public static int MayFail(IReadOnlyList<MemberReport> members)
     {
-        return Math.Min(Of("incoming"), Of("outgoing"));
+        var margin = Margin(static said => said.Healthy);
 
-        int Of(string half)
+        // A healthy leader still commits with diverged or stuck followers. They cannot take over, so they add no tolerance.
+        return margin < 0 && Margin(static said => said.Replicates) >= 0
+            && members.Any(static member => member is { Answers: true, Said: { Healthy: true, Role: "Leader" } })
+            ? 0
+            : margin;
+
+        int Margin(Predicate<ReplicaView> counts) => Math.Min(Of("incoming", counts), Of("outgoing", counts));
+
+        int Of(string half, Predicate<ReplicaView> counts)
         {
             var voters = members.Where(member => member.Kind is "voter" or "witness" || member.Kind == half).ToArray();
-            return voters.Count(member => member is { Answers: true, Said.Healthy: true }) - ((voters.Length / 2) + 1);
+            return voters.Count(member => member is { Answers: true, Said: { } said } && counts(said)) - ((voters.Length / 2) + 1);
         }
     }
 }

@@ -7,12 +7,15 @@ function isLagging(member, view) {
 }
 
 const isHealthy = member => member.answers && member.said.healthy;
+const needsAttention = member => !isHealthy(member) || Boolean(member.said.warning || member.said.missing_events);
 
 function summarize(view) {
   const { members, leader } = view;
   const votes = members.filter(member => member.kind !== "learner");
   if (!members.length) return ["No members are known yet.", "The group is bootstrapping, or this node is waiting to be added to it.", ""];
   if (view.may_fail < 0) {
+    if (votes.every(member => member.answers && member.said.replicates) && !votes.some(isHealthy))
+      return ["The group can't write.", "Its members are running, but their state machines have stopped. See their faults.", "bad"];
     const missing = votes.filter(member => !isHealthy(member)).map(member => member.name);
     return ["The group can't write.", `It needs a majority, but only ${votes.length - missing.length} of ${count(votes.length, "voter")} can vote. Restart ${list(missing, "or")}. Local reads still work.`, "bad"];
   }
@@ -20,9 +23,11 @@ function summarize(view) {
 
   const silent = members.filter(member => !member.answers).map(member => member.name);
   const ill = members.filter(member => member.answers && !isHealthy(member)).map(member => member.name);
-  const late = members.filter(member => isHealthy(member) && isLagging(member, view)).map(member => member.name);
+  const warned = members.filter(member => isHealthy(member) && member.said.warning).map(member => member.name);
+  const late = members.filter(member => isHealthy(member) && (isLagging(member, view) || member.said.missing_events)).map(member => member.name);
   const rest = silent.length ? `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`
     : ill.length ? `${list(ill)} ${ill.length === 1 ? "is" : "are"} unhealthy.`
+    : warned.length ? `${list(warned)} ${warned.length === 1 ? "has" : "have"} a warning.`
     : late.length ? `${list(late)} ${late.length === 1 ? "is" : "are"} catching up.`
     : members.length > 1 ? "All members are up to date." : "";
   const margin = view.may_fail === 0

@@ -42,7 +42,7 @@ function memberRow(first) {
       setText(name, member.name);
       setText(here, member.name === view.node ? " this node" : "");
       setText(where, `${member.address}${member.priority ? `, priority ${member.priority}` : ""}`);
-      dot.className = `dot ${!isHealthy(member) ? "off" : member.becomes ? "busy" : late ? "late" : ""}`;
+      dot.className = `dot ${!isHealthy(member) ? "off" : member.becomes ? "busy" : late || needsAttention(member) ? "late" : ""}`;
       row.className = member.answers ? "" : "silent";
       setText(role, roleOf(member));
       role.className = leads ? "role leads" : "role";
@@ -59,7 +59,7 @@ function memberRow(first) {
       setText(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
       const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
-        said?.scheduled_work_fault, said?.handler_change_warning].filter(Boolean).join(" ");
+        said?.scheduled_work_fault, said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean).join(" ");
       notes.hidden = !wrong;
       setText(note, wrong);
     },

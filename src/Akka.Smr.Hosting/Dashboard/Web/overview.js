@@ -6,14 +6,14 @@ const linkTo = (group, ...content) => element("a", { href: `#${encodeURIComponen
 const sum = (items, valueOf) => items.reduce((total, item) => total + (valueOf(item) ?? 0), 0);
 const recentRate = view => sum(view.traffic.commits_per_second.slice(-3), rate => rate) / Math.min(3, view.traffic.commits_per_second.length || 1);
 
-const healthOf = view => (!view.leader || view.may_fail < 0 ? "unavailable" : view.members.every(isHealthy) ? "healthy" : "degraded");
+const healthOf = view => (!view.leader || view.may_fail < 0 ? "unavailable" : view.members.some(needsAttention) ? "degraded" : "healthy");
 
 /** Combines what the regions and groups know about each node. A node is identified by its address. */
 function nodesOf({ regions, groups }) {
   const nodes = new Map();
   const at = (address, name) => {
     const key = address.replace(/^.*@/, "");
-    if (!nodes.has(key)) nodes.set(key, { name, address: key, answers: false, replicas: 0, leaders: 0, faults: 0 });
+    if (!nodes.has(key)) nodes.set(key, { name, address: key, answers: false, replicas: 0, leaders: 0, faults: 0, warnings: 0 });
     return nodes.get(key);
   };
   for (const region of regions) {
@@ -28,8 +28,12 @@ function nodesOf({ regions, groups }) {
       node.replicas += replicas;
       node.leaders += leaders;
     }
-    for (const shard of region.shards)
-      for (const member of shard.members) byName.get(member.name).faults += stateOf(shard, member) === "faulty" ? 1 : 0;
+    for (const shard of region.shards) {
+      for (const member of shard.members) {
+        byName.get(member.name).faults += stateOf(shard, member) === "faulty" ? 1 : 0;
+        byName.get(member.name).warnings += member.warning ? 1 : 0;
+      }
+    }
   }
   for (const group of groups) {
     for (const member of group.members) {
@@ -39,6 +43,7 @@ function nodesOf({ regions, groups }) {
       node.replicas++;
       node.leaders += member.answers && member.name === group.leader ? 1 : 0;
       node.faults += member.answers && !isHealthy(member) ? 1 : 0;
+      node.warnings += member.answers && member.said.warning ? 1 : 0;
     }
   }
   return [...nodes.values()].sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
@@ -54,13 +59,19 @@ function summarizeAll({ regions, groups }, nodes) {
   };
   const down = those("unavailable"), weak = those("degraded");
   const silent = nodes.filter(node => !node.answers).map(node => node.name), faults = sum(nodes, node => node.faults);
+  const warnings = sum(nodes, node => node.warnings);
   const cause = silent.length ? `${silent.length > 4 ? count(silent.length, "node") : list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`
-    : faults ? `${count(faults, "replica has", "replicas have")} a fault.` : "";
+    : faults ? `${count(faults, "replica has", "replicas have")} a fault.`
+    : warnings ? `${count(warnings, "replica has", "replicas have")} a warning.` : "";
   const exposed = weak.text && `${weak.text} ${weak.many ? "are" : "is"} degraded, but can write.`;
   const waiting = regions.filter(region => !region.shards.some(shard => shard.slices)).map(region => region.region);
   if (down.text) return [`${down.text} can't write.`, `${cause} ${exposed}`.trim() || "An election takes a second or two. Commands wait for it.", "bad"];
+  const unknown = regions.find(region => region.failure);
+  if (unknown) return [`The state of ${unknown.region} is unknown.`, unknown.failure, "bad"];
   if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, "A region starts when all of its first nodes are up.", "warn"];
   if (weak.text || cause) return [cause || "The cluster needs attention.", exposed, "warn"];
+  const suspended = regions.find(region => region.plan.suspended)?.region;
+  if (suspended) return [`The timers and effects of ${suspended} are suspended.`, `To resume them after the restore or recovery, run: smr resume ${suspended}`, "warn"];
   const shards = sum(regions, region => region.shards.filter(shard => shard.slices).length);
   const parts = [shards && `${count(shards, "shard")} in ${count(regions.length, "region")}`, groups.length && count(groups.length, "group")];
   return ["Everything is healthy.", `${list(parts.filter(Boolean))} on ${count(nodes.length, "node")}.`, ""];
@@ -72,12 +83,13 @@ function nodeCard() {
   return {
     node: element("li", { className: "card" }, element("div", { className: "who" }, dot, element("span", {}, name, tag), where), state),
     update(node) {
-      dot.className = `dot ${!node.answers ? "off" : node.faults ? "degraded" : ""}`;
+      dot.className = `dot ${!node.answers ? "off" : node.faults || node.warnings ? "degraded" : ""}`;
       setText(name, node.name);
       setText(tag, [node.isHere && " this node", node.isDraining && " draining"].filter(Boolean).join(","));
       setText(where, [node.address, node.zone].filter(Boolean).join(", "));
       setText(state, !node.answers ? "Does not answer"
         : node.faults ? count(node.faults, "fault")
+        : node.warnings ? count(node.warnings, "warning")
         : node.replicas ? `Leads ${whole.format(node.leaders)} of ${whole.format(node.replicas)}` : "No replicas");
       state.className = !node.answers || node.faults ? "bad" : "";
     },

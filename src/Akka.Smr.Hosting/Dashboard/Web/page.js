@@ -20,9 +20,13 @@ async function request(path, { query = "", signal = AbortSignal.timeout(requestT
 const jsonOf = answer => answer.json().catch(() => { throw new Error(`Invalid response (status ${answer.status}). Reload the page.`); });
 const getJson = async path => jsonOf(await request(path));
 
+/** A region that cannot be read does not hide the others. */
+const getRegion = name => getJson(`regions/${name}/shards`)
+  .catch(failure => ({ region: name, health: "unavailable", failure: failure.message, plan: { handovers: [] }, nodes: [], shards: [] }));
+
 async function getOverview() {
   const { regions, groups } = await getJson("overview");
-  return { groups, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getJson(`regions/${name}/shards`)), node }))) };
+  return { groups, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getRegion(name)), node }))) };
 }
 
 async function poll() {

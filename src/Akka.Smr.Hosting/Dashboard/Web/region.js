@@ -19,12 +19,13 @@ const stateOf = (shard, member) => (member.name === shard.joining ? "joining" : 
 function problemOf(shard) {
   const silent = shard.members.filter(member => !member.answers).map(member => member.name);
   const faulty = shard.members.find(member => stateOf(shard, member) === "faulty");
-  const blocked = shard.members.find(member => member.scheduled_work_fault)?.scheduled_work_fault;
+  const warning = shard.members.find(member => member.warning)?.warning;
+  const isFetching = shard.members.some(member => member.missing_events);
   return [
     shard.health === "unavailable" && "Can't write.",
     silent.length && `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`,
     faulty && `${faulty.name}: ${faulty.fault ?? `${faulty.role}.`}`,
-    blocked ?? (!silent.length && !faulty && shard.health === "degraded" && "A member is being added."),
+    warning ?? (!silent.length && !faulty && shard.health === "degraded" && (isFetching ? "A replica is fetching events." : "It has too few replicas.")),
     shard.members.find(member => member.handler_change_warning)?.handler_change_warning,
   ].filter(Boolean).join(" ");
 }
@@ -165,12 +166,14 @@ function regionSection({ region: name }) {
   let current;
   const dot = element("span"), paused = element("span", { className: "pill" }, "Rebalancing is paused");
   const frozen = element("span", { className: "pill" }, "Command handlers must not change");
+  const suspended = element("span", { className: "pill" }, "Timers and effects are suspended");
+  const recovering = element("span", { className: "pill" }, "A recovery has not finished");
   const figures = ["Shards", "Aggregates", "Size", "Commands per second"].map(label => [label, element("dd")]);
   const map = shardMap();
   const problems = shardList("Needs attention", "Nothing."), changes = shardList("In progress", "No moves, splits or merges.");
   const busiest = shardList("Busiest shards", "No commands were measured.");
   const node = element("section", { className: "region", ariaLabel: `Region ${name}` },
-    element("div", { className: "title" }, element("h2", {}, dot, name, element("span", {}, "region"), paused, frozen),
+    element("div", { className: "title" }, element("h2", {}, dot, name, element("span", {}, "region"), paused, frozen, suspended, recovering),
       button("Open a shard", "", () => chooseShard(current)), button("Look up an aggregate", "", () => askForAggregate(name)),
       button("Back up", "", () => confirmBackup(name, `regions/${name}/backup`))),
     element("div", { className: "card flush" },
@@ -182,13 +185,15 @@ function regionSection({ region: name }) {
       current = region;
       const used = region.shards.filter(shard => shard.slices), measured = used.filter(shard => shard.load);
       const total = (valueOf, format) => (measured.length ? `${measured.length < used.length ? "≥ " : ""}${format(sum(measured, shard => valueOf(shard.load)))}` : "–");
-      const values = [whole.format(used.length), total(load => load.aggregates, whole.format), total(load => load.bytes, bytes), total(load => load.commands, whole.format)];
+      const values = [region.failure ? "–" : whole.format(used.length), total(load => load.aggregates, whole.format), total(load => load.bytes, bytes), total(load => load.commands, whole.format)];
       figures.forEach(([, figure], i) => setText(figure, values[i]));
       dot.className = `dot ${region.health}`;
       paused.hidden = !region.plan.held;
+      suspended.hidden = !region.plan.suspended;
+      recovering.hidden = !region.plan.recovering;
       frozen.hidden = !region.shards.some(shard => shard.members.some(member => member.handler_change_warning));
       map.update(region);
-      problems.update(problemsOf(region));
+      problems.update(region.failure ? [{ shards: [], text: region.failure, mood: "unavailable" }] : problemsOf(region));
       changes.update(changesOf(region));
       busiest.update(measured.filter(shard => shard.load.commands).sort((one, other) => other.load.commands - one.load.commands).slice(0, 3)
         .map(shard => ({ shards: [shard], text: `${whole.format(shard.load.commands)} commands/s, ${bytes(shard.load.bytes)}` })));
