@@ -64,6 +64,15 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    public async Task Remedy_for_a_lost_majority_names_the_commands_of_the_tool()
+    {
+        await using var site = await Serve(static _ =>
+            Results.Json(new { Error = "no_leader", Detail = "Use InspectSurvivors and Recover." }, statusCode: 503));
+
+        (await new Tool(site.Urls.First()).Run("region plan orders")).Expect(ExitCode.Unavailable, "smr survivors and smr recover");
+    }
+
+    [Fact]
     public async Task Node_that_is_not_running_is_unavailable_even_for_a_change() =>
         (await new Tool($"http://127.0.0.1:{FreePorts.Take(1)[0]}/smr").Run("transfer accounts")).Expect(
             ExitCode.Unavailable, "Cannot reach");

@@ -37,7 +37,7 @@ public sealed class DivergedTests : IAsyncLifetime
         Assert.Equal(("degraded", 0), (view.Text("health"), view.Number("may_fail")));
         Assert.Equal(6, (await ClientOf("n1").Execute<int>(new Add(1))).Value);
         (await smr.Run("status")).Expect(ExitCode.Unhealthy, "n2: Diverged, n3: Diverged");
-        (await smr.Run("status sums")).Expect(ExitCode.Unhealthy, "smr diverged --help");
+        (await smr.Run("status sums")).Expect(ExitCode.Unhealthy, "smr diverged replace-state to take");
 
         BonusOf("n2").Value = 0;
         (await smr.Run("diverged replace-state sums n2")).Expect(ExitCode.Success);

@@ -42,6 +42,6 @@ internal static class DecisionCommands
     private static void Print(Invocation call, JsonNode view) => call.Printer.Result(view, () =>
     {
         call.Printer.Line(view.Is("handlers_may_change") ? "Command handlers may change." : "Command handlers must not change yet.");
-        view.Texts("warnings").ForEach(call.Printer.Line);
+        view.Texts("warnings").ConvertAll(Remedies.InCommands).ForEach(call.Printer.Line);
     });
 }

@@ -44,9 +44,8 @@ internal static class GroupHealth
         replica.Text("fault_kind") ?? (replica.Text("fault") is null ? "is starting" : "has a fault");
 
     /// <summary>Returns the full text of a replica's fault or warning; null if it has neither.</summary>
-    public static string? DetailOf(JsonNode? replica) => replica.Text("fault_kind") == "Diverged"
-        ? $"{replica.Text("fault")} With this tool, see: smr diverged --help"
-        : replica.Text("fault") ?? WarningOf(replica);
+    public static string? DetailOf(JsonNode? replica) =>
+        (replica.Text("fault") ?? WarningOf(replica)) is { } detail ? Remedies.InCommands(detail) : null;
 
     public static void Print(Printer printer, JsonNode view)
     {

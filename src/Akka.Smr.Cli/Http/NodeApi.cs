@@ -145,7 +145,7 @@ internal sealed class NodeApi : IDisposable
             using (response)
             {
                 var body = Parse(await response.Content.ReadAsStringAsync(_cancellation));
-                var detail = body?["error"] is JsonValue ? (body["detail"] ?? body["error"])!.ToString() : null;
+                var detail = body?["error"] is JsonValue ? Remedies.InCommands($"{body["detail"] ?? body["error"]}") : null;
                 return response.StatusCode == HttpStatusCode.NotFound && detail is null ? null : throw Failure(response, detail, isChange);
             }
         }

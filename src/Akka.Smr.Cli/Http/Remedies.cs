@@ -1,0 +1,25 @@
+using System.Text.RegularExpressions;
+
+namespace Akka.Smr.Cli.Http;
+
+/// <summary>Adapts a node's messages, whose remedies name methods of the .NET clients, to the commands of this tool.</summary>
+internal static partial class Remedies
+{
+    private static readonly Dictionary<string, string> Commands = new(StringComparer.Ordinal)
+    {
+        ["InspectSurvivors"] = "smr survivors",
+        ["Recover"] = "smr recover",
+        ["ResumeAfterRestore"] = "smr resume",
+        ["ReplaceDivergedState"] = "smr diverged replace-state",
+        ["AcceptChangedResults"] = "smr diverged accept-results",
+        ["ReplicateDecisions"] = "smr region replicate-decisions",
+    };
+
+    /// <summary>Replaces the names of methods with those of the equivalent commands.</summary>
+    public static string InCommands(string message) => Method().Replace(message, static match => Commands[match.Groups["name"].Value]);
+
+    [GeneratedRegex(
+        @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
+        + @"|AcceptChangedResults|ReplicateDecisions)\b")]
+    private static partial Regex Method();
+}
