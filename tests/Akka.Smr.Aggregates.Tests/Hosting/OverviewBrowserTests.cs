@@ -66,7 +66,8 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await tab.Shows("1 shard can't write.");
         await Expect(tab, ".cells a", (3 * 1001) + 1);
         await tab.Shows("Shard 777 Can't write.");
-        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 94 more Command handlers must not change yet.");
+        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 93 more Command handlers must not change yet.");
+        Assert.Equal(await ColorOf(tab, ".legend .unavailable"), await ColorOf(tab, ".cells .unavailable.follower"));
         await tab.Shows("Shard 12 moves from n1 to n4");
         await tab.Shows("Shard 5 merges into shard 6");
         await tab.Shows("Shard 1000 1,000 commands/s");
@@ -135,6 +136,9 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await tab.Press("Look up");
     }
 
+    private static Task<string> ColorOf(Tab tab, string selector) =>
+        tab.Page.Locator(selector).EvaluateAsync<string>("cell => getComputedStyle(cell).backgroundColor");
+
     private static Task<int> Expect(Tab tab, string selector, int count) =>
         Polling.Until($"{count} of {selector}", () => tab.Page.Locator(selector).CountAsync(), found => found == count);
 
@@ -148,7 +152,9 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
                 $"n{((number + place) % 6) + 1}", Answers: true, Healthy: !isDown || place == 0, "Follower", 9,
                 isDown && place > 0 ? "The journal has not answered for 1000 ms." : null, 0)
             {
-                HandlerChangeWarning = number is > 0 and <= 100 ? "Command handlers must not change yet." : null,
+                HandlerChangeWarning = number is > 0 and <= 100 && !(isMoving && place == 0)
+                    ? "Command handlers must not change yet."
+                    : null,
             }).ToArray();
             return new ShardView(
                 number, $"orders.{number}", number == 0 ? 0 : 1, isDown ? "unavailable" : "healthy", isDown ? null : members[0].Name, 2, 9,

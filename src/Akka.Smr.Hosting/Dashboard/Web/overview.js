@@ -103,7 +103,7 @@ function groupRow({ group }) {
     update(view) {
       dot.className = `dot ${healthOf(view)}`;
       setText(state, summarize(view)[0]);
-      setText(rate, `${whole.format(recentRate(view))} commands/s`);
+      setText(rate, commandRate(recentRate(view)));
       keep(members, view.members.map(member => [member, view.leader]), ([member]) => member.name, ([{ name }]) => {
         const node = element("span", {}, name);
         return { node, update: ([member, leader]) => (node.className = !isHealthy(member) ? "off" : name === leader ? "leads" : "") };

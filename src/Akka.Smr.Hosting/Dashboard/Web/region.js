@@ -16,6 +16,10 @@ const titleOf = shard => (shard.number ? `Shard ${shard.number}` : "Coordinator"
 const stateOf = (shard, member) => (member.name === shard.joining ? "joining" : member.name === shard.leaving ? "leaving"
   : !member.answers ? "silent" : !member.healthy ? "faulty" : member.name === shard.leader ? "leader" : "follower");
 
+/** A new replica has this warning until it has caught up, so only the leader's counts during a move. */
+const handlerWarningOf = shard => shard.members
+  .find(member => member.handler_change_warning && (member.name === shard.leader || !(shard.joining || shard.leaving)))?.handler_change_warning;
+
 function problemOf(shard) {
   const silent = shard.members.filter(member => !member.answers).map(member => member.name);
   const faulty = shard.members.find(member => stateOf(shard, member) === "faulty");
@@ -26,13 +30,13 @@ function problemOf(shard) {
     silent.length && `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`,
     faulty && `${faulty.name}: ${faulty.fault ?? `${faulty.role}.`}`,
     warning ?? (!silent.length && !faulty && shard.health === "degraded" && (isFetching ? "A replica is fetching events." : "It has too few replicas.")),
-    shard.members.find(member => member.handler_change_warning)?.handler_change_warning,
+    handlerWarningOf(shard),
   ].filter(Boolean).join(" ");
 }
 
 function describeShard(shard) {
   const { load } = shard;
-  const measured = load ? `${count(load.aggregates, "aggregate")}, ${bytes(load.bytes)}, ${whole.format(load.commands)} commands/s.` : "";
+  const measured = load ? `${count(load.aggregates, "aggregate")}, ${bytes(load.bytes)}, ${commandRate(load.commands)}.` : "";
   return [`${titleOf(shard)}:`, shard.leader && `${shard.leader} leads.`, problemOf(shard), measured].filter(Boolean).join(" ");
 }
 
@@ -92,7 +96,7 @@ function mapRow({ name }) {
     node: element("div", { className: "row" }, element("div", {}, label, counts), cells),
     update({ answers, leaders, replicas }) {
       label.className = answers ? "" : "bad";
-      setText(counts, answers ? `leads ${whole.format(leaders)} of ${whole.format(replicas.length)}` : "no answer");
+      setText(counts, !answers ? "no answer" : replicas.length ? `leads ${whole.format(leaders)} of ${whole.format(replicas.length)}` : "no replicas");
       keep(cells, replicas, replica => replica.shard.number, cell);
     },
   };
@@ -124,7 +128,7 @@ function legendOf(colouring, shards) {
   const colours = colouring
     ? [["heat0 leader", "none"], ["heat1 leader", "low"], ["heat5 leader", `up to ${colouring.format(top)}`]]
     : [["healthy leader", "leader"], ["healthy follower", "follower"], ["degraded leader", "degraded"], ["unavailable leader", "can't write"]];
-  return [...colours, ["silent", "no answer"], ["faulty", "fault"], ["joining", "moving"]];
+  return [...colours, ["silent", "no answer"], ["faulty", "fault"], ["joining", "joining"], ["leaving", "leaving"]];
 }
 
 function shardMap() {
@@ -191,12 +195,12 @@ function regionSection({ region: name }) {
       paused.hidden = !region.plan.held;
       suspended.hidden = !region.plan.suspended;
       recovering.hidden = !region.plan.recovering;
-      frozen.hidden = !region.shards.some(shard => shard.members.some(member => member.handler_change_warning));
+      frozen.hidden = !region.shards.some(handlerWarningOf);
       map.update(region);
       problems.update(region.failure ? [{ shards: [], text: region.failure, mood: "unavailable" }] : problemsOf(region));
       changes.update(changesOf(region));
       busiest.update(measured.filter(shard => shard.load.commands).sort((one, other) => other.load.commands - one.load.commands).slice(0, 3)
-        .map(shard => ({ shards: [shard], text: `${whole.format(shard.load.commands)} commands/s, ${bytes(shard.load.bytes)}` })));
+        .map(shard => ({ shards: [shard], text: `${commandRate(shard.load.commands)}, ${bytes(shard.load.bytes)}` })));
     },
   };
 }

@@ -8,6 +8,8 @@ const day = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" 
 
 const count = (number, one, many = `${one}s`) => `${whole.format(number)} ${number === 1 ? one : many}`;
 
+const commandRate = rate => `${count(Math.round(rate), "command")}/s`;
+
 function bytes(size) {
   const units = ["bytes", "KB", "MB", "GB", "TB"];
   let unit = 0;
