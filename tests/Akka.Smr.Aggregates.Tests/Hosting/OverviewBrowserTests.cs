@@ -66,7 +66,8 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await tab.Shows("1 shard can't write.");
         await Expect(tab, ".cells a", (3 * 1001) + 1);
         await tab.Shows("Shard 777 Can't write.");
-        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 94 more Command handlers must not change yet.");
+        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 93 more Command handlers must not change yet.");
+        Assert.Equal(await ColorOf(tab, ".legend .unavailable"), await ColorOf(tab, ".cells .unavailable.follower"));
         await tab.Shows("Shard 12 moves from n1 to n4");
         await tab.Shows("Shard 5 merges into shard 6");
         await tab.Shows("Shard 1000 1,000 commands/s");
@@ -89,6 +90,42 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than a phone");
     }
 
+    [BrowserFact]
+    public async Task Warnings_and_suspended_timers_are_shown_and_a_region_without_a_plan_hides_nothing_else()
+    {
+        StartRegion(nodes: 1);
+        await using var site = await Site.Start(_systems[0]);
+        await using var tab = await Tab.Open();
+        var region = await Polling.Until(
+            "a healthy region", () => site.Get("smr/regions/orders/shards"), view => (string?)view["health"] == "healthy");
+        var group = await Polling.Until(
+            "an answer",
+            () => site.Get("smr/orders.1/members"),
+            view => (bool?)view["members"]!.AsArray().FirstOrDefault()?["answers"] == true);
+        var (status, shards, overview) = (200, "", "");
+        region["plan"]!["suspended"] = true;
+        Publish();
+        await tab.Page.RouteAsync("**/orders/shards", route => route.FulfillAsync(new() { Status = status, Body = shards }));
+        await tab.Page.RouteAsync("**/smr/overview", route => route.FulfillAsync(new() { Body = overview }));
+        await tab.Page.GotoAsync($"{site.Url}smr");
+        await tab.Shows("The timers and effects of orders are suspended.");
+
+        group["members"]![0]!["said"]!["warning"] = "Content is lost.";
+        region["shards"]![2]!["members"]![0]!["warning"] = "A timer cannot run.";
+        Publish();
+        await tab.Shows("2 replicas have a warning.");
+        await tab.Shows("Shard 2 A timer cannot run.");
+        await Expect(tab, "#groups .dot.degraded, #nodes .dot.degraded", 2);
+
+        tab.Tolerate("Failed to load resource");
+        (status, shards) = (503, """{"error":"no_plan","detail":"Start the region's nodes."}""");
+        await tab.Shows("The state of orders is unknown.");
+        await tab.Shows("n1 leads. n1 has a warning.");
+
+        void Publish() => (shards, overview) = (
+            region.ToJsonString(), $$"""{"regions":[{"name":"orders","node":"n1"}],"groups":[{{group.ToJsonString()}}]}""");
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => Task.WhenAll(_systems.Select(system => system.Terminate()));
@@ -98,6 +135,9 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await tab.Page.GetByLabel("Aggregate id").FillAsync(id);
         await tab.Press("Look up");
     }
+
+    private static Task<string> ColorOf(Tab tab, string selector) =>
+        tab.Page.Locator(selector).EvaluateAsync<string>("cell => getComputedStyle(cell).backgroundColor");
 
     private static Task<int> Expect(Tab tab, string selector, int count) =>
         Polling.Until($"{count} of {selector}", () => tab.Page.Locator(selector).CountAsync(), found => found == count);
@@ -112,7 +152,9 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
                 $"n{((number + place) % 6) + 1}", Answers: true, Healthy: !isDown || place == 0, "Follower", 9,
                 isDown && place > 0 ? "The journal has not answered for 1000 ms." : null, 0)
             {
-                HandlerChangeWarning = number is > 0 and <= 100 ? "Command handlers must not change yet." : null,
+                HandlerChangeWarning = number is > 0 and <= 100 && !(isMoving && place == 0)
+                    ? "Command handlers must not change yet."
+                    : null,
             }).ToArray();
             return new ShardView(
                 number, $"orders.{number}", number == 0 ? 0 : 1, isDown ? "unavailable" : "healthy", isDown ? null : members[0].Name, 2, 9,
