@@ -88,9 +88,11 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         var group = await runbook.Done("smr recover accounts");
         var region = await runbook.Done("smr recover orders");
         Assert.Contains(
-            $"up to index {group.Number("recovered_index")}.", ForPeople(Target.Group("accounts"), group), StringComparison.Ordinal);
+            $"up to index {group.Number("recovered_index")} of term {group.Number("recovered_term")}.",
+            ForPeople(Target.Group("accounts"), group),
+            StringComparison.Ordinal);
         Assert.Matches(
-            $@"\n2 +recovered +{region.Items("shards")[1].Number("recovered_index")} ", ForPeople(Target.Region("orders"), region));
+            $@"\n2 +recovered +{region.Items("shards")[1].Number("recovered_index")} +[1-9]", ForPeople(Target.Region("orders"), region));
         await runbook.Done("smr status --wait");
         await runbook.Done("smr resume accounts");
         await runbook.Done("smr resume orders");

@@ -26,21 +26,6 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapGet("/token", responder.Handle(responder.Token));
         routes.MapGet("/plan", responder.Handle(http => Respond(Region(http).Plan(http.RequestAborted), PlanView.Of)));
         routes.MapGet("/load", responder.Handle(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
-        routes.MapGet("/shards", responder.Handle(Shards));
-        routes.MapGet("/decisions", responder.Handle(async http =>
-            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
-        routes.MapPost(
-            "/admin/replicate-decisions",
-            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
-        routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
-        routes.MapGet("/events", responder.HandleProtected(Events));
-        routes.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
-        routes.MapGet("/survivors", responder.HandleProtected(http =>
-            RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
-        routes.MapPost("/admin/recover", responder.HandleProtected(http =>
-            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
-        routes.MapPost("/admin/resume", responder.HandleProtected(async http =>
-            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
         routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region(http).PauseRebalancing(http.RequestAborted), PlanView.Of)));
         routes.MapPost(
             "/admin/release", responder.Handle(http => Respond(Region(http).ResumeRebalancing(http.RequestAborted), PlanView.Of)));
@@ -54,6 +39,23 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapPost(
             "/admin/merge", WithBody(static (region, request, aborted) =>
                 region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), aborted)));
+
+        var added = routes.YieldingToTheApplication();
+        added.MapGet("/shards", responder.Handle(Shards));
+        added.MapGet("/decisions", responder.Handle(async http =>
+            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
+        added.MapPost(
+            "/admin/replicate-decisions",
+            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
+        added.MapGet("/aggregate", responder.HandleProtected(Aggregate));
+        added.MapGet("/events", responder.HandleProtected(Events));
+        added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
+        added.MapGet("/survivors", responder.HandleProtected(http =>
+            RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
+        added.MapPost("/admin/recover", responder.HandleProtected(http =>
+            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
+        added.MapPost("/admin/resume", responder.HandleProtected(async http =>
+            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)

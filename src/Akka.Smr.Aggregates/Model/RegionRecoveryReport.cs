@@ -28,6 +28,9 @@ public sealed record ShardRecovery
     /// <summary>For a recovered shard, see <see cref="RecoveryReport.RecoveredIndex"/>; otherwise zero.</summary>
     public long RecoveredIndex { get; init; }
 
+    /// <summary>For a recovered shard, see <see cref="RecoveryReport.RecoveredTerm"/>; otherwise zero.</summary>
+    public long RecoveredTerm { get; init; }
+
     /// <summary>The names of its members. The region adds more if they are fewer than <c>replicas</c>.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 

@@ -189,6 +189,7 @@ internal sealed class RegionRecovery(
             Shard = shard.Key,
             Outcome = found.RecoveredShards.Contains(shard.Key) ? ShardRecoveryOutcome.Recovered : ShardRecoveryOutcome.Intact,
             RecoveredIndex = found.RecoveredShards.Contains(shard.Key) ? shard.Value.RecoveredIndex : 0,
+            RecoveredTerm = found.RecoveredShards.Contains(shard.Key) ? shard.Value.RecoveredTerm : 0,
             Members = _calls.Plan.Find(shard.Key)?.Members ?? [],
         });
         return new RegionRecoveryReport

@@ -122,7 +122,7 @@ internal sealed class ShardRecoverer(
         var members = plan.Members.Union(withData.Select(static one => one.Name)).Where(name => name == plan.Source || group.Needs(name));
         var options = new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(MaxMembers)] };
         var report = await calls.ClientOf(shard, _addresses).Recover(plan, options, progress, cancellationToken).ConfigureAwait(false);
-        Shards[shard] = plan with { RecoveredIndex = report.RecoveredIndex };
+        Shards[shard] = plan with { RecoveredIndex = report.RecoveredIndex, RecoveredTerm = report.RecoveredTerm };
         return PlacementOf(shard, report.Members);
     }
 

@@ -32,12 +32,13 @@ internal static class RecoveryTables
             var shards = report.Items("shards").Select(static shard => new object?[]
             {
                 shard.Number("shard"), OutcomeOf(shard), shard.Text("outcome") == "recovered" ? shard.Number("recovered_index") : null,
-                shard.Texts("members"), shard.Text("detail"),
+                shard.Text("outcome") == "recovered" ? shard.Number("recovered_term") : null, shard.Texts("members"), shard.Text("detail"),
             });
             var plan = report["coordinator"];
             var outcome = Cell.Good(plan is null ? "intact" : "recovered");
-            object?[] coordinator = ["0 (plan)", outcome, plan.Number("recovered_index"), NamesOf(plan, "members"), null];
-            printer.Table(["Shard", "Outcome", "Recovered up to index", "Members", "Detail"], shards.Prepend(coordinator));
+            object?[] coordinator =
+                ["0 (plan)", outcome, plan.Number("recovered_index"), plan.Number("recovered_term"), NamesOf(plan, "members"), null];
+            printer.Table(["Shard", "Outcome", "Recovered up to index", "Term", "Members", "Detail"], shards.Prepend(coordinator));
             foreach (var doubts in report.Items("slices_in_doubt").GroupBy(static slice => (slice.Number("shard"), slice.Text("doubt"))))
             {
                 printer.Line(
@@ -48,8 +49,8 @@ internal static class RecoveryTables
         else
         {
             printer.Line(
-                $"Recovered the {target} up to index {report.Number("recovered_index")}. Its log continues at "
-                + $"{report.Number("first_index")}, with the members {string.Join(", ", NamesOf(report, "members"))}.");
+                $"Recovered the {target} up to index {report.Number("recovered_index")} of term {report.Number("recovered_term")}. Its log "
+                + $"continues at {report.Number("first_index")}, with the members {string.Join(", ", NamesOf(report, "members"))}.");
         }
 
         printer.Line($"Timers and effects are suspended until: smr resume {target.Name}");

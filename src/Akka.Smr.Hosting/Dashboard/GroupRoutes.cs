@@ -32,14 +32,16 @@ internal static class GroupRoutes
         routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, responder.Node.System, http)));
         routes.MapPost("/admin/lease", With(ChangeLease));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
-        routes.MapGet("/events", Protected(GroupEvents.Serve));
-        routes.MapGet("/backup", Protected(Backup));
-        routes.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
-        routes.MapPost(
+
+        var added = routes.YieldingToTheApplication();
+        added.MapGet("/events", Protected(GroupEvents.Serve));
+        added.MapGet("/backup", Protected(Backup));
+        added.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
+        added.MapPost(
             "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
-        routes.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
-        routes.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
-        routes.MapPost("/admin/resume", Protected(Resume));
+        added.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
+        added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
+        added.MapPost("/admin/resume", Protected(Resume));
 
         RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
 

@@ -40,10 +40,11 @@ public static class SmrEndpointRouteBuilderExtensions
         GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
 
         var regions = responder.Node.Regions;
-        routes.MapGet("/regions", responder.Handle(_ =>
+        var added = routes.YieldingToTheApplication();
+        added.MapGet("/regions", responder.Handle(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
-        routes.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
-        regions?.Map(routes.MapGroup("/regions/{region}"), responder);
+        added.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
+        regions?.Map(added.MapGroup("/regions/{region}"), responder);
         return routes;
     }
 
@@ -69,6 +70,12 @@ public static class SmrEndpointRouteBuilderExtensions
         GroupRoutes.Map(routes, responder, _ => group);
         return routes;
     }
+
+    /// <summary>
+    /// Returns the builder for routes that version 1.0.0 did not have. An application may already serve such a path under the same prefix,
+    /// and its route then takes precedence instead of becoming ambiguous.
+    /// </summary>
+    internal static RouteGroupBuilder YieldingToTheApplication(this IEndpointRouteBuilder routes) => routes.MapGroup("").WithOrder(1);
 
     internal static (RouteGroupBuilder Routes, JsonResponder Responder) CreateRouteGroup(
         IEndpointRouteBuilder endpoints, string pattern, string mapMethod)

@@ -25,7 +25,7 @@ public sealed class RecoveryExamples
             Console.WriteLine(warning);
 
         var report = await client.Recover(plan, new RecoveryOptions { MissingMembersAreStopped = true });
-        Console.WriteLine($"Every command up to index {report.RecoveredIndex} is kept.");
+        Console.WriteLine($"Recovered up to index {report.RecoveredIndex} of term {report.RecoveredTerm}.");
         await client.ResumeAfterRestore();
     }
 
