@@ -52,11 +52,12 @@ public sealed class CommandLineTests
         (await run.WaitAsync(Polling.DefaultTimeout)).Expect(ExitCode.Unavailable, "timed out");
     }
 
-    [Fact]
-    public async Task Status_says_that_a_healthy_region_has_suspended_its_timers()
+    [Theory]
+    [InlineData("""{"regions":[{"name":"orders"}],"health":"healthy","plan":{"suspended":true}}""")]
+    [InlineData("""{"groups":[{"name":"orders"}],"leader":"n1","members":[{"answers":true,"said":{"healthy":true,"suspended":true}}]}""")]
+    public async Task Status_says_that_a_healthy_region_or_group_has_suspended_its_timers(string response)
     {
-        await using var site = await Serve(static _ =>
-            Results.Text("""{"regions":[{"name":"orders"}],"health":"healthy","plan":{"suspended":true}}"""));
+        await using var site = await Serve(_ => Results.Text(response));
         var smr = new Tool(site.Urls.First());
 
         (await smr.Run("status")).Expect(ExitCode.Success, "timers and effects are suspended");

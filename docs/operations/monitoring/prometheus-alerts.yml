@@ -104,12 +104,12 @@ groups:
           summary: "Rebalancing of {{ $labels.smr_region }} has been paused for 12 hours."
           description: The region does not replace lost nodes until rebalancing is resumed.
 
-      - alert: SmrRegionSuspended
-        expr: max by (smr_region) (smr_region_suspended) == 1
+      - alert: SmrSuspended
+        expr: max by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_replica_suspended) == 1))
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The timers and effects of {{ $labels.smr_region }} have been suspended for an hour."
+          summary: "The timers and effects of {{ $labels.name }} have been suspended for an hour."
           description: A restore or recovery has suspended them. Run smr resume.
 
       - alert: SmrProjectionLagging

@@ -47,6 +47,10 @@ internal static class GroupHealth
     public static string? DetailOf(JsonNode? replica) =>
         (replica.Text("fault") ?? WarningOf(replica)) is { } detail ? Remedies.InCommands(detail) : null;
 
+    /// <summary>Returns true if the group's timers and effects wait for the operator.</summary>
+    public static bool IsSuspended(JsonNode view) =>
+        view.Items("members").Exists(static member => member.Is("answers") && member["said"].Is("suspended"));
+
     public static void Print(Printer printer, JsonNode view)
     {
         var mayFail = view.Number("may_fail");
@@ -54,6 +58,8 @@ internal static class GroupHealth
             $"Group {view.Text("group")} is {view.Text("health")}. Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. "
             + $"Commit index: {view.Number("commit")}. "
             + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}."));
+        if (IsSuspended(view))
+            printer.Line("Timers and effects are suspended until smr resume.");
         printer.Table(
             ["Member", "Address", "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
             view.Items("members").Select(static member => new object?[]

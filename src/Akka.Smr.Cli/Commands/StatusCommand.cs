@@ -68,7 +68,8 @@ internal static class StatusCommand
         [
             report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
             members.Where(static member => GroupHealth.StateOf(member) is not null)
-                .Select(static member => $"{member.Text("name")}: {GroupHealth.StateOf(member)}"),
+                .Select(static member => $"{member.Text("name")}: {GroupHealth.StateOf(member)}")
+                .Concat(GroupHealth.IsSuspended(report.View) ? ["timers and effects are suspended"] : []),
         ];
     }
 

@@ -162,6 +162,9 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="ReplicaConditions.Replicates"/>.</summary>
     public bool Replicates { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
+    public bool Suspended { get; init; }
+
     public static ReplicaView Of(GroupStatus status) => new(
         status.Role,
         status.Term,
@@ -183,6 +186,7 @@ internal sealed record ReplicaView(
         FaultKind = FaultKindOf(status),
         Warning = status.Warning(),
         Replicates = status.Replicates(),
+        Suspended = status.IsScheduledWorkSuspended,
     };
 
     public static string? FaultKindOf(GroupStatus? status) =>

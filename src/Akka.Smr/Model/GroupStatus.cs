@@ -110,6 +110,9 @@ public sealed record GroupStatus
     /// if there is none.
     /// </summary>
     public string? ScheduledWorkFault { get; init; }
+
+    /// <summary>For the leader: true while timers and effects wait for <c>ResumeAfterRestore</c>.</summary>
+    public bool IsScheduledWorkSuspended { get; init; }
 }
 
 /// <summary>A member in a group's current configuration.</summary>

@@ -89,6 +89,13 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
+    public bool IsWorkSuspended
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Lists the kinds of problem that leave the replica in service. It is called on a listener's thread.</summary>
     public Func<IEnumerable<string>> Warnings
     {

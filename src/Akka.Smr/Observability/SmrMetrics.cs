@@ -46,6 +46,8 @@ internal static class SmrMetrics
             "smr.replica.warning", "", "1 for each kind of problem that leaves the replica in service but needs an operator.",
             static groups => groups.SelectMany(static group => group.Warnings().Select(reason =>
                 new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
+        Gauge(Replicas, "smr.replica.suspended", "", "On the leader, 1 while timers and effects wait to be resumed; otherwise 0.",
+            static group => group.IsWorkSuspended ? 1 : 0);
         Gauge(Replicas, "smr.replica.voters", "{member}", "Voters in the replica's configuration.", static group => group.Voters);
         Gauge(Replicas, "smr.replica.unreachable_members", "{member}", "On the leader, the members that do not respond; otherwise 0.",
             static group => group.Role == ReplicaRole.Leader ? group.UnreachableMembers : 0);

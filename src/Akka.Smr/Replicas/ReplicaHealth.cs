@@ -23,6 +23,13 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
     public string? BlockedWork { get; set; }
 
+    /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
+    public bool IsWorkSuspended
+    {
+        get => host.Metrics.IsWorkSuspended;
+        set => host.Metrics.IsWorkSuspended = value;
+    }
+
     /// <summary>The latest report about content that is lost in serialization. Only changed code removes the cause.</summary>
     public string? SerializationLoss { get; private set; }
 

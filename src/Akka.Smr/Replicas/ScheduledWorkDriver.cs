@@ -46,6 +46,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
         if (!_isActive)
             return;
         (_isActive, _inflightTimerEntries, _due) = (false, 0, default);
+        _host.Health.IsWorkSuspended = false;
         _host.Timers.Cancel(ReplicaSignals.TimerDue.Instance);
         Answer(new AdministrationDone(false, true, "Leadership was lost. Repeat the request.", null));
         if (_hasStartedEffects)
@@ -78,6 +79,8 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
         if (!_isActive)
             (_leaderSinceTicks, _persistedTicks) = (incarnation.Core.ClusterTimeAt(_host.Now).Ticks, 0);
         _isActive = true;
+        if (update.IsFull)
+            _host.Health.IsWorkSuspended = update.IsSuspended;
         if (update is { IsFull: true, IsSuspended: false })
             Answer(new AdministrationDone(true, false, "", null));
         _due = update.Due;

@@ -60,6 +60,7 @@ internal static class StatusReports
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             SnapshotFault = health.SnapshotFault,
             ScheduledWorkFault = health.BlockedWork,
+            IsScheduledWorkSuspended = health.IsWorkSuspended,
             SerializationLoss = health.SerializationLoss,
             MissingEvents = health.MissingEvents,
         });

@@ -196,10 +196,12 @@ public sealed class GroupRecoveryTests
         var attempts = group.Calls.Count;
         group.World.RunFor(Long);
         Assert.Equal(attempts, group.Calls.Count);
+        Assert.True(group.Await(group["n3"].Status()).IsScheduledWorkSuspended);
 
         Assert.True(group.Await(group["n3"].ResumeAfterRestore()).IsDone);
         group.World.RunUntil(() => group.Calls.Count > attempts, Long);
         Assert.Equal(group.Calls[0].Key, group.Calls[^1].Key);
+        Assert.False(group.Await(group["n3"].Status()).IsScheduledWorkSuspended);
     });
 
     /// <summary>The founder is n4, whose log is longer, and n3 joins it. Each step is the start or the end of one write.</summary>

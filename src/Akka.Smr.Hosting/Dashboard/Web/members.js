@@ -59,6 +59,7 @@ function memberRow(first) {
       setText(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
       const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
+        said?.suspended && "Timers and effects are suspended after a restore or recovery.",
         said?.scheduled_work_fault, said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean).join(" ");
       notes.hidden = !wrong;
       setText(note, wrong);

@@ -70,7 +70,8 @@ function summarizeAll({ regions, groups }, nodes) {
   if (unknown) return [`The state of ${unknown.region} is unknown.`, unknown.failure, "bad"];
   if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, "A region starts when all of its first nodes are up.", "warn"];
   if (weak.text || cause) return [cause || "The cluster needs attention.", exposed, "warn"];
-  const suspended = regions.find(region => region.plan.suspended)?.region;
+  const suspended = regions.find(region => region.plan.suspended)?.region
+    ?? groups.find(group => group.members.some(member => member.answers && member.said?.suspended))?.group;
   if (suspended) return [`The timers and effects of ${suspended} are suspended.`, `To resume them after the restore or recovery, run: smr resume ${suspended}`, "warn"];
   const shards = sum(regions, region => region.shards.filter(shard => shard.slices).length);
   const parts = [shards && `${count(shards, "shard")} in ${count(regions.length, "region")}`, groups.length && count(groups.length, "group")];

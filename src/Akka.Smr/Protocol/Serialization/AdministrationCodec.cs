@@ -29,6 +29,7 @@ internal static class AdministrationCodec
             IsHealthy = status.IsHealthy,
             FaultKind = (uint)(status.FaultKind > ReplicaFault.Diverged ? ReplicaFault.MachineFailed : status.FaultKind),
             LaterFaultKind = status.FaultKind > ReplicaFault.Diverged ? (uint)status.FaultKind : 0,
+            IsScheduledWorkSuspended = status.IsScheduledWorkSuspended,
             Lease = status.Lease?.ToProto(),
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
@@ -85,6 +86,7 @@ internal static class AdministrationCodec
             ReplicatesDecisions = message.ReplicatesDecisions,
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
+            IsScheduledWorkSuspended = message.IsScheduledWorkSuspended,
         });
     }
 
