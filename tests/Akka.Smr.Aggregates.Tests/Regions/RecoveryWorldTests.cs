@@ -148,6 +148,7 @@ public sealed class RecoveryWorldTests
 
             Assert.InRange(steps.Count, 12, int.MaxValue);
             var final = region.Until(static plan => !plan.IsMoving && !plan.IsRecovering, Long);
+            world.RunUntil(() => final.Groups.All(group => region.HasReplica(group.Number, "n3")), Long);
             foreach (var shard in final.Groups.Skip(1))
                 Assert.Equal(final.SlicesOf(shard.Number), SlicesServedBy(world, "n3", shard.Number));
             var lost = report.SlicesInDoubt.Where(static one => one.Doubt == SliceDoubt.Lost).Select(static one => one.Slice);
