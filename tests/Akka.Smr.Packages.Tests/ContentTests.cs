@@ -22,7 +22,8 @@ public sealed class ContentTests(Feed feed)
     /// <summary>All library packages.</summary>
     public static TheoryData<string> Libraries => [.. NamesOfLibraries];
 
-    private static string[] NamesOfLibraries => ["Akka.Persistence.Log", "Akka.Smr", .. DependentPackageNames];
+    private static string[] NamesOfLibraries =>
+        ["Akka.Persistence.Log", "Akka.Remote.Sockets", "Akka.Remote.Sockets.Hosting", "Akka.Smr", .. DependentPackageNames];
 
     [Fact]
     public void Pack_produces_the_expected_packages() => Assert.Equal(
@@ -72,6 +73,12 @@ public sealed class ContentTests(Feed feed)
                 Assert.DoesNotContain('[', version);
         }
     }
+
+    [Theory]
+    [InlineData("Akka.Remote.Sockets")]
+    [InlineData("Akka.Remote.Sockets.Hosting")]
+    public void Transport_packages_do_not_depend_on_the_plugin(string package) =>
+        Assert.DoesNotContain(DependenciesOf(package).Keys, name => name.StartsWith("Akka.Smr", StringComparison.Ordinal));
 
     [Fact]
     public void Plugin_package_contains_the_analyzer_without_extra_dependencies()

@@ -1,0 +1,137 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote.Sockets.IO;
+using Akka.Remote.Transport.DotNetty;
+
+namespace Akka.Remote.Sockets.Tls;
+
+/// <summary>Runs TLS handshakes with the node's current certificate, and with Akka.Remote's own rules for validating the peer's.</summary>
+internal sealed class TlsAuthenticator : IDisposable
+{
+    private static readonly TimeSpan RenewalCheckInterval = TimeSpan.FromMinutes(1);
+
+    private readonly DotNettySslSetup _setup;
+    private readonly CertificateValidationCallback _validate;
+    private readonly ILoggingAdapter _log;
+    private readonly Timer _renewalCheck;
+    private string _thumbprint;
+
+    private TlsAuthenticator(DotNettySslSetup setup, X509Certificate2 first, ILoggingAdapter log)
+    {
+        (_setup, _thumbprint, _log) = (setup, first.Thumbprint, log);
+        _validate = setup.CustomValidator ?? (setup.SuppressValidation, setup.ValidateCertificateHostname) switch
+        {
+            (true, false) => static (_, _, _, _, _) => true,
+            (true, true) => CertificateValidation.ValidateHostname(),
+            (false, false) => CertificateValidation.ValidateChain(),
+            (false, true) => CertificateValidation.Combine(CertificateValidation.ValidateChain(), CertificateValidation.ValidateHostname()),
+        };
+
+        // A folder or store is read only after it is asked. Without the timer, a node that rarely connects would miss a renewal.
+        _renewalCheck = new Timer(_ => CheckForRenewal(), null, RenewalCheckInterval, RenewalCheckInterval);
+    }
+
+    /// <summary>Waits for the first certificate. Throws a <see cref="ConfigurationException"/> if there is no usable one.</summary>
+    public static async Task<TlsAuthenticator> Start(DotNettySslSetup setup, ILoggingAdapter log)
+    {
+        var certificate = await FirstCertificate(setup).ConfigureAwait(false)
+            ?? throw new ConfigurationException("The DotNettySslSetup has no certificate. Pass one with a private key.");
+        try
+        {
+            using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey()
+                ?? throw new ConfigurationException(
+                    $"The TLS certificate {certificate.Subject} has no RSA or ECDSA private key. Export it with its key.");
+        }
+        catch (CryptographicException failure)
+        {
+            throw new ConfigurationException(
+                $"Cannot open the private key of the TLS certificate {certificate.Subject}. Give the process access to it.", failure);
+        }
+
+        return new TlsAuthenticator(setup, certificate, log);
+    }
+
+    // Resumption is off so that every connection presents the current certificate. Renegotiation is off because it would block writers.
+    public Task AuthenticateAsClient(SslStream stream, Address server)
+    {
+        var certificate = _setup.RequireMutualAuthentication ? CurrentCertificate() : null;
+        return stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = server.Host!.Trim('[', ']'),
+            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
+            RemoteCertificateValidationCallback = (_, presented, chain, errors) => IsValid(presented, chain, server.ToString(), errors),
+            AllowRenegotiation = false,
+            AllowTlsResume = false,
+        });
+    }
+
+    public Task AuthenticateAsServer(SslStream stream, string client) => stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+    {
+        ServerCertificate = CurrentCertificate(),
+        ClientCertificateRequired = _setup.RequireMutualAuthentication,
+        RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication
+            ? (_, presented, chain, errors) => IsValid(presented, chain, client, errors)
+            : null,
+        AllowRenegotiation = false,
+        AllowTlsResume = false,
+    });
+
+    public void Dispose() => _renewalCheck.Dispose();
+
+    /// <summary>
+    /// A folder or store is read in the background, and throws until that is done. Akka has no public way to wait for it, and only the
+    /// message distinguishes that exception from a failure. So every exception is retried briefly, and that one for longer.
+    /// </summary>
+    private static async Task<X509Certificate2?> FirstCertificate(DotNettySslSetup setup)
+    {
+        var (brief, longer) = (DueTime.After(TimeSpan.FromSeconds(1)), DueTime.After(TimeSpan.FromSeconds(30)));
+        while (true)
+        {
+            try
+            {
+                return setup.Certificate;
+            }
+            catch (Exception failure) when (failure is not OutOfMemoryException)
+            {
+                if ((failure.Message.Contains("has not finished", StringComparison.Ordinal) ? longer : brief).HasPassed)
+                    throw new ConfigurationException(failure.Message, failure);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(20)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A peer without a certificate is refused even if validation is suppressed.</summary>
+    private bool IsValid(X509Certificate? presented, X509Chain? chain, string peer, SslPolicyErrors errors)
+    {
+        if (presented is not null)
+            return _validate(presented as X509Certificate2 ?? new X509Certificate2(presented), chain, peer, errors, _log);
+        _log.Warning("The peer {0} presented no TLS certificate. Set require-mutual-authentication to the same value on all nodes.", peer);
+        return false;
+    }
+
+    private X509Certificate2 CurrentCertificate()
+    {
+        var certificate = _setup.Certificate;
+        if (certificate.Thumbprint is var thumbprint && Interlocked.Exchange(ref _thumbprint, thumbprint) != thumbprint)
+            _log.Info("New connections use the TLS certificate {0} ({1}).", thumbprint, certificate.Subject);
+        return certificate;
+    }
+
+    private void CheckForRenewal()
+    {
+        try
+        {
+            if (CurrentCertificate() is var certificate && certificate.NotAfter < DateTime.Now)
+                _log.Error("The TLS certificate {0} has expired. Peers that validate it refuse new connections.", certificate.Thumbprint);
+        }
+        catch (Exception failure)
+        {
+            _log.Error("No TLS certificate is available, so new connections fail. {0}", failure.Message);
+        }
+    }
+}
