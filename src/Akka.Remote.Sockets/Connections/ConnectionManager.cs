@@ -73,7 +73,9 @@ internal sealed class ConnectionManager
             var dialing = Task.Factory.StartNew(
                 () => Dial(remote, deadline), _stopping.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-            // A DNS query cannot be interrupted. A connection that it leads to too late is closed by its deadline.
+            // A DNS query cannot be interrupted. A late connection is closed by its deadline, and a late failure is marked as observed.
+            _ = dialing.ContinueWith(
+                static late => late.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             var connection = await dialing.WaitAsync(deadline.Remaining).ConfigureAwait(false);
             if (connection is TlsConnection secure)
                 await AuthenticateOutbound(secure).ConfigureAwait(false);

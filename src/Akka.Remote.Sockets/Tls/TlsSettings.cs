@@ -51,7 +51,8 @@ internal static class TlsSettings
             throw tcp.Invalid(Key, "is neither a file nor a folder. With enable-ssl, name a PKCS #12 file or a folder of certificates.");
         try
         {
-            return X509CertificateLoader.LoadPkcs12FromFile(path, password, FlagsOf(tcp));
+            // The limits are meant for untrusted files. They would refuse some files that DotNetty loads.
+            return X509CertificateLoader.LoadPkcs12FromFile(path, password, FlagsOf(tcp), Pkcs12LoaderLimits.DangerousNoLimits);
         }
         catch (Exception failure) when (failure is CryptographicException or IOException or UnauthorizedAccessException)
         {
