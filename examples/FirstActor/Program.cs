@@ -17,6 +17,7 @@ static ActorSystem Start(int port) => ActorSystem.Create("bank", ConfigurationFa
       loglevel = WARNING
       actor.provider = remote
       remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+      remote.dot-netty.tcp.transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
       persistence.journal.plugin = "akka.persistence.journal.inmem"
       persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
       smr.group.allow-volatile-journal = on    # the state is lost when all three nodes stop

@@ -12,10 +12,6 @@ public sealed class TlsTests
         using var tls = new SelfSigned();
         using var config = new TemporaryFile(tls.Configuration);
         await using var group = new StoreGroup("--config", config.Path);
-
-        // Akka.NET terminates a node whose handshake is interrupted because the peer is just starting or stopping. See hocon/tls.conf.
-        foreach (var node in group.All)
-            node.ToleratedExitMessage = "TLS handshake failed";
         await group.Bootstrap();
         await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "v" });
         Assert.Equal("v", await StoreGroup.Read(group["n3"], "k"));
