@@ -30,10 +30,14 @@ internal static class LoadBenchmark
         var options = new Options(
             [.. RowsOfGoals, .. words.Contains("--quick") ? Quick : [], .. words.Where(word => word != "--quick")],
             "clients", "bytes", "nodes", "compile", "warm-up", "seconds", "runs", "rows", "rivals", "journal", "folder", "json", "html",
-            "settle", "rest", "starts", "times");
-        var journal = NodeConfiguration.Journal(options.Text("journal") ?? "log");
+            "settle", "rest", "starts", "times", "transport");
+        string[] settings =
+        [
+            .. NodeConfiguration.Journal(options.Text("journal") ?? "log"),
+            .. NodeConfiguration.Transport(options.Text("transport") ?? "dotnetty"),
+        ];
         var rivals = RivalSet.Wanted(options);
-        var rounds = new LoadRounds(options, journal);
+        var rounds = new LoadRounds(options, settings);
         if (rivals.Count > 0 || RowsOfRounds.Any(options.IsWanted))
             await rounds.Run(rivals);
         if (options.IsWanted("growth"))
@@ -46,7 +50,7 @@ internal static class LoadBenchmark
             await File.WriteAllTextAsync(json, report.ToJson());
         if (options.Text("html") is { } html)
             await File.WriteAllTextAsync(html, report.ToHtml());
-        await WithoutLoad(options, journal);
+        await WithoutLoad(options, settings);
         Console.WriteLine();
         Console.WriteLine($"{Report.ThisMachine}:");
         Console.WriteLine();
@@ -55,16 +59,16 @@ internal static class LoadBenchmark
         Findings.PrintGoals();
     }
 
-    private static async Task WithoutLoad(Options options, string[] journal)
+    private static async Task WithoutLoad(Options options, string[] settings)
     {
         if (!options.IsWanted("rest") && !options.IsWanted("restart") && !options.IsWanted("failover"))
             return;
-        using var group = await Deployment.Start(options.Folder, 3, journal);
-        using (var plain = await Deployment.Start(NodeKind.Plain, options.Folder, 1, journal))
+        using var group = await Deployment.Start(options.Folder, 3, settings);
+        using (var plain = await Deployment.Start(NodeKind.Plain, options.Folder, 1, settings))
         {
             if (options.IsWanted("rest"))
             {
-                using var cluster = await Deployment.Start(NodeKind.Plain, options.Folder, 3, journal);
+                using var cluster = await Deployment.Start(NodeKind.Plain, options.Folder, 3, settings);
                 await IdleBenchmark.Compare(group, cluster, plain, options.Seconds("settle", 60), options.Seconds("rest", 20));
             }
 

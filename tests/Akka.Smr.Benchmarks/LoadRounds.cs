@@ -28,20 +28,20 @@ internal sealed class LoadRounds
     private readonly int[] _clients;
     private readonly int[] _sizes;
     private readonly int[] _nodes;
-    private readonly string[] _journal;
+    private readonly string[] _settings;
     private readonly Measurement _measurement;
     private readonly TimeSpan _compile;
     private readonly List<List<Row>> _rounds = [];
 
     /// <param name="options">The options of the verb.</param>
-    /// <param name="journal">The settings that select the nodes' journal.</param>
-    public LoadRounds(Options options, string[] journal)
+    /// <param name="settings">The settings that select the nodes' journal and transport.</param>
+    public LoadRounds(Options options, string[] settings)
     {
         _options = options;
         _clients = options.Numbers("clients", 1, 64, 256, 1024);
         _sizes = options.Numbers("bytes", 128, 1024, 65_536);
         _nodes = options.Numbers("nodes", 3, 5);
-        _journal = journal;
+        _settings = settings;
         _measurement = new Measurement(options.Seconds("warm-up", 1), options.Seconds("seconds", 2));
         _compile = options.Seconds("compile", 90);
     }
@@ -59,7 +59,7 @@ internal sealed class LoadRounds
 
     public async Task Run(IReadOnlyList<string> rivals)
     {
-        using var group = OfGroup.Any(_options.IsWanted) ? await Deployment.Start(_options.Folder, _nodes[0], _journal) : null;
+        using var group = OfGroup.Any(_options.IsWanted) ? await Deployment.Start(_options.Folder, _nodes[0], _settings) : null;
         using var plain = _options.IsWanted("alone") ? await Deployment.Start(NodeKind.Plain, _options.Folder, 1) : null;
         if (group is not null)
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
@@ -100,7 +100,7 @@ internal sealed class LoadRounds
         {
             if (_rounds.Count == 0)
                 Begin();
-            using var group = await Deployment.Start(_options.Folder, count, _journal);
+            using var group = await Deployment.Start(_options.Folder, count, _settings);
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
             await Measure(
                 RowNames.WritesOf(count),

@@ -23,6 +23,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
+    ["transports"] = TransportsBenchmark.Run,
 };
 
 // The entry point of the node processes that the benchmarks start.

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Benchmarks.Nodes;
 using Google.Protobuf;
 
 namespace Akka.Smr.Benchmarks;
@@ -22,16 +23,17 @@ internal static class RemoteBenchmark
 
     public static async Task Run(string[] args)
     {
-        if (args is [Serve])
+        if (args is [Serve, var ofPeer])
         {
-            await Peer();
+            await Peer(ofPeer);
             return;
         }
 
-        using var peer = StartPeer();
+        var transport = new Options(args, "transport").Text("transport") ?? "dotnetty";
+        using var peer = StartPeer(transport);
         var address = Address.Parse(
             await peer.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the peer did not start"));
-        var system = ActorSystem.Create("bench", Config());
+        var system = ActorSystem.Create("bench", Config(transport));
         var (sink, echo) = (RefTo(system, address, "sink"), RefTo(system, address, "echo"));
 
         Console.WriteLine($"{"remote",-28}{"per second",14}{"p50 us",10}{"p99 us",10}");
@@ -43,7 +45,7 @@ internal static class RemoteBenchmark
         peer.Kill();
     }
 
-    private static Config Config() => ConfigurationFactory.ParseString($$"""
+    private static Config Config(string transport) => ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = WARNING
           actor {
@@ -53,21 +55,22 @@ internal static class RemoteBenchmark
           }
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         }
+        {{string.Join('\n', NodeConfiguration.Transport(transport))}}
         """);
 
-    private static Process StartPeer()
+    private static Process StartPeer(string transport)
     {
         var program = Environment.ProcessPath!;
-        var arguments = new List<string> { "remote", Serve };
+        var arguments = new List<string> { "remote", Serve, transport };
         if (Path.GetFileNameWithoutExtension(program) == "dotnet")
             arguments.Insert(0, typeof(RemoteBenchmark).Assembly.Location);
         return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardInput = true })!;
     }
 
     /// <summary>The second process. It exits when its standard input closes, so it never outlives the first.</summary>
-    private static async Task Peer()
+    private static async Task Peer(string transport)
     {
-        var system = ActorSystem.Create("peer", Config());
+        var system = ActorSystem.Create("peer", Config(transport));
         system.ActorOf(Props.Create(() => new Sink()), "sink");
         system.ActorOf(Props.Create(() => new Echo()), "echo");
         Console.WriteLine(((ExtendedActorSystem)system).Provider.DefaultAddress);

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Persistence.Sql;
+using Akka.Remote.Sockets;
 using Akka.Smr.Benchmarks.Machine;
 using Microsoft.Data.Sqlite;
 
@@ -47,6 +48,14 @@ internal static class NodeConfiguration
         ],
         "sqlite" => [],
         _ => throw new ArgumentException($"There is no journal called {name}: --journal log, or sqlite."),
+    };
+
+    /// <summary>Returns the settings that select Akka.NET's transport ("dotnetty") or the socket transport ("sockets").</summary>
+    public static string[] Transport(string name) => name switch
+    {
+        "dotnetty" => [],
+        "sockets" => [$"akka.remote.dot-netty.tcp.transport-class = \"{typeof(SocketTransport).AssemblyQualifiedName}\""],
+        _ => throw new ArgumentException($"There is no transport called {name}: --transport dotnetty, or sockets."),
     };
 
     /// <summary>One file for the journals of all nodes.</summary>
