@@ -22,6 +22,7 @@ builder.Services.AddAkka("bank", akka => akka
         loggers.AddLoggerFactory();
     })
     .WithRemoting(node["Host"], node.GetValue<int>("Port"))
+    .WithSocketTransport()
 #if (aggregates)
     .WithAggregates<Account>("accounts", configure: options =>
 #else
