@@ -33,6 +33,25 @@ internal static class DurableFiles
             throw FlushFailure(path, error);
     }
 
+    /// <summary>
+    /// Writes a file's data and length to the disk, but on Linux not its modification time, which would cost a second disk write. Throws
+    /// <see cref="IOException"/> if the disk does not confirm it.
+    /// </summary>
+    public static void FlushData(SafeFileHandle file, string path)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            Flush(file, path);
+            return;
+        }
+
+        while (fdatasync(file) != 0)
+        {
+            if (Marshal.GetLastPInvokeError() is not Interrupted and var error)
+                throw FlushFailure(path, error);
+        }
+    }
+
     /// <summary>Writes a stream's buffer and its file to the disk. Throws <see cref="IOException"/> if that fails.</summary>
     public static void Flush(FileStream file)
     {
@@ -118,6 +137,9 @@ internal static class DurableFiles
 
     [DllImport("libc", SetLastError = true)]
     private static extern int fsync(SafeFileHandle file);
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int fdatasync(SafeFileHandle file);
 
     [DllImport("libc", SetLastError = true)]
     private static extern int fcntl(SafeFileHandle file, int command);

@@ -10,9 +10,9 @@ using Akka.Persistence.Log.Tests.Workloads;
 namespace Akka.Persistence.Log.Tests;
 
 /// <summary>
-/// The entry point of the tests' child processes. <c>work FOLDER SEED FROM</c> runs operations until it is killed, and prints the number of
-/// each completed one. <c>blocked FOLDER</c> writes while the .NET thread pool is blocked. <c>write FOLDER</c> writes an event and a
-/// snapshot.
+/// The entry point of the tests' child processes. <c>work FOLDER SEED FROM FORMAT</c> runs operations until it is killed, and prints the
+/// number of each completed one. <c>blocked FOLDER</c> writes while the .NET thread pool is blocked. <c>write FOLDER FORMAT</c> writes an
+/// event and a snapshot.
 /// </summary>
 internal static class Program
 {
@@ -37,7 +37,7 @@ internal static class Program
             return;
         }
 
-        var folder = new LogFolder(args[1], true, PhysicalDisk.Instance);
+        var folder = new LogFolder(args[1], Formats.Named(args[^1]), PhysicalDisk.Instance);
         if (args[0] == "write")
         {
             Console.WriteLine(Write(folder));

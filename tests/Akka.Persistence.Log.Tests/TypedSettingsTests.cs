@@ -42,6 +42,32 @@ public sealed class TypedSettingsTests
         "never start it from an old copy", Database.CorruptionError("events.db", "a page is missing").Message, StringComparison.Ordinal);
 
     [Fact]
+    public void Defaults_in_code_match_the_reference_configuration()
+    {
+        Assert.Equal(JournalOptions.Default, JournalOptions.Of(LogPersistence.DefaultConfig));
+        Assert.Equal(JournalOptions.Default, JournalOptions.Of(Config.Empty));
+    }
+
+    [Fact]
+    public void Journal_settings_are_read()
+    {
+        Assert.Equal(JournalFormat.Sqlite, JournalOptions.Of("akka.persistence.log.format = SQLite").Format);
+        Assert.Equal(
+            new JournalOptions { Migrates = true, SegmentBytes = 65_536, IsChecked = false },
+            JournalOptions.Of("akka.persistence.log { migrate = on, segment-size = 64 KiB, check-at-start = off }"));
+    }
+
+    [Theory]
+    [InlineData("format = files", "format = \"files\" must be segments or sqlite")]
+    [InlineData("segment-size = 4095", "must be a size from 4 KiB to 256 MiB")]
+    [InlineData("segment-size = 257 MiB", "must be a size from 4 KiB to 256 MiB")]
+    [InlineData("format = sqlite, migrate = on", "Remove one of the two settings")]
+    public void Invalid_journal_setting_is_refused(string setting, string message) => Assert.Contains(
+        message,
+        Assert.Throws<ConfigurationException>(() => JournalOptions.Of($"akka.persistence.log {{ {setting} }}")).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_switch_ignores_case_and_names_its_key_when_it_is_invalid()
     {
         using var valid = ActorSystem.Create("typed", "akka.persistence.log.check-at-start = False");

@@ -8,12 +8,13 @@ namespace Akka.Persistence.Log.Events;
 /// </summary>
 internal sealed class EventLog
 {
-    private readonly Func<JournalFile> _open;
+    private readonly Func<IJournalStore> _open;
     private readonly StorageThread<LogRequest> _thread;
-    private JournalFile? _file;
+    private IJournalStore? _file;
+    private bool _wasOpened;
 
     /// <summary>Starts the log's thread. The file is opened by the first request.</summary>
-    public EventLog(Func<JournalFile> open)
+    public EventLog(Func<IJournalStore> open)
     {
         _open = open;
         _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, OnThreadExit);
@@ -57,7 +58,7 @@ internal sealed class EventLog
         return true;
     });
 
-    private Task<T> Enqueue<T>(bool isWrite, Func<JournalFile, T> run)
+    private Task<T> Enqueue<T>(bool isWrite, Func<IJournalStore, T> run)
     {
         var request = new LogRequest<T>(isWrite, run);
         if (!_thread.Post(request))
@@ -77,7 +78,7 @@ internal sealed class EventLog
                 continue;
             try
             {
-                request.Run(_file ??= _open());
+                request.Run(Open());
                 request.Complete();
             }
             catch (Exception failure)
@@ -92,17 +93,17 @@ internal sealed class EventLog
     {
         try
         {
-            _file ??= _open();
+            var file = Open();
             if (requests.Exists(static request => request.IsWrite))
             {
-                _file.Begin();
+                file.Begin();
                 foreach (var request in requests)
                 {
                     if (request.IsWrite)
-                        request.Run(_file);
+                        request.Run(file);
                 }
 
-                _file.Commit();
+                file.Commit();
             }
         }
         catch (Exception failure)
@@ -122,13 +123,26 @@ internal sealed class EventLog
         return true;
     }
 
+    private IJournalStore Open()
+    {
+        if (_file is not null)
+            return _file;
+        _file = _open();
+
+        // Only at the start: a sweep that fails on a full disk would otherwise close the file again after each reopening.
+        if (!_wasOpened && _file.NeedsSweep)
+            Sweep("");
+        _wasOpened = true;
+        return _file;
+    }
+
     private void OnThreadExit()
     {
         try
         {
             _file?.PrepareForClose();
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException)
+        catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {
             // No data is lost: the next open does the same work, and can report the error to a caller.
         }

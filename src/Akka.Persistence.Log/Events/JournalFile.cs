@@ -1,21 +1,17 @@
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
+using static Akka.Persistence.Log.Events.JournalLimits;
 
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// The journal file: a SQLite database that one thread owns and flushes at each commit. An event's key combines the number of its
+/// A journal in a SQLite database that one thread owns and flushes at each commit. An event's key combines the number of its
 /// persistence id and its sequence number in one integer, so a new event is stored directly after the last one of its id and costs little
 /// more than its own bytes. This is stored format 1; see <see cref="RecentEvents"/> for format 2.
 /// </summary>
-internal sealed class JournalFile : IDisposable
+internal sealed class JournalFile : IJournalStore
 {
-    /// <summary>The highest sequence number that fits in a key, about one trillion.</summary>
-    public const long MaxSequenceNr = (1L << SequenceBits) - 1;
-
-    /// <summary>The maximum number of persistence ids, about eight million.</summary>
-    public const long MaxStreams = (1L << (63 - SequenceBits)) - 1;
-
     /// <summary>The format of a file in which all events are in the main table.</summary>
     public const int Format = 1;
 
@@ -29,9 +25,7 @@ internal sealed class JournalFile : IDisposable
 
     // From this many writes in one flush on, small events go to the staging table.
     private const int StagingThreshold = 4;
-    private const int SequenceBits = 40;
-    private const int MaxBatchRows = 1000;
-    private const int MaxBatchBytes = 1 << 20;
+    private const int MaxSweptRows = 1000;
 
     private readonly string _path;
     private readonly Database _database;
@@ -89,6 +83,11 @@ internal sealed class JournalFile : IDisposable
     /// <summary>All persistence ids that have ever been written.</summary>
     public IReadOnlyCollection<string> Ids => _streams.Keys;
 
+    /// <summary>False: the rows that an earlier run has left are removed after the next deletion for their id.</summary>
+    public bool NeedsSweep => false;
+
+    public bool Contains(string id) => _streams.ContainsKey(id);
+
     /// <summary>Starts a transaction. All changes until <see cref="Commit"/> are atomic.</summary>
     public void Begin() => _begin.Run();
 
@@ -113,23 +112,7 @@ internal sealed class JournalFile : IDisposable
     /// </summary>
     public void Append(IReadOnlyList<(string Id, StoredEvent Event)> events)
     {
-        var last = ("", 0L);
-        foreach (var (id, added) in events)
-        {
-            var highest = last.Item1 == id ? last.Item2 : HighestOf(id);
-            if (added.SequenceNr <= highest)
-                throw Refused(
-                    $"Event {added.SequenceNr} of {id} cannot be written: event {highest} already exists. "
-                    + $"Check whether two actors use this persistence id.");
-            if (added.SequenceNr > MaxSequenceNr)
-                throw Refused(
-                    $"Event {added.SequenceNr} of {id} cannot be written: the highest sequence number that this journal supports is "
-                    + $"{MaxSequenceNr}.");
-            if (_streams.Count >= MaxStreams && !_streams.ContainsKey(id))
-                throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxStreams} persistence ids.");
-            last = (id, added.SequenceNr);
-        }
-
+        CheckAppend(this, events);
         _writesInTransaction++;
         foreach (var (id, added) in events)
             Append(_streams.GetValueOrDefault(id) ?? AddStream(id), added);
@@ -165,10 +148,10 @@ internal sealed class JournalFile : IDisposable
         var rows = _recent?.Has(stream) == true ? _recent.ReadBoth : _read;
         rows.Bind(1, KeyOf(stream, Math.Clamp(from, stream.Deleted + 1, MaxSequenceNr)));
         rows.Bind(2, KeyOf(stream, Math.Clamp(to, 0, MaxSequenceNr)));
-        rows.Bind(3, Math.Min(maxCount, MaxBatchRows));
+        rows.Bind(3, Math.Min(maxCount, MaxReadCount));
         try
         {
-            for (var bytes = 0; bytes < MaxBatchBytes && rows.Step(); bytes += events[^1].Payload.Bytes.Length)
+            for (var bytes = 0; bytes < MaxReadBytes && rows.Step(); bytes += events[^1].Payload.Bytes.Length)
                 events.Add(ReadRow(rows, id));
         }
         finally
@@ -208,9 +191,9 @@ internal sealed class JournalFile : IDisposable
             _recent.Merge();
         _remove.Bind(1, KeyOf(stream, 0));
         _remove.Bind(2, KeyOf(stream, stream.Deleted));
-        _remove.Bind(3, MaxBatchRows);
+        _remove.Bind(3, MaxSweptRows);
         _remove.Run();
-        return _database.Changes == MaxBatchRows;
+        return _database.Changes == MaxSweptRows;
     }
 
     public void Dispose() => _database.Dispose();
@@ -261,7 +244,7 @@ internal sealed class JournalFile : IDisposable
             Create(database);
         else if (format != $"{Format}" && format != $"{RecentEvents.Format}")
             throw new IOException(
-                $"{path} has format {format}, which a newer version has written; this version reads formats up to {RecentEvents.Format}. "
+                $"{path} has format {format}, which a newer version has written; this version reads formats up to {FormatMarker.Format}. "
                 + $"Reinstall the newer version.");
         else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var problem)
             throw Database.CorruptionError(path, problem ?? "it cannot be read");
@@ -279,8 +262,6 @@ internal sealed class JournalFile : IDisposable
         database.Run($"PRAGMA user_version = {Format}");
         database.Run("COMMIT");
     }
-
-    private static RefusedException Refused(string why) => new(new InvalidOperationException(why));
 
     private static long KeyOf(StreamMetadata stream, long sequenceNr) => (stream.Number << SequenceBits) | sequenceNr;
 

@@ -7,7 +7,7 @@ internal abstract class LogRequest(bool isWrite)
     public bool IsWrite => isWrite;
 
     /// <summary>Runs the request. An error that concerns only this request is kept as its result; an error of the file is thrown.</summary>
-    public abstract void Run(JournalFile file);
+    public abstract void Run(IJournalStore file);
 
     /// <summary>Completes the request with its result or its own error.</summary>
     public abstract void Complete();

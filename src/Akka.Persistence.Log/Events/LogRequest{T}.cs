@@ -5,7 +5,7 @@ namespace Akka.Persistence.Log.Events;
 /// </summary>
 /// <param name="isWrite">True if the request changes the file.</param>
 /// <param name="run">The operation.</param>
-internal sealed class LogRequest<T>(bool isWrite, Func<JournalFile, T> run) : LogRequest(isWrite)
+internal sealed class LogRequest<T>(bool isWrite, Func<IJournalStore, T> run) : LogRequest(isWrite)
 {
     private readonly TaskCompletionSource<T> _answer = new();
     private T _result = default!;
@@ -13,7 +13,7 @@ internal sealed class LogRequest<T>(bool isWrite, Func<JournalFile, T> run) : Lo
 
     public Task<T> Answer => _answer.Task;
 
-    public override void Run(JournalFile file)
+    public override void Run(IJournalStore file)
     {
         try
         {

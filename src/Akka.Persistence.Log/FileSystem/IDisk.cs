@@ -28,6 +28,12 @@ internal interface IDisk
     /// <summary>Reads a whole file, or returns null if it does not exist.</summary>
     byte[]? Read(string path);
 
+    /// <summary>Opens an existing file. Close it before it is renamed or deleted, as Windows requires.</summary>
+    IDiskFile Open(string path, FileAccess access);
+
+    /// <summary>Creates or empties a file, and opens it for reading and writing.</summary>
+    IDiskFile CreateFile(string path);
+
     /// <summary>Creates or overwrites a file, and flushes it.</summary>
     void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body);
 

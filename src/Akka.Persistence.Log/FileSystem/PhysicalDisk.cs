@@ -64,6 +64,10 @@ internal sealed class PhysicalDisk : IDisk
 
     public byte[]? Read(string path) => File.Exists(path) ? File.ReadAllBytes(path) : null;
 
+    public IDiskFile Open(string path, FileAccess access) => new PhysicalFile(path, FileMode.Open, access);
+
+    public IDiskFile CreateFile(string path) => new PhysicalFile(path, FileMode.Create, FileAccess.ReadWrite);
+
     public void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
         using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Akka.Persistence.Log.Storage;
@@ -13,6 +14,14 @@ internal struct Checksum()
     /// <summary>The checksum of the values added so far.</summary>
     public readonly uint Value => ~_crc;
 
+    /// <summary>Returns the standard CRC32C of one block, without its length.</summary>
+    public static uint Of(ReadOnlySpan<byte> bytes)
+    {
+        var sum = new Checksum();
+        sum.AddContent(bytes);
+        return sum.Value;
+    }
+
     public void Add(long value) => _crc = BitOperations.Crc32C(_crc, (ulong)value);
 
     public void Add(string text) => Add(MemoryMarshal.AsBytes(text.AsSpan()));
@@ -20,10 +29,19 @@ internal struct Checksum()
     public void Add(ReadOnlySpan<byte> bytes)
     {
         Add(bytes.Length);
+        AddContent(bytes);
+    }
+
+    // A start checks every segment, long before tiered compilation would optimize this loop.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddContent(ReadOnlySpan<byte> bytes)
+    {
+        var crc = _crc;
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);
         foreach (var word in words)
-            _crc = BitOperations.Crc32C(_crc, word);
+            crc = BitOperations.Crc32C(crc, word);
         foreach (var rest in bytes[(words.Length * sizeof(ulong))..])
-            _crc = BitOperations.Crc32C(_crc, rest);
+            crc = BitOperations.Crc32C(crc, rest);
+        _crc = crc;
     }
 }

@@ -18,13 +18,13 @@ internal sealed class LogFolder : IDisposable
     private IDisposable? _lock;
 
     /// <summary>Starts the journal and snapshot threads.</summary>
-    public LogFolder(string path, bool isChecked, IDisk disk)
+    public LogFolder(string path, JournalOptions options, IDisk disk)
     {
         (Path, _disk) = (path, disk);
         Events = new EventLog(() =>
         {
             LockFolder();
-            return JournalFile.Open(System.IO.Path.Combine(path, "events.db"), isChecked, disk);
+            return new JournalFolder(path, disk).Open(options);
         });
         Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder);
     }

@@ -9,17 +9,15 @@ namespace Akka.Persistence.Log.Storage;
 /// <summary>The folders that an actor system has open. All journals and snapshot stores with the same path share one instance.</summary>
 internal sealed class LogFolders : IExtension
 {
-    private const string Section = "akka.persistence.log";
+    private const string Section = JournalOptions.Section;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, LogFolder> _open = new(StringComparer.Ordinal);
-    private readonly bool _isChecked;
+    private readonly JournalOptions _options;
 
     private LogFolders(ExtendedActorSystem system)
     {
-        var text = system.Settings.Config.GetString($"{Section}.check-at-start", "on") ?? "";
-        _isChecked = ValueText.Switch(text)
-            ?? throw new ConfigurationException($"{Section}.check-at-start = \"{text}\" must be on or off.");
+        _options = JournalOptions.Of(system.Settings.Config);
         WarnOfUnknownKeys(system);
     }
 
@@ -51,7 +49,7 @@ internal sealed class LogFolders : IExtension
         lock (_gate)
         {
             if (!_open.TryGetValue(key, out var folder))
-                _open.Add(key, folder = new LogFolder(path, _isChecked, PhysicalDisk.Instance));
+                _open.Add(key, folder = new LogFolder(path, _options, PhysicalDisk.Instance));
             folder.Users++;
             return folder;
         }

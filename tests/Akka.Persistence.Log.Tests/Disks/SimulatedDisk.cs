@@ -1,15 +1,18 @@
+using System.Runtime.CompilerServices;
 using Akka.Persistence.Log.FileSystem;
 
 namespace Akka.Persistence.Log.Tests.Disks;
 
 /// <summary>
 /// An in-memory disk that counts its operations as steps and injects a fault at one of them. A power cut loses unflushed data and directory
-/// entries. SQLite uses it through <see cref="SqliteFiles"/>; the snapshot store uses it directly.
+/// entries. SQLite uses it through <see cref="SqliteFiles"/>; segments and snapshots use it directly. Its methods are
+/// synchronized, because the journal sweeps while the snapshot store works.
 /// </summary>
 internal sealed class SimulatedDisk : IDisk
 {
     private readonly Dictionary<string, SimulatedFile> _names = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SimulatedFile> _flushedNames = new(StringComparer.Ordinal);
+    private readonly List<SimulatedFile> _open = [];
 
     private static int _folders;
 
@@ -24,6 +27,12 @@ internal sealed class SimulatedDisk : IDisk
 
     /// <summary>The fault to inject at that step.</summary>
     public Fault Fault { get; init; }
+
+    /// <summary>The total length of all files beyond which no file can grow.</summary>
+    public long Space { get; set; } = long.MaxValue;
+
+    /// <summary>The total length of all files.</summary>
+    public long UsedBytes => _names.Values.Sum(static file => (long)file.Visible.Length);
 
     /// <summary>The disk that the next process would see if this one were killed at the fault: all visible data, flushed or not.</summary>
     public SimulatedDisk? AfterKill { get; private set; }
@@ -48,6 +57,7 @@ internal sealed class SimulatedDisk : IDisk
     /// <summary>
     /// Returns the disk as it is after a power cut. With a random source, some unflushed changes survive, including deletions.
     /// </summary>
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public SimulatedDisk AfterPowerCut(Random? random, int faultAt = 0, Fault fault = Fault.PowerCut)
     {
         var next = new SimulatedDisk { Folder = Folder, FaultAt = faultAt, Fault = fault };
@@ -56,14 +66,34 @@ internal sealed class SimulatedDisk : IDisk
         return next;
     }
 
+    /// <summary>Returns the disk after a power cut that each unflushed change of a name survives or not, in any order.</summary>
+    public SimulatedDisk AfterPowerCutWithNewNames(Random random)
+    {
+        var next = new SimulatedDisk { Folder = Folder };
+        foreach (var name in _flushedNames.Keys.Union(_names.Keys).Order(StringComparer.Ordinal))
+        {
+            if ((random.Next(2) == 0 ? _names : _flushedNames).TryGetValue(name, out var file))
+                next._names[name] = next._flushedNames[name] = file.AfterPowerCut(random);
+        }
+
+        return next;
+    }
+
+    /// <summary>Returns the visible content of all files in the disk's folder, as <see cref="With"/> takes it.</summary>
+    public (string Name, byte[]? Bytes)[] Contents() =>
+        [.. Files(Folder).Order(StringComparer.Ordinal).Select(name => (name, Read($"{Folder}/{name}")))];
+
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public SimulatedFile? Find(string path) => _names.GetValueOrDefault(path);
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public SimulatedFile Create(string path)
     {
         Step();
         return _names.TryGetValue(path, out var file) ? file : _names[path] = new SimulatedFile();
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void Write(SimulatedFile file, ReadOnlySpan<byte> bytes, long at)
     {
         if (IsFaulty() is { } fault)
@@ -73,15 +103,19 @@ internal sealed class SimulatedDisk : IDisk
             throw CreateFaultException(fault);
         }
 
+        if (at + bytes.Length - file.Visible.Length is > 0 and var growth && growth > Space - UsedBytes)
+            throw new SimulatedFaultException(Fault.Full);
         file.Write(bytes, at);
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void Resize(SimulatedFile file, long length)
     {
         Step();
         file.Resize(length);
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void Flush(SimulatedFile file)
     {
         if (IsFaulty() is { } fault and (Fault.Error or Fault.PowerCut))
@@ -93,18 +127,34 @@ internal sealed class SimulatedDisk : IDisk
         file.Flush();
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void CreateFolder(string path) => Step();
 
     public IDisposable? LockFolder(string path) => new MemoryStream();
 
     public IDisposable? LockDatabase(string path) => new MemoryStream();
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public IReadOnlyList<string> Files(string folder) =>
         [.. _names.Keys.Where(path => Path.GetDirectoryName(path) == folder).Select(static path => Path.GetFileName(path))];
 
     public bool IsEmpty(string path) => Find(path) is not { Visible.Length: > 0 };
 
     public byte[]? Read(string path) => Find(path)?.Visible.ToArray();
+
+    [MethodImpl(MethodImplOptions.Synchronized)]
+    public IDiskFile Open(string path, FileAccess access)
+    {
+        var file = Find(path) ?? throw new FileNotFoundException($"{path} does not exist.");
+        _open.Add(file);
+        return new SimulatedHandle(this, file, access, () => Close(file));
+    }
+
+    public IDiskFile CreateFile(string path)
+    {
+        Resize(Create(path), 0);
+        return Open(path, FileAccess.ReadWrite);
+    }
 
     public void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
@@ -115,21 +165,28 @@ internal sealed class SimulatedDisk : IDisk
         Flush(file);
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void Move(string from, string to)
     {
         Step();
+        RequireClosed(from);
+        RequireClosed(to);
         _names[to] = _names[from];
         _names.Remove(from);
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void Delete(string path)
     {
         Step();
+        RequireClosed(path);
         _names.Remove(path);
     }
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void DeleteFolder(string path) => Step();
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
     public void FlushFolder(string path)
     {
         Step();
@@ -137,6 +194,15 @@ internal sealed class SimulatedDisk : IDisk
             _flushedNames.Remove(name);
         foreach (var (name, file) in _names.Where(named => Path.GetDirectoryName(named.Key) == path))
             _flushedNames[name] = file;
+    }
+
+    [MethodImpl(MethodImplOptions.Synchronized)]
+    private void Close(SimulatedFile file) => _open.Remove(file);
+
+    private void RequireClosed(string path)
+    {
+        if (Find(path) is { } file && _open.Contains(file))
+            throw new InvalidOperationException($"Windows would refuse to rename or delete {path}, because it is open.");
     }
 
     private void Step()

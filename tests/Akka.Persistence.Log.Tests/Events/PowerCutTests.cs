@@ -1,3 +1,4 @@
+using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;
@@ -6,9 +7,12 @@ namespace Akka.Persistence.Log.Tests.Events;
 
 /// <summary>Injects every disk fault at every step. Acknowledged operations must survive, and unacknowledged ones must be atomic.</summary>
 [Trait("Category", "Slow")]
-public class PowerCutTests
+public abstract class PowerCutTests
 {
-    private const int Operations = 12;
+    private readonly JournalOptions _options;
+    private readonly int _operations;
+
+    private protected PowerCutTests(JournalOptions options, int operations) => (_options, _operations) = (options, operations);
 
     [Fact]
     public void Acknowledged_operations_survive_a_power_cut_at_any_step()
@@ -46,11 +50,11 @@ public class PowerCutTests
     /// <summary>
     /// Runs operations until the power fails. The outcome of an earlier failed operation is resolved by reading the state.
     /// </summary>
-    private static List<Model> Run(SimulatedDisk disk, int seed)
+    private List<Model> Run(SimulatedDisk disk, int seed)
     {
-        using var subject = StorageUnderTest.On(disk);
+        using var subject = StorageUnderTest.On(disk, _options);
         var model = Model.Empty;
-        foreach (var operation in Operation.Mixed(Operations, seed))
+        foreach (var operation in Operation.Mixed(_operations, seed))
         {
             var next = model.After(operation);
             try
@@ -77,23 +81,29 @@ public class PowerCutTests
     /// If a process is killed after a failed call, the next process can see data that is not on the disk. Everything that this next process
     /// reads must then be durable.
     /// </summary>
-    private static void AssertRecoveredStateIsDurable(SimulatedDisk? killed, string when)
+    private void AssertRecoveredStateIsDurable(SimulatedDisk? killed, string when)
     {
         if (killed is null)
             return;
-        using var first = StorageUnderTest.On(killed);
+        using var first = StorageUnderTest.On(killed, _options);
         var found = first.Describe();
         var cut = killed.AfterPowerCut(null);
-        using var second = StorageUnderTest.On(cut);
+        using var second = StorageUnderTest.On(cut, _options);
         Assert.True(found == second.Describe(), $"{when}: read\n{found}\nand lost some of it");
     }
 
-    private static void AssertIsOneOf(List<Model> states, SimulatedDisk disk, string when)
+    private void AssertIsOneOf(List<Model> states, SimulatedDisk disk, string when)
     {
-        using var subject = StorageUnderTest.On(disk);
+        using var subject = StorageUnderTest.On(disk, _options);
         var found = subject.Describe();
         Assert.True(
             states.Exists(state => state.Describe() == found),
             $"{when}: found\n{found}\nand not\n{string.Join("\nor\n", states.Select(static state => state.Describe()))}");
     }
 }
+
+/// <summary>Runs the tests on a journal in SQLite.</summary>
+public sealed class SqlitePowerCutTests() : PowerCutTests(Formats.Sqlite, operations: 12);
+
+/// <summary>Runs the tests on a journal in segments.</summary>
+public sealed class SegmentPowerCutTests() : PowerCutTests(Formats.SmallSegments, operations: 24);

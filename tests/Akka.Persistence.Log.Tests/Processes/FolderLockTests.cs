@@ -21,27 +21,29 @@ public sealed class FolderLockTests : IDisposable
     [Hazard(80)]
     public async Task Second_process_is_refused_when_the_lock_file_is_ineffective(bool isDeleted)
     {
-        using var first = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
+        using var first = new LogFolder(_folder.Path, JournalOptions.Default, PhysicalDisk.Instance);
         await first.Events.HighestOf("p");
         if (isDeleted)
             File.Delete(Path.Combine(_folder.Path, "lock"));
 
-        var answer = await Program.Run(isDeleted ? [] : ["env", "DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1"], "write", _folder.Path);
+        var answer = await Program.Run(
+            isDeleted ? [] : ["env", "DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1"], "write", _folder.Path, "segments");
 
         // The folder lock rejects the second process, so the snapshots are protected too.
         Assert.StartsWith($"{_folder.Path} is in use by another process", answer, StringComparison.Ordinal);
     }
 
     [UnixTheory(LinuxOnly = true)]
-    [InlineData("events.db")]
+    [InlineData("sqlite")]
+    [InlineData("migrate")]
     [Hazard(80)]
-    public async Task Write_ahead_log_is_not_replaced_under_a_process_that_holds_only_the_database_lock(string name)
+    public async Task Write_ahead_log_is_not_replaced_under_a_process_that_holds_only_the_database_lock(string format)
     {
         // This is version 1.0.0 after its lock file was deleted.
-        var path = Path.Combine(_folder.Path, name);
+        var path = Path.Combine(_folder.Path, "events.db");
         using var first = JournalFile.Open(path, true, PhysicalDisk.Instance);
 
-        Assert.Contains("in use by another process", await Program.Run([], "write", _folder.Path), StringComparison.Ordinal);
+        Assert.Contains("in use by another process", await Program.Run([], "write", _folder.Path, format), StringComparison.Ordinal);
 
         var before = new FileInfo($"{path}-wal").Length;
         first.Begin();

@@ -14,15 +14,17 @@ public sealed class ProcessTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task Acknowledged_operations_survive_a_kill_at_any_moment()
+    [Theory]
+    [InlineData("sqlite")]
+    [InlineData("segments")]
+    public async Task Acknowledged_operations_survive_a_kill_at_any_moment(string format)
     {
         const int seed = 3;
         var random = new Random(seed);
         var done = 0;
         for (var round = 0; round < 6; round++)
         {
-            using var worker = Program.Start("work", _folder.Path, $"{seed}", $"{done}");
+            using var worker = Program.Start("work", _folder.Path, $"{seed}", $"{done}", format);
             for (var lines = random.Next(1, 100); lines > 0; lines--)
                 done = int.Parse((await worker.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
             worker.Kill();
@@ -33,7 +35,7 @@ public sealed class ProcessTests : IDisposable
 
             var model = Operation.From(seed).Take(done).Aggregate(Model.Empty, static (before, operation) => before.After(operation));
             var next = model.After(Operation.From(seed).ElementAt(done));
-            var found = Find();
+            var found = Find(format);
             Assert.True(
                 found == model.Describe() || found == next.Describe(),
                 $"After {done} operations there is\n{found}\nand not\n{model.Describe()}\nor\n{next.Describe()}");
@@ -42,14 +44,16 @@ public sealed class ProcessTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Second_process_on_one_folder_is_rejected_with_the_remedy()
+    [Theory]
+    [InlineData("sqlite")]
+    [InlineData("segments")]
+    public async Task Second_process_on_one_folder_is_rejected_with_the_remedy(string format)
     {
-        var folder = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
+        var folder = new LogFolder(_folder.Path, Formats.Named(format), PhysicalDisk.Instance);
         try
         {
             await folder.Events.HighestOf("p");
-            using var second = Program.Start("work", _folder.Path, "1", "0");
+            using var second = Program.Start("work", _folder.Path, "1", "0", format);
             Assert.Contains(
                 "give each node a folder of its own: akka.persistence.log.folder",
                 await second.StandardOutput.ReadToEndAsync(),
@@ -69,9 +73,9 @@ public sealed class ProcessTests : IDisposable
         blocked.Kill();
     }
 
-    private string Find()
+    private string Find(string format)
     {
-        var folder = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
+        var folder = new LogFolder(_folder.Path, Formats.Named(format), PhysicalDisk.Instance);
         try
         {
             using var subject = new StorageUnderTest(folder.Events, folder.Snapshots);

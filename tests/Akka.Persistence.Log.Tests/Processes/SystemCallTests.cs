@@ -1,5 +1,6 @@
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Tests.Workloads;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 
@@ -10,6 +11,7 @@ namespace Akka.Persistence.Log.Tests.Processes;
 public sealed class SystemCallTests : IDisposable
 {
     private const string SnapshotsOfP = "snapshots/p-148de9c5a7a44d19e56cd9ae1a554bf6";
+    private const string FirstSegment = "events-0000000001.segment";
 
     private readonly TemporaryFolder _folder = new();
 
@@ -32,12 +34,30 @@ public sealed class SystemCallTests : IDisposable
     public async Task Write_ahead_log_is_not_replaced_by_a_copy_that_failed_to_flush(string path)
     {
         // The child exits without closing the journal, so it leaves a write-ahead log.
-        Assert.Equal("written", await Program.Run([], "write", _folder.Path));
+        Assert.Equal("written", await Program.Run([], "write", _folder.Path, "sqlite"));
 
         Assert.Contains("Cannot flush", await WriteWhileFailing("fsync", path, "EIO"), StringComparison.Ordinal);
 
-        using var folder = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
+        using var folder = new LogFolder(_folder.Path, Formats.Sqlite, PhysicalDisk.Instance);
         Assert.Equal(1, await folder.Events.HighestOf("p"));
+
+        // Leaves the journal's thread, for which disposal waits.
+        await Task.Yield();
+    }
+
+    // The first flush of a segment is that of its header, and the second is that of the event.
+    [StraceTheory]
+    [InlineData("fdatasync", FirstSegment, "EIO:when=2", "Cannot flush")]
+    [InlineData("fdatasync", FirstSegment, "ENOSPC:when=1", "No space left")]
+    [InlineData("pwrite64", FirstSegment, "ENOSPC", "No space left")]
+    [InlineData("fsync", "events.unfinished", "EIO", "Cannot flush")]
+    [InlineData("fdatasync", FirstSegment, "EINTR:when=2", "written")]
+    [Hazard(79)]
+    public async Task Event_in_a_segment_is_acknowledged_only_if_its_system_calls_succeed(
+        string call, string path, string error, string answer)
+    {
+        Assert.Contains(answer, await WriteWhileFailing(call, path, error), StringComparison.Ordinal);
+        Assert.Equal("written", await Program.Run([], "write", _folder.Path, "segments"));
     }
 
     [StraceTheory]
@@ -64,7 +84,7 @@ public sealed class SystemCallTests : IDisposable
             "strace", "-f", "-qq", "--seccomp-bpf", "-o", trace, "-P", Path.Combine(_folder.Path, path),
             "-e", $"trace={call}", "-e", $"inject={call}:error={error}",
         ];
-        var answer = await Program.Run(strace, "write", _folder.Path);
+        var answer = await Program.Run(strace, "write", _folder.Path, "segments");
         Assert.Contains("(INJECTED)", await File.ReadAllTextAsync(trace), StringComparison.Ordinal);
         return answer;
     }

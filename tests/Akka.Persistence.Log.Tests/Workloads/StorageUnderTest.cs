@@ -13,11 +13,11 @@ internal sealed class StorageUnderTest(EventLog journal, SnapshotFolder snapshot
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Opens the storage on a simulated disk.</summary>
-    public static StorageUnderTest On(SimulatedDisk disk)
+    public static StorageUnderTest On(SimulatedDisk disk, JournalOptions? options = null)
     {
         SqliteFiles.Mount(disk);
         return new StorageUnderTest(
-            new EventLog(() => JournalFile.Open($"{disk.Folder}/events.db", isChecked: true, disk, SqliteFiles.Name)),
+            new EventLog(() => new JournalFolder(disk.Folder, disk, SqliteFiles.Name).Open(options ?? Formats.SmallSegments)),
             new SnapshotFolder($"{disk.Folder}/snapshots", disk, static () => { }));
     }
 

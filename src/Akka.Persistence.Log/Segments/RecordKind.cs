@@ -1,0 +1,11 @@
+namespace Akka.Persistence.Log.Segments;
+
+/// <summary>The kinds of <see cref="SegmentRecord"/>. The values are stored.</summary>
+internal enum RecordKind : byte
+{
+    /// <summary>A persistence id, its stream number, and the sequence number up to which its events are deleted.</summary>
+    Stream = 1,
+
+    /// <summary>An event.</summary>
+    Event = 2,
+}

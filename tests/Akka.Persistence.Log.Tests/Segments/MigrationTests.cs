@@ -1,0 +1,146 @@
+using Akka.Persistence.Log.Segments;
+using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Tests.Disks;
+using Akka.Persistence.Log.Tests.Workloads;
+using Xunit;
+
+namespace Akka.Persistence.Log.Tests.Segments;
+
+/// <summary>Checks the choice of a folder's format, and the migration from SQLite to segments.</summary>
+public sealed class MigrationTests
+{
+    private readonly SimulatedDisk _crashed;
+    private readonly string _state;
+
+    /// <summary>Leaves a SQLite journal of format 2 with a write-ahead log, as a killed process does.</summary>
+    public MigrationTests()
+    {
+        var disk = new SimulatedDisk();
+        using var store = disk.Open(Formats.Sqlite);
+        store.Write("gone", 10, count: 3);
+        store.DeleteTo("gone", 3);
+        store.Write("trimmed", 1500, count: 6);
+        store.DeleteTo("trimmed", 2);
+        store.Begin();
+        for (var i = 0; i < 6; i++)
+            store.Append([($"staged {i}", Stores.Event("", 5, 700))]);
+        store.Commit();
+        (_crashed, _state) = (disk.AfterPowerCut(null), store.Describe());
+    }
+
+    [Fact]
+    public void Existing_journal_keeps_its_format()
+    {
+        Assert.Equal(_state, _crashed.Describe(JournalOptions.Default));
+        Assert.Equal(JournalFormat.Sqlite, FormatOf(_crashed));
+
+        var disk = new SimulatedDisk();
+        Assert.Null(FormatOf(disk));
+        using (var store = disk.Open(JournalOptions.Default))
+            store.Write("p", 1);
+        Assert.StartsWith("p: 1;", disk.Describe(Formats.Sqlite), StringComparison.Ordinal);
+        Assert.Equal(JournalFormat.Segments, FormatOf(disk));
+    }
+
+    [Fact]
+    public void Migration_keeps_events_and_highest_numbers_and_leaves_no_other_file()
+    {
+        Assert.Equal(_state, _crashed.Describe(Formats.Migrate));
+
+        Assert.Equal(JournalFormat.Segments, FormatOf(_crashed));
+        Assert.Equal([JournalFolder.DatabaseName, Stores.Manifest], _crashed.Files(_crashed.Folder).Except(_crashed.Segments()).Order());
+        Assert.Equal(FormatMarker.ToBytes(), _crashed.Contents().Of(JournalFolder.DatabaseName));
+        Assert.Equal(_state, _crashed.AfterPowerCut(null).Describe(Formats.Migrate));
+    }
+
+    [Theory]
+    [InlineData(Fault.PowerCut)]
+    [InlineData(Fault.Error)]
+    [InlineData(Fault.Full)]
+    [InlineData(Fault.ShortWrite)]
+    [Trait("Category", "Slow")]
+    public void Fault_at_any_step_of_a_migration_leaves_all_events_in_one_format(Fault fault)
+    {
+        var formats = new HashSet<JournalFormat?>();
+        for (var step = 1; ; step++)
+        {
+            var disk = _crashed.AfterPowerCut(null, step, fault);
+            var failure = Record.Exception(() => disk.Open(Formats.Migrate).Dispose());
+            if (disk.Steps < step)
+                break;
+            Assert.True(failure is null or IOException, $"step {step}: {failure}");
+            List<SimulatedDisk> outcomes =
+            [
+                disk.AfterPowerCut(null),
+                .. Enumerable.Range(0, 4).Select(seed => disk.AfterPowerCutWithNewNames(new Random((100 * step) + seed))),
+                .. disk.AfterKill is { } killed ? new[] { killed, disk } : [],
+            ];
+            foreach (var outcome in outcomes)
+            {
+                formats.Add(FormatOf(outcome));
+                AssertUsable(outcome);
+            }
+        }
+
+        Assert.Equal([JournalFormat.Segments, JournalFormat.Sqlite], formats.Order());
+    }
+
+    [Fact]
+    public void Migration_on_a_full_disk_removes_its_copy_and_names_the_remedy()
+    {
+        _crashed.Open(Formats.Sqlite).Dispose();
+        _crashed.Space = _crashed.UsedBytes + 6000;
+
+        var failure = Assert.Throws<IOException>(() => _crashed.Open(Formats.Migrate));
+
+        Assert.Contains("It still has all events in SQLite", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(_crashed.Segments());
+        Assert.Equal(_state, _crashed.Describe());
+    }
+
+    [Fact]
+    public void Corrupt_event_stops_the_migration()
+    {
+        _crashed.Open(Formats.Sqlite).Dispose();
+        var database = _crashed.Find($"{_crashed.Folder}/{JournalFolder.DatabaseName}")!.Visible;
+        for (int at; (at = database.AsSpan().IndexOf("writer of trimmed"u8)) >= 0;)
+            database[at] ^= 1;
+
+        Assert.Throws<InvalidDataException>(() => _crashed.Open(Formats.Migrate));
+
+        Assert.Equal(JournalFormat.Sqlite, FormatOf(_crashed));
+        Assert.Empty(_crashed.Segments());
+    }
+
+    [Fact]
+    public void Database_that_replaced_the_marker_is_refused_and_the_segments_are_kept()
+    {
+        var segments = new SimulatedDisk();
+        using (var store = segments.Open())
+            store.Write("p", 1);
+        _crashed.Open(Formats.Sqlite).Dispose();
+        var disk = segments.Contents().With(JournalFolder.DatabaseName, _crashed.Contents().Of(JournalFolder.DatabaseName));
+        var before = disk.Fingerprint();
+
+        foreach (var options in new[] { Formats.Sqlite, Formats.Migrate })
+            Assert.Contains("is not the marker", Assert.Throws<IOException>(() => disk.Open(options)).Message, StringComparison.Ordinal);
+        Assert.Equal(before, disk.Fingerprint());
+    }
+
+    private static JournalFormat? FormatOf(SimulatedDisk disk) => new JournalFolder(disk.Folder, disk).FindFormat();
+
+    /// <summary>Writes to the folder without the setting, as version 1.0.0 might. A second migration must keep that write.</summary>
+    private void AssertUsable(SimulatedDisk disk)
+    {
+        string expected;
+        using (var store = disk.Open())
+        {
+            Assert.Equal(_state, store.Describe());
+            store.Write("later", 10);
+            expected = store.Describe();
+        }
+
+        Assert.True(FormatOf(disk) == JournalFormat.Segments ? disk.IsEmpty($"{disk.Folder}/events.db-wal") : disk.Segments().Count == 0);
+        Assert.Equal(expected, disk.AfterPowerCut(null).Describe(Formats.Migrate));
+    }
+}
