@@ -46,6 +46,7 @@ internal static class SmrTool
             StorageCommands.Inspect(verbs),
             StorageCommands.Entries(verbs),
             StorageCommands.Verify(verbs),
+            StorageCommands.MigrateJournal(verbs),
         };
         foreach (var option in verbs.Options.All.Append(new HelpOption()).Append(new VersionOption()))
             root.Options.Add(option);

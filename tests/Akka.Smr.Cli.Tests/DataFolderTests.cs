@@ -5,15 +5,19 @@ using Xunit;
 namespace Akka.Smr.Cli.Tests;
 
 /// <summary>The folder of a single node whose process was killed.</summary>
-public sealed class CrashedNode : IAsyncLifetime
+public abstract class CrashedNode(string format) : IAsyncLifetime
 {
-    internal DepotCluster Cluster { get; } = new() { InitialMembers = 1 };
+    internal string Format => format;
+
+    internal DepotCluster Cluster { get; } = new($"akka.persistence.log.format = {format}") { InitialMembers = 1 };
 
     internal long SnapshotIndex { get; private set; }
 
     internal long LastIndex { get; private set; }
 
     internal Outcome WhileRunning { get; private set; } = null!;
+
+    internal Outcome MigrationWhileRunning { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
@@ -23,6 +27,7 @@ public sealed class CrashedNode : IAsyncLifetime
         SnapshotIndex = await Cluster.Execute(1, "accounts/add/1");
         await smr.Json("snapshot accounts");
         WhileRunning = await smr.Run("inspect", Cluster.FolderOf(1));
+        MigrationWhileRunning = await smr.Run("migrate-journal --yes", Cluster.FolderOf(1));
         await Cluster.Execute(1, "orders/a/add/1");
         await Cluster.Execute(1, "accounts/add/123456");
         LastIndex = await Cluster.Execute(1, "accounts/add/3");
@@ -32,12 +37,14 @@ public sealed class CrashedNode : IAsyncLifetime
     public async Task DisposeAsync() => await Cluster.DisposeAsync();
 }
 
-/// <summary>Tests the commands that read the folder of a stopped node.</summary>
+/// <summary>Tests the commands that read the folder of a stopped node, in each format of the journal.</summary>
 [Trait("Category", "Slow")]
-public sealed class DataFolderTests(CrashedNode node) : IClassFixture<CrashedNode>
+public abstract class DataFolderTests(CrashedNode node)
 {
     private readonly Tool _smr = new();
     private readonly string _folder = node.Cluster.FolderOf(1);
+
+    private protected CrashedNode Node => node;
 
     [Fact]
     public void Folder_of_a_running_node_is_refused() => node.WhileRunning.Expect(ExitCode.Refused, "is in use");
@@ -45,12 +52,13 @@ public sealed class DataFolderTests(CrashedNode node) : IClassFixture<CrashedNod
     [Fact]
     public async Task Commands_see_the_last_writes_before_a_crash_and_change_no_file()
     {
-        var before = Fingerprint();
-        Assert.Contains(before, static file => file.Contains("events.db-wal", StringComparison.Ordinal));
+        var before = Fingerprint(_folder);
+        Assert.Contains(before, file => file.Contains(node.Format == "sqlite" ? "events.db-wal" : ".segment", StringComparison.Ordinal));
 
         var replicas = (await _smr.Json("inspect", _folder)).Items("replicas");
         var entries = (await _smr.Json($"entries --group accounts --to {node.LastIndex}", _folder)).Items("entries");
-        (await _smr.Run("inspect", _folder)).Expect(ExitCode.Success, "orders.2");
+        (await _smr.Run("inspect", _folder)).Expect(ExitCode.Success, "orders.2")
+            .Expect(ExitCode.Success, $"Journal format: {node.Format}");
         (await _smr.Run("verify", _folder)).Expect(ExitCode.Success, "The folder is intact.");
 
         Assert.Equal(["accounts", "orders.0", "orders.1", "orders.2"], replicas.Select(static replica => replica.Text("group")));
@@ -59,7 +67,7 @@ public sealed class DataFolderTests(CrashedNode node) : IClassFixture<CrashedNod
         Assert.InRange(replicas[0].Number("last_index")!.Value, node.LastIndex, long.MaxValue);
         Assert.Equal((node.LastIndex, replicas[0].Number("term")), (entries[^1].Number("index"), entries[^1].Number("term")));
         Assert.Single(entries, static entry => entry.Text("content")?.Contains("123456", StringComparison.Ordinal) == true);
-        Assert.Equal(before, Fingerprint());
+        Assert.Equal(before, Fingerprint(_folder));
     }
 
     [Fact]
@@ -77,18 +85,9 @@ public sealed class DataFolderTests(CrashedNode node) : IClassFixture<CrashedNod
     [InlineData("snapshot bit", "its checksum is wrong")]
     [InlineData("snapshot piece", "Piece 0 of its snapshot")]
     [InlineData("high-water mark", "high-water mark is missing")]
-    [InlineData("write-ahead log bit", "write-ahead log is invalid")]
-    [InlineData("journal bit", "has a wrong checksum")]
     public async Task Verify_finds_corruption(string damage, string finding)
     {
-        var copy = Path.Combine(node.Cluster.Folder, damage);
-        foreach (var file in Directory.GetFiles(_folder, "*", SearchOption.AllDirectories))
-        {
-            var destination = Path.Combine(copy, Path.GetRelativePath(_folder, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
-            File.Copy(file, destination);
-        }
-
+        var copy = Copy(damage);
         var snapshots = Path.Combine(copy, "snapshots");
         var piece = Directory.GetFiles(Directory.GetDirectories(snapshots, "smr-accounts-*-snap-*").Single()).Order().First();
         switch (damage)
@@ -99,45 +98,45 @@ public sealed class DataFolderTests(CrashedNode node) : IClassFixture<CrashedNod
             case "snapshot piece":
                 File.Delete(piece);
                 break;
-            case "high-water mark":
-                Directory.Delete(Directory.GetDirectories(snapshots, "smr-accounts-*-mark-*").Single(), recursive: true);
-                break;
-            case "write-ahead log bit":
-                Flip(Path.Combine(copy, "events.db-wal"), static _ => 100);
-                break;
             default:
-                // A checkpoint moves the write-ahead log into the database, whose pages have no checksums of their own.
-                Checkpoint(Path.Combine(copy, "events.db"));
-                var journal = await File.ReadAllBytesAsync(Path.Combine(copy, "events.db"));
-                for (int at; (at = journal.AsSpan().IndexOf("123456"u8)) >= 0;)
-                    journal[at] ^= 1;
-                await File.WriteAllBytesAsync(Path.Combine(copy, "events.db"), journal);
+                Directory.Delete(Directory.GetDirectories(snapshots, "smr-accounts-*-mark-*").Single(), recursive: true);
                 break;
         }
 
-        var outcome = (await _smr.Run("verify", copy)).Expect(ExitCode.Unhealthy, finding);
-        Assert.DoesNotContain("smr-inspect-", outcome.Out + outcome.Error, StringComparison.Ordinal);
+        await ExpectFinding(copy, finding);
     }
 
-    private static void Checkpoint(string file)
-    {
-        SQLitePCL.Batteries_V2.Init();
-        Assert.Equal(0, SQLitePCL.raw.sqlite3_open(file, out var connection));
-        using (connection)
-            Assert.Equal(0, SQLitePCL.raw.sqlite3_exec(connection, "PRAGMA wal_checkpoint(TRUNCATE)"));
-    }
-
-    private static void Flip(string file, Func<byte[], int> offset)
+    private protected static void Flip(string file, Func<byte[], int> offset)
     {
         var bytes = File.ReadAllBytes(file);
         bytes[offset(bytes)] ^= 1;
         File.WriteAllBytes(file, bytes);
     }
 
-    private List<string> Fingerprint() =>
+    private protected static List<string> Fingerprint(string folder) =>
     [
-        .. Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(static path =>
+        .. Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(static path =>
             $"{path} {File.GetLastWriteTimeUtc(path):O} "
             + (File.Exists(path) ? Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))) : "")),
     ];
+
+    /// <summary>Copies the node's folder, and returns the path of the copy.</summary>
+    private protected string Copy(string name)
+    {
+        var copy = Path.Combine(node.Cluster.Folder, name);
+        foreach (var file in Directory.GetFiles(_folder, "*", SearchOption.AllDirectories))
+        {
+            var destination = Path.Combine(copy, Path.GetRelativePath(_folder, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
+            File.Copy(file, destination);
+        }
+
+        return copy;
+    }
+
+    private protected async Task ExpectFinding(string folder, string finding)
+    {
+        var outcome = (await _smr.Run("verify", folder)).Expect(ExitCode.Unhealthy, finding);
+        Assert.DoesNotContain("smr-inspect-", outcome.Out + outcome.Error, StringComparison.Ordinal);
+    }
 }

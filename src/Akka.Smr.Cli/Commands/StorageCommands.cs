@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Persistence.Log.Storage;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Storage;
 using Akka.Smr.Raft.Log;
@@ -6,7 +7,8 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Cli.Commands;
 
 /// <summary>
-/// The commands <c>inspect</c>, <c>entries</c> and <c>verify</c>, which read a data folder or a backup and change nothing.
+/// The commands <c>inspect</c>, <c>entries</c> and <c>verify</c>, which read a data folder or a backup and change nothing, and
+/// <c>migrate-journal</c>.
 /// </summary>
 internal static class StorageCommands
 {
@@ -26,7 +28,12 @@ internal static class StorageCommands
 
             using var folder = DataFolder.Open(call.Get(path), call.Cancellation);
             var replicas = folder.Replicas.Select(replica => ReplicaSummary.Of(replica, folder.TryReplay(replica))).ToList();
-            Conclude(call, new { Replicas = replicas, folder.Problems }, folder.Problems, () => Print(call.Printer, replicas));
+            var format = folder.Format == JournalFormat.Segments ? "segments" : "sqlite";
+            Conclude(call, new { JournalFormat = format, Replicas = replicas, folder.Problems }, folder.Problems, () =>
+            {
+                Print(call.Printer, replicas);
+                call.Printer.Line($"Journal format: {format}");
+            });
             return Task.CompletedTask;
         });
     }
@@ -77,6 +84,20 @@ internal static class StorageCommands
             Conclude(call, result, result.Problems, () => call.Printer.Line(
                 $"Checked {result.Replicas} replicas, {result.Records} journal records, {result.Entries} log entries and "
                 + $"{result.SnapshotFiles} snapshot files.{(result.Problems.Count == 0 ? " The folder is intact." : "")}"));
+        });
+    }
+
+    public static Command MigrateJournal(Verbs verbs)
+    {
+        var path = Parameters.Name("path", "The data folder of a stopped node.");
+        return verbs.Create("migrate-journal", "Convert the journal of a stopped node from SQLite to segments.", [path], async call =>
+        {
+            if (!Directory.Exists(call.Get(path)))
+                throw new CommandException(ExitCode.Refused, $"{call.Get(path)} is not a folder. Pass a node's data folder.");
+            var migrated = await JournalMigration.Run(call, Path.GetFullPath(call.Get(path)));
+            call.Printer.Result(
+                new { JournalFormat = "segments", Migrated = migrated },
+                () => call.Printer.Line(migrated ? "The journal is migrated to segments." : "The journal uses segments already."));
         });
     }
 

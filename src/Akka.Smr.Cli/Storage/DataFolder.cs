@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Storage;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
@@ -10,12 +11,12 @@ using Akka.Smr.Storage.Journal;
 namespace Akka.Smr.Cli.Storage;
 
 /// <summary>
-/// Reads the Akka.Persistence.Log folder of a stopped node without writing to it. SQLite changes a database when it opens one after a
-/// crash, so the journal is read from a temporary copy, with the same code and checks as when a node starts.
+/// Reads the Akka.Persistence.Log folder of a stopped node without writing to it, with the same code and checks as when a node starts.
+/// Segments are read in place. SQLite changes a database when it opens one after a crash, so that format is read from a temporary copy.
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
-    private const string JournalName = "events.db";
+    private const string JournalName = JournalFolder.DatabaseName;
     private const string IdPrefix = "smr:";
 
     private static readonly string[] JournalSuffixes = ["", "-wal"];
@@ -24,11 +25,13 @@ internal sealed class DataFolder : IDisposable
     private readonly List<string> _problems = [];
     private FileStream? _lock;
     private DirectoryInfo? _copy;
-    private JournalFile? _journal;
+    private IJournalStore? _journal;
 
     private DataFolder(string path, CancellationToken cancellation) => (Path, _cancellation) = (path, cancellation);
 
     public string Path { get; }
+
+    public JournalFormat Format { get; private set; }
 
     /// <summary>The replicas that have a storage id, ordered by group.</summary>
     public IReadOnlyList<StoredReplica> Replicas { get; private set; } = [];
@@ -58,6 +61,13 @@ internal sealed class DataFolder : IDisposable
             throw;
         }
     }
+
+    /// <summary>Returns the format of a folder's journal, and refuses a folder that has none.</summary>
+    public static JournalFormat FormatOf(string path) => new JournalFolder(path, PhysicalDisk.Instance).FindFormat()
+        ?? throw new CommandException(
+            ExitCode.Refused,
+            $"{path} has no file {JournalName}. Pass a node's DataFolder, or its akka.persistence.log.folder. Other journals cannot be "
+            + "read offline.");
 
     /// <summary>Reads all events of a persistence id, and checks the journal's checksum of each.</summary>
     public IEnumerable<StoredEvent> EventsOf(string id)
@@ -117,13 +127,16 @@ internal sealed class DataFolder : IDisposable
 
     private void Open()
     {
-        var journal = System.IO.Path.Combine(Path, JournalName);
-        if (!File.Exists(journal))
-            throw new CommandException(
-                ExitCode.Refused,
-                $"{Path} has no file {JournalName}. Pass a node's DataFolder, or its akka.persistence.log.folder. Other journals cannot be "
-                + "read offline.");
         Lock();
+        Format = FormatOf(Path);
+        _journal = Format == JournalFormat.Segments ? new JournalFolder(Path, PhysicalDisk.Instance).ReadSegments() : OpenCopy();
+        Replicas =
+            [.. FindReplicas().OrderBy(static replica => replica.SortKey).ThenBy(static each => each.Member, StringComparer.Ordinal)];
+    }
+
+    private JournalFile OpenCopy()
+    {
+        var journal = System.IO.Path.Combine(Path, JournalName);
         _copy = Directory.CreateTempSubdirectory("smr-inspect-");
         var copy = System.IO.Path.Combine(_copy.FullName, JournalName);
         foreach (var suffix in JournalSuffixes.Where(suffix => File.Exists(journal + suffix)))
@@ -134,9 +147,7 @@ internal sealed class DataFolder : IDisposable
             source.CopyTo(destination);
         }
 
-        _journal = JournalFile.Open(copy, isChecked: true, PhysicalDisk.Instance);
-        Replicas =
-            [.. FindReplicas().OrderBy(static replica => replica.SortKey).ThenBy(static each => each.Member, StringComparer.Ordinal)];
+        return JournalFile.Open(copy, isChecked: true, PhysicalDisk.Instance);
     }
 
     /// <summary>Takes a shared lock, which fails while a node runs and keeps one from starting meanwhile.</summary>
