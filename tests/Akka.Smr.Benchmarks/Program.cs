@@ -10,6 +10,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["all"] = AllBenchmarks.Run,
     ["builds"] = BuildsBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
+    ["formats"] = FormatsBenchmark.Run,
     ["groups"] = GroupsBenchmark.Run,
     ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,
