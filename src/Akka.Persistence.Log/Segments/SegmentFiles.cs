@@ -19,15 +19,19 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     public const int MaxSpares = 4;
 
     private const int PageBytes = 4096;
+    private const int MaxFillBytes = 256 << 10;
     private const int InitialBatchBytes = 16 << 10;
 
-    private readonly Stack<string> _spares = [];
+    private readonly Stack<Segment> _spares = [];
     private IDiskFile? _active;
     private (Segment Segment, IDiskFile File)? _lastRead;
 
     // The batch that the next flush writes, starting with the space for its header.
     private byte[] _batch = new byte[InitialBatchBytes];
     private int _batchLength = Batch.HeaderBytes;
+
+    // The batches that this run has written to the active segment.
+    private (long Bytes, int Count) _written;
 
     /// <summary>The segments that are no longer written.</summary>
     public IEnumerable<Segment> Sealed => segments.SkipLast(1);
@@ -92,6 +96,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         _active!.Write(_batch.AsSpan(0, length), segment.Length);
         _active.Flush();
         segment.Length += length;
+        _written = (_written.Bytes + length, _written.Count + 1);
         _batchLength = Batch.HeaderBytes;
         if (_batch.Length > Math.Max(capacity, InitialBatchBytes))
             _batch = new byte[InitialBatchBytes];
@@ -121,7 +126,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         foreach (var segment in removed)
         {
             if (_spares.Count < MaxSpares && segment.Header.Capacity == capacity && segment.Length < capacity + (capacity / 2))
-                _spares.Push(segment.Path);
+                _spares.Push(segment);
             else
                 folder.Disk.Delete(segment.Path);
         }
@@ -131,7 +136,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     public void DeleteSpares()
     {
         while (_spares.TryPop(out var spare))
-            folder.Disk.Delete(spare);
+            folder.Disk.Delete(spare.Path);
     }
 
     public void Dispose()
@@ -144,7 +149,15 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     {
         var number = segments is [.., var last] ? last.Header.Number + 1 : 1;
         var salt = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
-        var segment = new Segment(folder.SegmentPath(number), new SegmentHeader(journal, number, salt, capacity));
+
+        // Linux caches a file in units of the size in which it was first written, and each flush writes whole units. Small units suit
+        // small batches, but take twice as long to fill.
+        var average = Math.Clamp(_written.Bytes / Math.Max(1, _written.Count), PageBytes, MaxFillBytes);
+        var segment = new Segment(folder.SegmentPath(number), new SegmentHeader(journal, number, salt, capacity))
+        {
+            FillBytes = 1 << (int)long.Log2(average),
+        };
+        _written = default;
         _active?.Dispose();
         _active = null;
         _active = CreateFile(segment);
@@ -155,13 +168,20 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
 
     private IDiskFile CreateFile(Segment segment)
     {
-        if (_spares.TryPop(out var spare))
-            folder.Disk.Move(spare, segment.Path);
+        Segment? spare;
+        while (_spares.TryPop(out spare) && spare.FillBytes > 2 * segment.FillBytes)
+            folder.Disk.Delete(spare.Path);
+        if (spare is not null)
+        {
+            folder.Disk.Move(spare.Path, segment.Path);
+            segment.FillBytes = spare.FillBytes;
+        }
+
         var file = spare is null ? folder.Disk.CreateFile(segment.Path) : folder.Disk.Open(segment.Path, FileAccess.ReadWrite);
         try
         {
             if (spare is null)
-                Preallocate(file);
+                Preallocate(file, segment.FillBytes);
             file.Write(segment.Header.ToBytes(), 0);
             file.Flush();
             return file;
@@ -176,10 +196,9 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     }
 
     /// <summary>Fills a file with zeros. A flush of data that overwrites them needs no change of the file system's metadata.</summary>
-    private void Preallocate(IDiskFile file)
+    private void Preallocate(IDiskFile file, int fillBytes)
     {
-        // Linux caches a large write in large units, and each later flush would write a whole unit.
-        var zeros = new byte[OperatingSystem.IsLinux() ? PageBytes : 64 * PageBytes];
+        var zeros = new byte[fillBytes];
         for (var offset = 0; offset < capacity; offset += zeros.Length)
             file.Write(zeros.AsSpan(0, Math.Min(zeros.Length, capacity - offset)), offset);
     }

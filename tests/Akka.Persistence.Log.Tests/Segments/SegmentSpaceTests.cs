@@ -31,6 +31,34 @@ public sealed class SegmentSpaceTests
     }
 
     [Fact]
+    public void Segments_are_filled_in_large_writes_only_while_batches_are_large()
+    {
+        const int Pages = 64;
+        using var store = _disk.Open(new() { SegmentBytes = Pages * 4096 });
+        StepsOfNextSegment(40_000);
+        Assert.InRange(StepsOfNextSegment(40_000), 1, Pages - 1);
+        Assert.InRange(StepsOfNextSegment(40_000), 1, Pages - 1);
+
+        // The first removed segment was filled in pages, and is reused. The others are not.
+        StepsOfNextSegment(1000);
+        store.DeleteTo("p", long.MaxValue);
+        store.SweepAll();
+        Assert.InRange(StepsOfNextSegment(1000), 1, Pages - 1);
+        Assert.InRange(StepsOfNextSegment(1000), Pages, 2 * Pages);
+
+        int StepsOfNextSegment(int bytes)
+        {
+            for (var newest = _disk.Segments().LastOrDefault(); ;)
+            {
+                var steps = _disk.Steps;
+                store.Write("p", bytes);
+                if (_disk.Segments()[^1] != newest)
+                    return _disk.Steps - steps;
+            }
+        }
+    }
+
+    [Fact]
     public void Idle_ids_do_not_keep_old_segments()
     {
         using var store = _disk.Open();
