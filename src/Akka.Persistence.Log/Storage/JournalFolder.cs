@@ -56,14 +56,18 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
     /// Opens or creates the journal. Throws <see cref="InvalidDataException"/> if it is corrupt, and <see cref="IOException"/> if it cannot
     /// be used.
     /// </summary>
-    public IJournalStore Open(JournalOptions options)
+    /// <param name="options">The settings.</param>
+    /// <param name="log">Receives a message at the start and at the end of a migration.</param>
+    public IJournalStore Open(JournalOptions options, Action<string>? log = null)
     {
         var format = FindFormat();
         if ((format ?? options.Format) == JournalFormat.Sqlite)
         {
             if (!options.Migrates)
                 return OpenSqlite(options.IsChecked);
+            log?.Invoke($"Migrating the journal in {path} from SQLite to segments. Requests wait until that is complete.");
             Migrate(options.SegmentBytes, static (_, _) => { });
+            log?.Invoke($"The journal in {path} is migrated to segments.");
         }
         else if (format is null)
         {

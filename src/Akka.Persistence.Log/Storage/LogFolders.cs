@@ -14,10 +14,12 @@ internal sealed class LogFolders : IExtension
     private readonly Lock _gate = new();
     private readonly Dictionary<string, LogFolder> _open = new(StringComparer.Ordinal);
     private readonly JournalOptions _options;
+    private readonly ILoggingAdapter _log;
 
     private LogFolders(ExtendedActorSystem system)
     {
         _options = JournalOptions.Of(system.Settings.Config);
+        _log = system.Log;
         WarnOfUnknownKeys(system);
     }
 
@@ -49,7 +51,7 @@ internal sealed class LogFolders : IExtension
         lock (_gate)
         {
             if (!_open.TryGetValue(key, out var folder))
-                _open.Add(key, folder = new LogFolder(path, _options, PhysicalDisk.Instance));
+                _open.Add(key, folder = new LogFolder(path, _options, PhysicalDisk.Instance, message => _log.Info("{0}", message)));
             folder.Users++;
             return folder;
         }
