@@ -23,7 +23,7 @@ internal sealed class SimulatedDisk : IDisk
     public int Steps { get; private set; }
 
     /// <summary>The step that fails, counted from 1; 0 for none.</summary>
-    public int FaultAt { get; init; }
+    public int FaultAt { get; set; }
 
     /// <summary>The fault to inject at that step.</summary>
     public Fault Fault { get; init; }

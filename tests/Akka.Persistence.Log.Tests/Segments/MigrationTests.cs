@@ -1,5 +1,6 @@
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Tests.Contracts;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;
@@ -53,6 +54,26 @@ public sealed class MigrationTests
         Assert.Equal(_state, _crashed.AfterPowerCut(null).Describe(Formats.Migrate));
     }
 
+    [Fact]
+    public void Settings_of_an_actor_system_choose_the_format_and_migrate_with_a_log_message()
+    {
+        using var folder = new TemporaryFolder();
+        var config = $"{Configurations.Log(folder.Path)}\nakka.loglevel = INFO\nakka.persistence.log.";
+        using (var node = new Node(config + "format = sqlite"))
+            WriteFirstEvent(node, isAccepted: true);
+        Assert.Empty(Directory.GetFiles(folder.Path, "*.segment"));
+
+        using (var node = new Node(config + "migrate = on"))
+            node.EventFilter.Info(contains: "is migrated to segments").ExpectOne(() => WriteFirstEvent(node, isAccepted: false));
+        Assert.Single(Directory.GetFiles(folder.Path, "*.segment"));
+
+        static void WriteFirstEvent(Node node, bool isAccepted)
+        {
+            node.Journal.Tell(new WriteMessages([new AtomicWrite(new Persistent("event", 1, "p"))], node.TestActor, 1), node.TestActor);
+            Assert.Equal(isAccepted, node.ExpectMsg<IJournalResponse>() is WriteMessagesSuccessful);
+        }
+    }
+
     [Theory]
     [InlineData(Fault.PowerCut)]
     [InlineData(Fault.Error)]
@@ -83,6 +104,30 @@ public sealed class MigrationTests
         }
 
         Assert.Equal([JournalFormat.Segments, JournalFormat.Sqlite], formats.Order());
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Power_cut_at_any_step_after_a_kill_that_left_the_marker_only_in_the_cache_keeps_all_events()
+    {
+        var killedAt = Enumerable.Range(1, 1000).First(step => FormatOf(Kill(step)) == JournalFormat.Segments);
+        Assert.Equal(JournalFormat.Sqlite, FormatOf(Kill(killedAt).AfterPowerCut(null)));
+        for (var step = 1; ; step++)
+        {
+            var disk = Kill(killedAt);
+            disk.FaultAt = step;
+            if (Record.Exception(() => disk.Open().Dispose()) is null)
+                break;
+            for (var seed = 0; seed < 16; seed++)
+                Assert.Equal(_state, disk.AfterPowerCutWithNewNames(new Random(seed)).Describe());
+        }
+
+        SimulatedDisk Kill(int step)
+        {
+            var disk = _crashed.AfterPowerCut(null, step, Fault.Error);
+            _ = Record.Exception(() => disk.Open(Formats.Migrate).Dispose());
+            return disk.AfterKill!;
+        }
     }
 
     [Fact]

@@ -169,9 +169,18 @@ public sealed class SegmentFaultTests
             changes.Add(static store => store.DeleteTo("busy", store.HighestOf("busy") - 1));
         }
 
-        changes.Add(static store => store.Write("large", 9000));
+        for (var write = 0; write < 3; write++)
+            changes.Add(static store => store.Write("large", 9000));
         changes.Add(static store => store.DeleteTo("idle", 7));
-        changes.Add(static store => store.DeleteTo("large", 1));
+
+        // The sweep after an earlier deletion can share a flush with this one, which empties a segment.
+        changes.Add(static store =>
+        {
+            store.Begin();
+            store.Delete("large", 2);
+            store.Sweep("");
+            store.Commit();
+        });
         return changes;
     }
 

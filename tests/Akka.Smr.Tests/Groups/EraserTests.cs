@@ -27,7 +27,8 @@ public sealed class EraserTests : IDisposable
     // The server's tables may contain data from other test runs.
     private readonly string _node = $"n{Guid.NewGuid():N}";
 
-    public static TheoryData<string> Stores => ["log", "sqlite", .. Postgres is null ? Array.Empty<string>() : ["postgres"]];
+    public static TheoryData<string> Stores =>
+        ["segments", "log", "sqlite", .. Postgres is null ? Array.Empty<string>() : ["postgres"]];
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -35,7 +36,7 @@ public sealed class EraserTests : IDisposable
     [MemberData(nameof(Stores))]
     public async Task Erasing_deletes_all_data_of_one_group_and_none_of_another(string store)
     {
-        var (journal, snapshots) = store == "log" ? ("log", "files") : ("sql", "sql");
+        var (journal, snapshots) = store is "log" or "segments" ? ("log", "files") : ("sql", "sql");
         var provider = store == "postgres" ? "PostgreSQL.15" : "SQLite.MS";
         await InSystem(async system =>
         {
@@ -77,8 +78,10 @@ public sealed class EraserTests : IDisposable
         double Stored() => journal == "sql"
             ? Bytes(store, "journal.db", $"SELECT sum(length(message)) FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'")
                 + Bytes(store, "snapshots.db", $"SELECT sum(length(snapshot)) FROM snapshot WHERE persistence_id LIKE '%{_node}%'")
-            : Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events")
-                + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
+            : (store == "log" ? Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events") : FileBytes("*.segment"))
+                + FileBytes("*.snapshot");
+
+        long FileBytes(string pattern) => _folder.EnumerateFiles(pattern, SearchOption.AllDirectories).Sum(static file => file.Length);
 
         async Task InSystem(Func<ActorSystem, Task> work)
         {
@@ -86,6 +89,8 @@ public sealed class EraserTests : IDisposable
                 akka.loglevel = OFF
                 akka.persistence {
                   log.folder = "{{_folder.FullName}}"
+                  log.format = {{(store == "log" ? "sqlite" : "segments")}}
+                  log.segment-size = 4 KiB
                   journal.plugin = akka.persistence.journal.{{journal}}
                   journal.sql { provider-name = "{{provider}}", connection-string = "{{Connection(store, "journal.db")}}" }
                   snapshot-store.plugin = akka.persistence.snapshot-store.{{snapshots}}
