@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Builder;
@@ -12,6 +13,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 /// <summary>The JSON endpoints with which operators inspect and change a region.</summary>
 internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, string> nameOf)
 {
+    private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(1.5);
+
     private readonly ConcurrentDictionary<string, ShardSurvey> _surveys = new(StringComparer.Ordinal);
 
     private delegate Task<SmrResult<RegionPlan>> Change(RegionClient region, RegionAdminRequest request, CancellationToken aborted);
@@ -23,21 +26,6 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapGet("/token", responder.Handle(responder.Token));
         routes.MapGet("/plan", responder.Handle(http => Respond(Region(http).Plan(http.RequestAborted), PlanView.Of)));
         routes.MapGet("/load", responder.Handle(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
-        routes.MapGet("/shards", responder.Handle(Shards));
-        routes.MapGet("/decisions", responder.Handle(async http =>
-            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
-        routes.MapPost(
-            "/admin/replicate-decisions",
-            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
-        routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
-        routes.MapGet("/events", responder.HandleProtected(Events));
-        routes.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
-        routes.MapGet("/survivors", responder.HandleProtected(http =>
-            RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
-        routes.MapPost("/admin/recover", responder.HandleProtected(http =>
-            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
-        routes.MapPost("/admin/resume", responder.HandleProtected(async http =>
-            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
         routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region(http).PauseRebalancing(http.RequestAborted), PlanView.Of)));
         routes.MapPost(
             "/admin/release", responder.Handle(http => Respond(Region(http).ResumeRebalancing(http.RequestAborted), PlanView.Of)));
@@ -51,6 +39,23 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapPost(
             "/admin/merge", WithBody(static (region, request, aborted) =>
                 region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), aborted)));
+
+        var added = routes.YieldingToTheApplication();
+        added.MapGet("/shards", responder.Handle(Shards));
+        added.MapGet("/decisions", responder.Handle(async http =>
+            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
+        added.MapPost(
+            "/admin/replicate-decisions",
+            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
+        added.MapGet("/aggregate", responder.HandleProtected(Aggregate));
+        added.MapGet("/events", responder.HandleProtected(Events));
+        added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
+        added.MapGet("/survivors", responder.HandleProtected(http =>
+            RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
+        added.MapPost("/admin/recover", responder.HandleProtected(http =>
+            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
+        added.MapPost("/admin/resume", responder.HandleProtected(async http =>
+            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)
@@ -86,26 +91,42 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         return await Respond(change(Region(http), request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
 
+    /// <summary>
+    /// Returns the plan of the nearest coordinator replica, or else the one that this node follows, because shards keep working without
+    /// the coordinator group. Returns null if there is neither.
+    /// </summary>
+    private async Task<RegionPlan?> KnownPlan(string name, RegionInspector inspector, CancellationToken aborted)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);
+        timeout.CancelAfter(PlanTimeout);
+        var nearest = (await inspector.NearestPlan(timeout.Token).ConfigureAwait(false)).Value;
+        var followed = RegionExtension.Find(responder.Node.System, name)?.Plan;
+        return nearest is not { IsFounded: true } && followed is { IsFounded: true } ? followed : nearest;
+    }
+
     private async Task<IResult> Shards(HttpContext http)
     {
         var name = Name(http);
         var inspector = new RegionInspector(Smr, name);
-        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
-        if (!plan.IsDone)
-            return Json.NotDone(plan);
+        if (await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false) is not { } plan)
+            return Json.Failed(
+                StatusCodes.Status503ServiceUnavailable,
+                "no_plan",
+                $"This node has no plan of {name} yet, and no member of the coordinator group answers. Start the region's nodes.");
         var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
-        return Results.Json(await survey.Run(plan.Value!, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
+        return Results.Json(await survey.Run(plan, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
     }
 
     private async Task<IResult> Aggregate(HttpContext http)
     {
-        var inspector = new RegionInspector(Smr, Name(http));
+        var name = Name(http);
+        var inspector = new RegionInspector(Smr, name);
         if (http.Request.Query["id"] is not [{ Length: > 0 } id])
             throw new BadRequestException("id is missing");
         var report = await inspector.Inspect(id, http.RequestAborted).ConfigureAwait(false);
-        var plan = await inspector.NearestPlan(http.RequestAborted).ConfigureAwait(false);
+        var plan = await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false);
         var slice = Slices.Of(id);
-        var shard = plan is { IsDone: true, Value.IsFounded: true } ? plan.Value.Slices[slice] : (int?)null;
+        var shard = plan is { IsFounded: true } ? plan.Slices[slice] : (int?)null;
         return Results.Json(AggregateView.Of(id, slice, shard, report), RegionJson.Default);
     }
 
