@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Microsoft.AspNetCore.Builder;
