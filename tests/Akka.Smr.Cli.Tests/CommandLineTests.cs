@@ -52,6 +52,29 @@ public sealed class CommandLineTests
         (await run.WaitAsync(Polling.DefaultTimeout)).Expect(ExitCode.Unavailable, "timed out");
     }
 
+    [Fact]
+    public async Task Status_shows_the_fault_that_keeps_a_replica_from_joining_a_shard()
+    {
+        await using var site = await Serve(static _ => Results.Text("""
+            {"regions":[{"name":"orders"}],"health":"degraded","plan":{},"shards":[{"number":1,"group":"orders.1","health":"degraded",
+            "joining":"n2","members":[{"name":"n2","answers":true,"fault":"Wipe its storage.","fault_kind":"Superseded"}]}]}
+            """));
+        var smr = new Tool(site.Urls.First());
+
+        (await smr.Run("status")).Expect(ExitCode.Unhealthy, "n2: Superseded");
+        (await smr.Run("status orders")).Expect(ExitCode.Unhealthy, "orders.1 on n2: Wipe its storage.");
+    }
+
+    [Theory]
+    [InlineData("backup orders.1 --output shard.backup", "smr backup orders")]
+    [InlineData("recover orders.1 --yes", "smr recover orders")]
+    public async Task Shard_is_not_backed_up_or_recovered_without_its_region(string line, string remedy)
+    {
+        await using var site = await Serve(static _ => Results.Text("""{"regions":[{"name":"orders"}]}"""));
+
+        (await new Tool(site.Urls.First()).Run(line)).Expect(ExitCode.Usage, remedy);
+    }
+
     [Theory]
     [InlineData("""{"regions":[{"name":"orders"}],"health":"healthy","plan":{"suspended":true}}""")]
     [InlineData("""{"groups":[{"name":"orders"}],"leader":"n1","members":[{"answers":true,"said":{"healthy":true,"suspended":true}}]}""")]

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Health;
 
@@ -39,7 +40,10 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         // A shard that was created for a split may still be bootstrapping. It serves nothing yet.
         var used = plan.Groups.Zip(shards).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Health).ToList();
         var health = !plan.IsFounded || used.Contains(Unavailable) ? Unavailable : used.Contains(Degraded) ? Degraded : Healthy;
-        return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards);
+        return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
+        {
+            Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : null,
+        };
     }
 
     /// <summary>
@@ -121,7 +125,11 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
 }
 
 /// <summary>The state of a whole region. The first shard is the coordinator group.</summary>
-internal sealed record ShardsView(string Region, string Health, PlanView Plan, NodeView[] Nodes, ShardView[] Shards);
+internal sealed record ShardsView(string Region, string Health, PlanView Plan, NodeView[] Nodes, ShardView[] Shards)
+{
+    /// <summary>The reason why a restore of the region cannot start; null if there is none.</summary>
+    public string? Detail { get; init; }
+}
 
 /// <summary>A node of a region. <c>Answers</c> is false if it has replicas and none of them has responded.</summary>
 internal sealed record NodeView(string Name, string Address, string Zone, bool Dismissed, bool Answers, int Replicas, int Leaders);

@@ -227,6 +227,7 @@ internal sealed class RegionActor : UntypedActor
         var why = Plan.IsFounded
             ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
                 + $"Check that both shards and group 0 have a majority of their members."
+            : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of "
                 + $"{_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
         foreach (var request in _waiting.RemoveWhere(request => request.Deadline <= now))

@@ -20,27 +20,31 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
     public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null : Seed();
 
+    /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
+    public static string? ObstacleIn(RegionPlan plan) =>
+        plan.IsFounded || plan.Nodes.All(node => node.Backup is not "" && node.Backup == plan.Nodes[0].Backup)
+            ? null
+            : string.Join(", ", plan.Nodes.Select(static node => $"{node.Name} has {Describe(node)}"))
+                + ". Set restore-from to a copy of the same backup of this region on every node. The nodes' logs have the details.";
+
     /// <summary>Logs why the region cannot be restored according to a new plan, unless that was logged last.</summary>
     public void Check(RegionPlan plan)
     {
         var own = plan.Find(settings.NodeName);
-        if (plan.IsFounded && settings.RestoreFrom.Length > 0 && plan.RestoredFrom is null)
+        if (plan.IsFounded && settings.RestoreFrom.Length > 0 && !MayBeOriginOf(plan))
         {
             Log(
                 LogLevel.WarningLevel,
-                $"restore-from = \"{settings.RestoreFrom}\" is ignored, because the region already exists and was not restored from a "
-                + "backup. To restore it, stop all nodes, empty their storage, and start them again.");
+                $"restore-from = \"{settings.RestoreFrom}\" is ignored, because the region already exists and was not restored from "
+                + "that backup. To restore it, stop all nodes, empty their storage, and start them again.");
         }
         else if (!plan.IsFounded && own is { Backup: "" } && _fault is not null)
         {
             Log(LogLevel.ErrorLevel, _fault);
         }
-        else if (!plan.IsFounded && own is not null && plan.Nodes.FirstOrDefault(node => node.Backup != own.Backup) is { } other)
+        else if (own is not null && ObstacleIn(plan) is { } obstacle)
         {
-            Log(
-                LogLevel.ErrorLevel,
-                $"it cannot start, because {own.Name} has {Describe(own)} and {other.Name} has {Describe(other)}. "
-                + "Set restore-from to a copy of the same file on every node.");
+            Log(LogLevel.ErrorLevel, $"it cannot start, because {obstacle}");
         }
     }
 
@@ -62,10 +66,14 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
         return replica with { Bootstrap = BootstrapMode.Join };
     }
 
+    /// <summary>A file that is gone or unreadable may have been the origin. It is not read again for each plan.</summary>
+    private bool MayBeOriginOf(RegionPlan plan) =>
+        plan.RestoredFrom is { } origin && ((_fault is null ? Seed() : _seed)?.Id is not { Length: > 0 } id || id == origin);
+
     private static string Describe(RegionNode node) => node.Backup switch
     {
         null => "no restore-from",
-        "" => "an unreadable backup",
+        "" => "an unusable backup",
         var id => $"the backup {id}",
     };
 

@@ -22,6 +22,8 @@ internal static class BackupCommand
             if (target.IsRegion && call.Get(withoutLeader))
                 throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: a region's backup needs all leaders.");
             var route = target.Route("backup", ("without_events", call.Get(withoutEvents)), ("without_leader", call.Get(withoutLeader)));
+            if (await target.FindRegion(call.Api) is { } region)
+                throw new CommandException(ExitCode.Usage, $"A single shard cannot be restored. Back up its region: smr backup {region}");
             var backup = await Download(call, route, path);
             call.Printer.Result(backup, () =>
             {

@@ -47,6 +47,9 @@ internal static class GroupHealth
     public static string? DetailOf(JsonNode? replica) =>
         (replica.Text("fault") ?? WarningOf(replica)) is { } detail ? Remedies.InCommands(detail) : null;
 
+    /// <summary>Returns the faults that keep a group without known members from starting; null if there are none.</summary>
+    public static string? ObstacleOf(JsonNode view) => view.Text("detail") is { } detail ? Remedies.InCommands(detail) : null;
+
     /// <summary>Returns true if the group's timers and effects wait for the operator.</summary>
     public static bool IsSuspended(JsonNode view) =>
         view.Items("members").Exists(static member => member.Is("answers") && member["said"].Is("suspended"));
@@ -58,6 +61,8 @@ internal static class GroupHealth
             $"Group {view.Text("group")} is {view.Text("health")}. Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. "
             + $"Commit index: {view.Number("commit")}. "
             + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}."));
+        if (ObstacleOf(view) is { } obstacle)
+            printer.Line(obstacle);
         if (IsSuspended(view))
             printer.Line("Timers and effects are suspended until smr resume.");
         printer.Table(

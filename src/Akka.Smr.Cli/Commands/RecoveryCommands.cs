@@ -38,6 +38,8 @@ internal static class RecoveryCommands
         return verbs.Create("recover", Description, [name, addresses, members, revision, losses], async call =>
         {
             var target = await Target.Find(call.Api, call.Get(name));
+            if (await target.FindRegion(call.Api) is { } region)
+                throw new CommandException(ExitCode.Usage, $"A shard is recovered together with its region: smr recover {region}");
             var plan = await Inspect(call, target, call.Get(addresses));
             if (!call.Printer.IsJson)
                 RecoveryTables.PrintPlan(call.Printer, target, plan);
@@ -73,6 +75,12 @@ internal static class RecoveryCommands
             var target = await Target.Find(call.Api, call.Get(name));
             await call.Confirm(
                 $"This resumes the timers and effects of the {target}. They may have run already before the restore or recovery.");
+            if (target.IsRegion && await call.Api.Get(target.Route("shards")) is var view
+                && view.Text("health") != "unavailable" && !view["plan"].Is("suspended"))
+            {
+                call.Printer.Warn(
+                    "Nothing is suspended. If you meant to restore a backup, it was not restored: a restore needs empty storage.");
+            }
 
             // The request is idempotent, and is not accepted until the restore is complete.
             await call.Poll(() => call.Api.Post(target, "admin/resume"), static _ => true);

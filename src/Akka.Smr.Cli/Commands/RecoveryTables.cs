@@ -13,6 +13,10 @@ internal static class RecoveryTables
             PrintShards(printer, plan);
         else
             PrintSurvivors(printer, plan);
+
+        // An empty replica only reports that it is not a member.
+        foreach (var faulty in plan.Items("survivors").Where(static one => one.Text("fault") is not null && one.Text("state") != "empty"))
+            printer.Line($"{faulty.Text("name")}: {Remedies.InCommands(faulty.Text("fault")!)}");
         foreach (var warning in plan.Texts("warnings"))
             printer.Line($"Warning: {warning}");
         printer.Line(
@@ -53,7 +57,7 @@ internal static class RecoveryTables
                 + $"continues at {report.Number("first_index")}, with the members {string.Join(", ", NamesOf(report, "members"))}.");
         }
 
-        printer.Line($"Timers and effects are suspended until: smr resume {target.Name}");
+        printer.Line($"Pending timers and effects are suspended until: smr resume {target.Name}");
     }
 
     /// <summary>Returns true if a region's report names a shard or a slice that the recovery could not restore.</summary>
@@ -67,16 +71,16 @@ internal static class RecoveryTables
         parent.Items(field).Select(static member => member.Text("name")!);
 
     private static void PrintSurvivors(Printer printer, JsonNode plan) => printer.Table(
-        ["Member", "Address", "State", "Last term", "Last index", "Commit", "Missing events", "Fault"],
+        ["Member", "Address", "State", "Last term", "Last index", "Commit", "Missing events"],
         plan.Items("survivors")
             .Select(static survivor => new object?[]
             {
                 survivor.Text("name") + (survivor.Is("is_witness") ? " (witness)" : ""), survivor.Text("address"), survivor.Text("state"),
                 survivor.Number("last_term"), survivor.Number("last_index"), survivor.Number("commit_index"),
-                survivor.Number("missing_events"), survivor.Text("fault"),
+                survivor.Number("missing_events"),
             })
-            .Concat(plan.Items("missing").Select(static member =>
-                new object?[] { member.Text("name"), member.Text("address"), Cell.Bad("missing"), null, null, null, null, null })));
+            .Concat(plan.Items("missing").ExceptBy(NamesOf(plan, "survivors"), static member => member.Text("name")).Select(static member =>
+                new object?[] { member.Text("name"), member.Text("address"), Cell.Bad("missing"), null, null, null, null })));
 
     private static void PrintShards(Printer printer, JsonNode region) => printer.Table(
         ["Shard", "State", "Best log", "Last index", "Last entry", "Missing", "New members"],

@@ -67,7 +67,7 @@ internal static class StatusCommand
         return
         [
             report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
-            members.Where(static member => GroupHealth.StateOf(member) is not null)
+            (object?)GroupHealth.ObstacleOf(report.View) ?? members.Where(static member => GroupHealth.StateOf(member) is not null)
                 .Select(static member => $"{member.Text("name")}: {GroupHealth.StateOf(member)}")
                 .Concat(GroupHealth.IsSuspended(report.View) ? ["timers and effects are suspended"] : []),
         ];
@@ -78,15 +78,24 @@ internal static class StatusCommand
         var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
         var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
         var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
+            .Concat(shards.SelectMany(static shard => shard.Items("members").Where(replica => !IsMoving(shard, replica)))
+                .Where(static replica => replica.Text("fault_kind") is not null)
+                .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}").Distinct())
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
-            .Concat(report.View["plan"].Is("recovering") ? ["a recovery has not finished"] : [])
-            .Concat(report.View["plan"].Is("suspended") ? ["timers and effects are suspended"] : []);
+            .Concat(CurrentPlanOf(report.View).Is("recovering") ? ["a recovery has not finished"] : [])
+            .Concat(CurrentPlanOf(report.View).Is("suspended") ? ["timers and effects are suspended"] : []);
         return
         [
             report.Target.Name, "region", Cell.OfHealth(report.Health), null, Answering(nodes),
             shards.Count(static shard => shard.Number("slices") > 0), (object?)report.View.Text("detail") ?? problems,
         ];
     }
+
+    /// <summary>Returns null while the coordinator group has no majority. A restarted node then has the plan of its snapshot.</summary>
+    private static JsonNode? CurrentPlanOf(JsonNode region) =>
+        region.Items("shards").Exists(static shard => shard.Number("number") == 0 && shard.Text("health") == "unavailable")
+            ? null
+            : region["plan"];
 
     private static string Answering(List<JsonNode> nodes) => $"{nodes.Count(static node => node.Is("answers"))} of {nodes.Count}";
 
@@ -100,7 +109,8 @@ internal static class StatusCommand
         }
 
         printer.Line(
-            $"Region {report.Target.Name} is {report.Health}. {view.Text("detail") ?? RegionCommands.Activity(view["plan"])}".Trim());
+            $"Region {report.Target.Name} is {report.Health}. {view.Text("detail") ?? RegionCommands.Activity(CurrentPlanOf(view))}"
+                .Trim());
         if (view["plan"] is null)
             return;
         printer.Table(
@@ -138,8 +148,10 @@ internal static class StatusCommand
             printer.Line($"{details.Count - MaxDetails} more faults and warnings are not shown. --json has all of them.");
     }
 
+    /// <summary>Returns true for a replica that joins or leaves, unless another fault keeps it from doing so.</summary>
     private static bool IsMoving(JsonNode shard, JsonNode replica) =>
-        replica.Text("name") == shard.Text("joining") || replica.Text("name") == shard.Text("leaving");
+        (replica.Text("name") == shard.Text("joining") || replica.Text("name") == shard.Text("leaving"))
+        && replica.Text("fault_kind") is null or nameof(ReplicaFault.NotAMember);
 
     private static string DescribeReplica(JsonNode shard, JsonNode replica) => replica.Text("name") + (
         IsMoving(shard, replica) ? replica.Text("name") == shard.Text("joining") ? " (joining)" : " (leaving)"

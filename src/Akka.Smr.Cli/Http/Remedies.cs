@@ -13,6 +13,8 @@ internal static partial class Remedies
         ["ReplaceDivergedState"] = "smr diverged replace-state",
         ["AcceptChangedResults"] = "smr diverged accept-results",
         ["ReplicateDecisions"] = "smr region replicate-decisions",
+        ["turning off BackupOptions.RequireLeader"] = "adding --without-leader",
+        ["setting BackupOptions.WithoutEvents"] = "adding --without-events",
     };
 
     /// <summary>Replaces the names of methods with those of the equivalent commands.</summary>
@@ -20,6 +22,6 @@ internal static partial class Remedies
 
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
-        + @"|AcceptChangedResults|ReplicateDecisions)\b")]
+        + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents)\b")]
     private static partial Regex Method();
 }

@@ -44,6 +44,10 @@ internal sealed record Target(string Name, bool IsRegion)
         };
     }
 
+    /// <summary>Returns the region of which this target is a shard; null if it is none.</summary>
+    public async Task<string?> FindRegion(NodeApi api) =>
+        IsRegion || !Name.Contains('.', StringComparison.Ordinal) ? null : (await RegionsOf(api)).Find(region => IsShardOf(region, Name));
+
     public string Route(string path) => $"{(IsRegion ? "regions/" : "")}{Uri.EscapeDataString(Name)}/{path}";
 
     /// <summary>Returns a route with those query parameters that have a value.</summary>

@@ -132,7 +132,11 @@ internal sealed record GroupView(
     LeaseView? Lease,
     SessionsView? Sessions,
     TrafficView Traffic,
-    IReadOnlyList<EventView> Events);
+    IReadOnlyList<EventView> Events)
+{
+    /// <summary>While no member is known, the faults that the listed nodes report; otherwise null.</summary>
+    public string? Detail { get; init; }
+}
 
 /// <summary>A member of a group, with its reported status.</summary>
 /// <param name="Name">Its name.</param>

@@ -44,6 +44,9 @@ public sealed partial class SmrClient
 
     internal ActorSystem System { get; }
 
+    /// <summary>The initial members, as this node's settings list them.</summary>
+    internal IReadOnlyList<MemberAddress> ListedMembers { get; init; } = [];
+
     /// <summary>
     /// Executes a command once and returns its reply. If the reply is not a <typeparamref name="T"/> or cannot be deserialized on this
     /// node, the outcome is <see cref="SmrOutcome.Unknown"/> with <see cref="UnknownReason.UnreadableReply"/>, and the detail starts with

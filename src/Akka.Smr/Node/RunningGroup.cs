@@ -16,12 +16,14 @@ internal sealed class RunningGroup
     private GroupSettings _requestedSettings;
     private IActorRef? _replica;
 
-    private RunningGroup(GroupSettings requested, StartedGroup description, IActorRef proxy, ExtendedActorSystem system, IActorRef guardian)
+    private RunningGroup(
+        GroupSettings requested, GroupSettings resolved, StartedGroup description, IActorRef proxy, ExtendedActorSystem system,
+        IActorRef guardian)
     {
         (_requestedSettings, _system, _guardian) = (requested, system, guardian);
         Description = description;
         Proxy = proxy;
-        Client = new SmrClient(requested.Name, proxy, system) { BackupSettings = requested.Backup };
+        Client = new SmrClient(requested.Name, proxy, system) { BackupSettings = requested.Backup, ListedMembers = resolved.Members };
     }
 
     /// <summary>The ref that users get.</summary>
@@ -46,7 +48,7 @@ internal sealed class RunningGroup
             GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
         var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
-        var group = new RunningGroup(requested, description, proxy, system, guardian) { _replica = replica };
+        var group = new RunningGroup(requested, settings, description, proxy, system, guardian) { _replica = replica };
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
     }

@@ -22,7 +22,9 @@ internal sealed class BackupHandler(
     IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, CommandHandler requests, ReplicaFeed feed,
     ConfirmationGate confirmations)
 {
-    private const string NoLeader = "There is no leader to confirm that this replica is up to date.";
+    private const string NoLeader =
+        "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
+        + "turning off BackupOptions.RequireLeader.";
     private const string LeaderChanged = "The leader changed while the backup was started.";
 
     private readonly ReplicaContext _host = incarnation.Host;
@@ -194,7 +196,7 @@ internal sealed class BackupHandler(
             var chunk = pin.Chunks[cursor.Item];
             var missing = Deferral(
                 $"The events {chunk.First} to {chunk.Last} are missing on {_host.Settings.NodeName}. Try again when that node has fetched "
-                + $"them from another member. If no member has them, set BackupOptions.WithoutEvents.");
+                + $"them from another member. If no member has them, leave them out by setting BackupOptions.WithoutEvents.");
             Fetch(feed.Actor, new ReadChunk(chunk), requester, reply =>
                 reply is ChunkRead { Events.IsEmpty: false } read ? pin.EventsPart(cursor, read.Events, maxBytes, address) : missing);
         }

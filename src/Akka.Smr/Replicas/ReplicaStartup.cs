@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
@@ -219,15 +221,30 @@ internal sealed class ReplicaStartup
         });
     }
 
-    // A restored group has an epoch above zero.
     private void WarnIfRestoreIgnored(GroupId group)
     {
-        if (_host.Settings.RestoreFrom.Length > 0 && group.Epoch == 0)
+        if (_host.Settings.RestoreFrom.Length > 0 && !MayBeRestoredFromTheFile(group))
         {
             _host.Log.Warning(
-                "Group {0}: restore-from = \"{1}\" is ignored, because the group already exists as {2} and was not restored from a backup. "
-                + "To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.",
+                "Group {0}: restore-from = \"{1}\" is ignored, because the group already exists as {2} and was not restored from that "
+                + "backup. To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.",
                 _host.Settings.Name, _host.Settings.RestoreFrom, group);
+        }
+    }
+
+    /// <summary>Each restore advances the epoch by one. A file that is gone or unreadable may have been the group's origin.</summary>
+    private bool MayBeRestoredFromTheFile(GroupId group)
+    {
+        var restores = GroupEpochs.RestoreCount(group.Epoch);
+        try
+        {
+            return restores > 0 && restores
+                == GroupEpochs.AfterRestore(BackupFile.Open(_host.Settings.RestoreFrom, _host.Settings.Name).Header.Snapshot.Group.Epoch);
+        }
+        catch (Exception unreadable)
+            when (unreadable is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
+        {
+            return true;
         }
     }
 

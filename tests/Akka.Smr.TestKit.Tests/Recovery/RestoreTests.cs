@@ -80,6 +80,25 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal([1, 2], group.Read("n2"));
     });
 
+    [Fact]
+    public void Member_that_only_waits_to_be_added_is_named_as_the_obstacle_to_a_restore() => Run(5, 3, group =>
+    {
+        group.Write("n1", 1, 2);
+        group.Await(group["n1"].Backup(_file));
+        group.Wipe(Nodes);
+        Configure(group, "");
+        Configure(group, "bootstrap = join", ["n2"]);
+        group.Start(Nodes);
+
+        var status = group.AwaitStatus("n1", static status => status.FaultKind == ReplicaFault.RestoreFailed);
+        Assert.Contains("only wait to be added to it: n2.", status.Fault, StringComparison.Ordinal);
+
+        group.Crash("n2");
+        Configure(group, "bootstrap = new", ["n2"]);
+        group.Start("n2");
+        Assert.Equal([1, 2], group.Read("n1"));
+    });
+
     [Theory]
     [InlineData(100)]
     [InlineData(-40)]

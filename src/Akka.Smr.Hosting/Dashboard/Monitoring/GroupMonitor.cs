@@ -7,6 +7,11 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
 {
     private readonly StatusPoller _local = new(() => client.Status(), time);
     private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
+    private readonly StatusPoller[] _listed =
+    [
+        .. client.ListedMembers.Select(
+            listed => new StatusPoller(() => client.StatusOf(new GroupMember(listed.Name, listed.Address, "voter")), time)),
+    ];
 
     // The member list comes from the most up-to-date report. A node that was removed long ago would list members that are gone.
     private volatile GroupStatus? _mostCurrent;
@@ -55,7 +60,19 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             LeaseView.Of(known?.Lease),
             SessionsView.Of(known?.Sessions),
             traffic.Read(),
-            events.Of(group.Name));
+            events.Of(group.Name))
+        {
+            Detail = members.Length == 0 ? await FindObstacle().ConfigureAwait(false) : null,
+        };
+    }
+
+    /// <summary>Returns the faults of the listed nodes while no member is known. Only the founder knows why a restore fails.</summary>
+    private async Task<string?> FindObstacle()
+    {
+        await Task.WhenAll(_listed.Select(static node => node.Poll())).ConfigureAwait(false);
+        var faults = _listed.Append(_local).Where(static node => node.IsResponding).Select(static node => node.LastStatus)
+            .Where(static status => status?.Fault is not null).Select(static status => $"{status!.Node}: {status.Fault}").Distinct();
+        return string.Join(' ', faults) is { Length: > 0 } text ? text : null;
     }
 
     private StatusPoller PollerOf(GroupMember member) =>

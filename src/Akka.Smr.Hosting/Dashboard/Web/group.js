@@ -12,7 +12,7 @@ const needsAttention = member => !isHealthy(member) || Boolean(member.said.warni
 function summarize(view) {
   const { members, leader } = view;
   const votes = members.filter(member => member.kind !== "learner");
-  if (!members.length) return ["No members are known yet.", "The group is bootstrapping, or this node is waiting to be added to it.", ""];
+  if (!members.length) return ["No members are known yet.", view.detail ?? "The group is bootstrapping, or this node is waiting to be added to it.", view.detail ? "bad" : ""];
   if (view.may_fail < 0) {
     if (votes.every(member => member.answers && member.said.replicates) && !votes.some(isHealthy))
       return ["The group can't write.", "Its members are running, but their state machines have stopped. See their faults.", "bad"];

@@ -68,7 +68,7 @@ function summarizeAll({ regions, groups }, nodes) {
   if (down.text) return [`${down.text} can't write.`, `${cause} ${exposed}`.trim() || "An election takes a second or two. Commands wait for it.", "bad"];
   const unknown = regions.find(region => region.failure);
   if (unknown) return [`The state of ${unknown.region} is unknown.`, unknown.failure, "bad"];
-  if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, "A region starts when all of its first nodes are up.", "warn"];
+  if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, regions.find(region => region.detail)?.detail ?? "A region starts when all of its first nodes are up.", "warn"];
   if (weak.text || cause) return [cause || "The cluster needs attention.", exposed, "warn"];
   const suspended = regions.find(region => region.plan.suspended)?.region
     ?? groups.find(group => group.members.some(member => member.answers && member.said?.suspended))?.group;

@@ -13,7 +13,8 @@ const colourings = {
 const titleOf = shard => (shard.number ? `Shard ${shard.number}` : "Coordinator");
 
 /** A replica that moves is not a member for a while, which is no fault. */
-const stateOf = (shard, member) => (member.name === shard.joining ? "joining" : member.name === shard.leaving ? "leaving"
+const stateOf = (shard, member) => (member.fault_kind && member.fault_kind !== "NotAMember" ? "faulty"
+  : member.name === shard.joining ? "joining" : member.name === shard.leaving ? "leaving"
   : !member.answers ? "silent" : !member.healthy ? "faulty" : member.name === shard.leader ? "leader" : "follower");
 
 /** A new replica has this warning until it has caught up, so only the leader's counts during a move. */

@@ -22,6 +22,9 @@ internal sealed class BootstrapProtocol
     private readonly GroupSettings _settings;
     private readonly bool _isStorageFree;
     private readonly SortedDictionary<MemberId, BootstrapHello> _hellos = [];
+
+    // The members that have no group, and only wait to be added to one.
+    private readonly SortedDictionary<MemberId, Member> _abstaining = [];
     private IReadOnlyList<MemberAddress> _expected;
 
     /// <param name="settings">The group's settings.</param>
@@ -36,6 +39,7 @@ internal sealed class BootstrapProtocol
         _expected = settings.Members;
         Self = self;
         _hellos[self.Id] = CreateHello();
+        OnHello(CreateHello());
     }
 
     /// <summary>This member.</summary>
@@ -81,7 +85,14 @@ internal sealed class BootstrapProtocol
     public void OnHello(BootstrapHello hello)
     {
         if (hello.MayBootstrap)
+        {
             _hellos[hello.Self.Id] = hello;
+            _abstaining.Remove(hello.Self.Id);
+        }
+        else if (hello.Group == default)
+        {
+            _abstaining[hello.Self.Id] = hello.Self;
+        }
     }
 
     /// <summary>
@@ -89,6 +100,15 @@ internal sealed class BootstrapProtocol
     /// </summary>
     public SnapshotMeta? TryBootstrap(Func<Guid> newGuid)
     {
+        BlockingReason = null;
+        if (Restores && !_settings.IsShard && _expected.Count > 0 && _expected.All(HasNoGroup)
+            && _expected.Where(IsAbstaining).Select(static member => member.Name).ToList() is [_, ..] abstaining)
+        {
+            BlockingReason =
+                $"no member has the group, and these only wait to be added to it: {string.Join(", ", abstaining)}. "
+                + "Remove bootstrap = join from their settings, and start them with empty storage.";
+        }
+
         if (!MayBootstrap || _expected.Count < Math.Max(1, _settings.BootstrapExpect))
             return null;
 
@@ -162,6 +182,10 @@ internal sealed class BootstrapProtocol
             return null;
         }
     }
+
+    private bool IsAbstaining(MemberAddress expected) => _abstaining.Values.Any(member => Is(member, expected));
+
+    private bool HasNoGroup(MemberAddress expected) => IsAbstaining(expected) || _hellos.Values.Any(hello => Is(hello.Self, expected));
 
     // A list entry without a name, like a cluster node, identifies a member only by its address.
     private static bool Is(Member received, MemberAddress expected) =>
