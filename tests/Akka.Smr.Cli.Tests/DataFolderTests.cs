@@ -78,7 +78,7 @@ public abstract class DataFolderTests(CrashedNode node)
         (await _smr.Run("entries --from 2 --to 1", _folder)).Expect(ExitCode.Usage);
         (await _smr.Run("verify", Path.Combine(_folder, "snapshots"))).Expect(ExitCode.Refused, "has no file events.db");
         (await _smr.Run("verify", Path.Combine(_folder, "nothing"))).Expect(ExitCode.Refused, "does not exist");
-        (await _smr.Run("verify", Path.Combine(_folder, "events.db"))).Expect(ExitCode.Unhealthy, "backup");
+        (await _smr.Run("verify", Path.Combine(_folder, "events.db"))).Expect(ExitCode.Usage, "Pass the folder");
     }
 
     [Theory]

@@ -211,6 +211,8 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
         (await _smr.Run($"entries --from {index} --to {index}", file)).Expect(ExitCode.Success, "77");
         (await _smr.Run("verify", file)).Expect(ExitCode.Success, "intact");
         (await _smr.Run("backup accounts --output", file)).Expect(ExitCode.NotConfirmed);
+        (await _smr.Run("backup orders --yes --output", file)).Expect(ExitCode.Refused, "is a backup of the group accounts");
+        (await _smr.Run("backup accounts --output -")).Expect(ExitCode.Usage, "must name a file");
         Assert.Empty(Directory.GetFiles(_cluster.Folder, "*.part"));
 
         var bytes = await File.ReadAllBytesAsync(file);

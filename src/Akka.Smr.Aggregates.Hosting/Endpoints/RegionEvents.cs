@@ -17,7 +17,10 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
         var query = EventsQuery.Of(http.Request);
         string? id = http.Request.Query["id"];
         var given = query.After is { } text ? ParsePositions(text) : null;
-        var shards = plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).ToList();
+
+        // The target of a split publishes events before the plan counts it as used. The stream reaches them when the split is complete.
+        var shards = plan.Groups.Skip(1).Where(group => !group.IsUnused || (!query.Follow && plan.IsHandingOver(group.Number)))
+            .Select(static group => group.Number).ToList();
         var ranges = shards.Select(shard => inspector.FeedRange(plan, shard, query.Last, http.RequestAborted));
         var feeds = shards.Zip(await Task.WhenAll(ranges).ConfigureAwait(false)).ToDictionary();
         foreach (var (shard, position) in given ?? [])
@@ -33,6 +36,8 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
         var ends = query.Follow
             ? null
             : feeds.Where(feed => feed.Value.Last > after[feed.Key]).ToDictionary(static feed => feed.Key, static feed => feed.Value.Last);
+        foreach (var unused in plan.Groups.Where(static group => group.IsUnused))
+            after.Remove(unused.Number);
         return new EventLines(token => Read(after, ends, id, token));
     }
 

@@ -17,13 +17,15 @@ internal static class BackupCommand
         const string Description = "Download a backup of a running group or region, and verify it.";
         return verbs.Create("backup", Description, [name, output, withoutEvents, withoutLeader], async call =>
         {
-            var path = await CheckOutput(call, call.Get(output)!);
+            var path = CheckOutput(call.Get(output)!);
             var target = await Target.Find(call.Api, call.Get(name));
             if (target.IsRegion && call.Get(withoutLeader))
                 throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: a region's backup needs all leaders.");
             var route = target.Route("backup", ("without_events", call.Get(withoutEvents)), ("without_leader", call.Get(withoutLeader)));
             if (await target.FindRegion(call.Api) is { } region)
                 throw new CommandException(ExitCode.Usage, $"A single shard cannot be restored. Back up its region: smr backup {region}");
+            if (File.Exists(path))
+                await ConfirmReplacement(call, target, path);
             var backup = await Download(call, route, path);
             call.Printer.Result(backup, () =>
             {
@@ -33,20 +35,22 @@ internal static class BackupCommand
         });
     }
 
-    private static async Task<string> CheckOutput(Invocation call, string output)
+    private static string CheckOutput(string output)
     {
-        if (output.Length == 0 || Directory.Exists(output))
+        if (output is "" or "-" || Directory.Exists(output))
             throw new CommandException(ExitCode.Usage, $"--output must name a file, but was [{output}].");
         var path = Path.GetFullPath(output);
         if (!Directory.Exists(Path.GetDirectoryName(path)))
             throw new CommandException(ExitCode.Refused, $"The folder of {path} does not exist. Create it, or choose another path.");
-        if (!File.Exists(path))
-            return path;
-        if (!BackupFiles.IsBackup(path))
+        if (File.Exists(path) && !BackupFiles.IsBackup(path))
             throw new CommandException(ExitCode.Refused, $"{path} exists and is not a backup. Choose another path, or delete the file.");
-        await call.Confirm($"This replaces the backup in {path}.");
         return path;
     }
+
+    private static Task ConfirmReplacement(Invocation call, Target target, string path) =>
+        BackupFiles.OriginOf(path) is { } origin && origin != target
+            ? throw new CommandException(ExitCode.Refused, $"{path} is a backup of the {origin}. Choose another path, or delete the file.")
+            : call.Confirm($"This replaces the backup in {path}.");
 
     /// <summary>Downloads into a temporary file, which gets its name only when it is durable and verified.</summary>
     private static async Task<BackupInfo> Download(Invocation call, string route, string path)

@@ -103,9 +103,14 @@ internal static class StorageCommands
 
     private static Argument<string> PathArgument() => Parameters.Name("path", "The data folder of a stopped node, or a backup file.");
 
-    private static bool IsFile(string path) => Path.Exists(path)
-        ? File.Exists(path)
-        : throw new CommandException(ExitCode.Refused, $"{path} does not exist. Pass a node's data folder or a backup file.");
+    private static bool IsFile(string path)
+    {
+        if (!Path.Exists(path))
+            throw new CommandException(ExitCode.Refused, $"{path} does not exist. Pass a node's data folder or a backup file.");
+        if (File.Exists(path) && Path.GetFileName(path) is "events.db" or "events.manifest")
+            throw new CommandException(ExitCode.Usage, $"{path} is part of a journal. Pass the folder that contains it.");
+        return File.Exists(path);
+    }
 
     private static void Conclude(Invocation call, object document, IReadOnlyList<string> problems, Action forPeople)
     {

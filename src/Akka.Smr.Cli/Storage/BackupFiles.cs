@@ -1,4 +1,5 @@
 using Akka.Smr.Cli.Commands;
+using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Raft.Log;
@@ -10,6 +11,22 @@ internal static class BackupFiles
 {
     /// <summary>Returns true if a file starts like a backup of any format.</summary>
     public static bool IsBackup(string path) => new FileInfo(path).Length > 0 && Protocol.Records.BackupHeader.IsEmptyOrBackup(path);
+
+    /// <summary>Returns the group or region that a backup holds; null if the file is corrupt or does not name it.</summary>
+    public static Target? OriginOf(string path)
+    {
+        try
+        {
+            var backup = SmrBackups.Describe(path);
+            return backup.Region is { } region ? Target.Region(region)
+                : backup.Groups[0].Group is { Length: > 0 } group ? Target.Group(group)
+                : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
     public static Task<BackupInfo> Verify(Invocation call, string path) => call.Printer.WithProgress(
