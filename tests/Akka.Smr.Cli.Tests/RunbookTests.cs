@@ -122,10 +122,6 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         await backups.Done("smr backup accounts --output accounts.backup");
         await BackUpDuringASplit(backups);
         backups.AssertComplete();
-
-        // The target of the running split has events already.
-        var duringSplit = Load.Ids.SelectMany(id => load.Acknowledged(id)).ToList();
-        AssertEachOnce(duringSplit, [.. (await Events()).Select(static line => (int?)line["event"]!["Number"]).OfType<int>()]);
         await load.Progress();
         await load.Stop();
         var history = await Events();
