@@ -24,7 +24,7 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
     /// <summary>The number of nodes in the member list of the nodes that start from now on.</summary>
     public int InitialMembers { get; set; } = 3;
 
-    /// <summary>What the node processes have printed.</summary>
+    /// <summary>The output of the node processes.</summary>
     public IEnumerable<string> Log => _log;
 
     public string AddressOf(int node) => $"127.0.0.1:{_ports[node - 1]}";

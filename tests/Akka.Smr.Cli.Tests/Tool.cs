@@ -17,7 +17,7 @@ internal sealed record Tool(string? Url = null)
 
     public string? Token { get; init; } = DepotApp.Token;
 
-    /// <summary>What the operator types at a prompt; null if there is no terminal.</summary>
+    /// <summary>The operator's answer to a prompt; null if there is no terminal.</summary>
     public string? Typed { get; init; }
 
     /// <summary>Returns the path of a program in its own output folder.</summary>
@@ -69,7 +69,7 @@ internal sealed record Tool(string? Url = null)
     private string? Variable(string name) => name switch { "SMR_URL" => Url, "SMR_TOKEN" => Token, _ => null };
 }
 
-/// <summary>What a run of the tool has returned and printed.</summary>
+/// <summary>The exit code and output of a run of the tool.</summary>
 internal sealed record Outcome(string Line, ExitCode Code, string Out, string Error)
 {
     public JsonNode Json => JsonNode.Parse(Out)!;

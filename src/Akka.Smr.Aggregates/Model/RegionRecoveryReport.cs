@@ -16,7 +16,7 @@ public sealed record RegionRecoveryReport
     public IReadOnlyList<SliceInDoubt> SlicesInDoubt { get; init; } = [];
 }
 
-/// <summary>What a recovery has done to one shard.</summary>
+/// <summary>The outcome of a recovery for one shard.</summary>
 public sealed record ShardRecovery
 {
     /// <summary>The shard's group number.</summary>

@@ -24,7 +24,7 @@ internal readonly record struct HandoverPosition(TransferBatchId Decided, long C
     internal long Last => Math.Max(LastOutgoing, Decided.Handover);
 }
 
-/// <summary>What a shard knows about the owners of all slices.</summary>
+/// <summary>A shard's record of the owners of all slices.</summary>
 /// <param name="Position">Its position in the handover protocol.</param>
 /// <param name="Owners">For each slice, this shard, the shard to which it has given the slice, or zero.</param>
 /// <param name="OutgoingTo">The target of the outgoing batch.</param>

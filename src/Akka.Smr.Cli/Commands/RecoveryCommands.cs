@@ -34,7 +34,7 @@ internal static class RecoveryCommands
             Description = "For a region: a shard whose aggregates may be given up, as a stopped recovery has named it; repeat it for each.",
             HelpName = "shard",
         };
-        const string Description = "Continue from the best surviving log after a majority is lost for good. Needs confirmation.";
+        const string Description = "Continue from the best surviving log after the permanent loss of a majority. Needs confirmation.";
         return verbs.Create("recover", Description, [name, addresses, members, revision, losses], async call =>
         {
             var target = await Target.Find(call.Api, call.Get(name));

@@ -200,7 +200,7 @@ internal sealed record StoredReplica(string Group, string Member, Identity Self)
     public override string ToString() => $"Group {Group}, member {Member}";
 }
 
-/// <summary>What the journal records of a replica add up to.</summary>
+/// <summary>The state that a replica's journal records describe.</summary>
 /// <param name="State">The snapshot pointer and the entries after it; null if there are no records.</param>
 /// <param name="Group">The group's id; null if there are no records.</param>
 /// <param name="Term">The replica's current term.</param>

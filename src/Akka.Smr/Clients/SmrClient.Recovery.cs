@@ -27,7 +27,7 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Replaces a group that has lost its majority for good with a successor, which starts from the whole stored log of the best survivor.
+    /// Replaces a group that has permanently lost its majority with a successor, which starts from the best survivor's whole stored log.
     /// <b>Commands that only the missing members have are lost.</b> The call completes when a majority of the successor's members has the
     /// state. If it fails or is interrupted, repeat it: it founds no second successor. Pending timers and effects stay suspended until
     /// <see cref="ResumeAfterRestore"/>.

@@ -4,6 +4,6 @@ namespace Akka.Smr;
 internal static class RecoveryAdvice
 {
     public const string Text =
-        "If a majority of the members is lost for good, no member can be added or removed: keep all surviving storage, and recover the "
+        "If a majority of the members is permanently lost, no member can be added or removed: keep all surviving storage, and recover the "
         + "group with InspectSurvivors and Recover.";
 }

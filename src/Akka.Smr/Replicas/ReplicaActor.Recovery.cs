@@ -124,7 +124,7 @@ internal sealed partial class ReplicaActor
         }
     }
 
-    /// <summary>Stops for good if the group is a successor. A replica without data has nothing to keep, and waits to be added.</summary>
+    /// <summary>Stops permanently if the group is a successor. A replica without data instead waits to be added.</summary>
     private void OnGroupSeen(GroupId group, bool isStopped = false)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))

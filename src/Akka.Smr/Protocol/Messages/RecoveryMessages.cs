@@ -45,7 +45,7 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
     public ulong Attempt { get; init; }
 }
 
-/// <summary>What a replica is doing, as far as a recovery is concerned.</summary>
+/// <summary>The stages of a replica that matter to a recovery.</summary>
 internal enum SurvivorStage : byte
 {
     /// <summary>It is reading or changing its storage, and cannot tell yet what it holds.</summary>
