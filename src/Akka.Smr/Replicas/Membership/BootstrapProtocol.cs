@@ -38,7 +38,6 @@ internal sealed class BootstrapProtocol
         _isStorageFree = isStorageFree;
         _expected = settings.Members;
         Self = self;
-        _hellos[self.Id] = CreateHello();
         OnHello(CreateHello());
     }
 
