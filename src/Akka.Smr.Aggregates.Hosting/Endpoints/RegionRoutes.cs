@@ -93,7 +93,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     });
 
     /// <summary>
-    /// Returns the plan of the nearest coordinator replica, or else the one that this node follows, because shards keep working without
+    /// Returns the plan of the nearest coordinator replica, or else the plan that this node follows, because shards keep working without
     /// the coordinator group. Returns null if there is neither.
     /// </summary>
     private async Task<RegionPlan?> KnownPlan(string name, RegionInspector inspector, CancellationToken aborted)

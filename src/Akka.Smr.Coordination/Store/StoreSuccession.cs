@@ -23,7 +23,7 @@ internal static class StoreSuccession
         var sessions = state.Sessions.All.Where(session => session.IsAliveAt(now))
             .Aggregate(state.Sessions, (all, session) => all.Set(session.RenewedAt(now) with { ExpiresAt = now }));
 
-        // Every earlier revision is compacted, so each watch is told that it must read the keys again.
+        // Every earlier revision is compacted, so each watch ends and its client must read the keys again.
         return state with
         {
             Revision = revision,

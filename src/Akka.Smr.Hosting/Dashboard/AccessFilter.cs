@@ -38,7 +38,7 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
             return Json.Failed(
                 StatusCodes.Status401Unauthorized,
                 "unauthorized",
-                "The token is missing or wrong. Send the one that the application passes to RequireBearerToken.");
+                "The token is missing or wrong. Send the token that the application passes to RequireBearerToken.");
         }
 
         var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
