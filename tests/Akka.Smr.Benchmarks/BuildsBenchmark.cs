@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Smr.Benchmarks.Load;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
@@ -6,8 +5,9 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Measures the cost of a change. The nodes of this build and those of a baseline build run at the same time, and are loaded in turn.
-/// <c>--baseline</c> names the other build's <c>Akka.Smr.Benchmarks.dll</c>.
+/// Measures the effect of a change to the code or to the settings. The nodes of this build and those of a baseline run side by side.
+/// <c>--baseline</c> names another build's <c>Akka.Smr.Benchmarks.dll</c>; without it, the baseline is this build too. <c>--with</c> and
+/// <c>--baseline-with</c> add settings to one side; see <see cref="Options.Settings"/>.
 /// </summary>
 internal static class BuildsBenchmark
 {
@@ -15,51 +15,37 @@ internal static class BuildsBenchmark
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "baseline", "rows", "shards", "clients", "compile", "seconds", "runs", "folder");
-        var baseline = options.Text("baseline") is { } file && File.Exists(file)
-            ? Path.GetFullPath(file)
-            : throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll.");
-        var journal = NodeConfiguration.Journal("log");
+        var options = new Options(
+            words, "baseline", "with", "baseline-with", "transport", "rows", "shards", "clients", "reads", "compile", "warm-up", "seconds",
+            "runs", "folder");
+        var baseline = options.Text("baseline") is { } file ? Path.GetFullPath(file) : null;
+        if (baseline is null ? options.Text("with") is null && options.Text("baseline-with") is null : !File.Exists(baseline))
+            throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll, or --with and settings.");
+        string[] common = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
         Console.WriteLine(Report.Head);
         if (options.IsWanted("actors"))
-            await Compare(options, baseline, NodeKind.Group, [.. journal], minRatio: 0.97);
+            await Compare(options, baseline, NodeKind.Group, common, minRatio: 0.97);
         if (options.IsWanted("aggregates"))
         {
-            string[] settings = [NodeOptions.WithShards(options.Number("shards", 32)), NodeConfiguration.FixedShards, .. journal];
+            string[] settings = [NodeOptions.WithShards(options.Number("shards", 32)), NodeConfiguration.FixedShards, .. common];
             await Compare(options, baseline, NodeKind.Region, settings, minRatio: 0.85);
         }
     }
 
-    private static async Task Compare(Options options, string baseline, NodeKind kind, string[] settings, double minRatio)
+    private static async Task Compare(Options options, string? baseline, NodeKind kind, string[] settings, double minRatio)
     {
         var what = kind == NodeKind.Region ? "aggregates" : "one actor";
+        var reads = options.Number("reads", 0);
         var loads = options.Numbers("clients", 64, 1024).Select(clients => kind == NodeKind.Region
             ? new Workload(Target.Group, clients, Slots: Math.Max(1, Aggregates / clients))
-            : new Workload(Target.Group, clients)).ToList();
-        using var before = await Deployment.Start(baseline, kind, options.Folder, 3, settings);
-        await WarmUp.Of(before.Nodes, loads[^1], options.Seconds("compile", 90));
-        using var after = await Deployment.Start(kind, options.Folder, 3, settings);
-        await WarmUp.Of(after.Nodes, loads[^1], options.Seconds("compile", 90));
+            : new Workload(Target.Group, clients, ReadPercent: reads)).ToList();
+        using var before = await Deployment.Start(baseline, kind, options.Folder, 3, [.. settings, .. options.Settings("baseline-with")]);
+        using var after = await Deployment.Start(kind, options.Folder, 3, [.. settings, .. options.Settings("with")]);
 
-        var measurement = new Measurement(TimeSpan.FromSeconds(1), options.Seconds("seconds", 2));
+        // Both warm up at once, so that neither has had more time to compile.
+        await Task.WhenAll(new[] { before, after }.Select(side => WarmUp.Of(side.Nodes, loads[^1], options.Seconds("compile", 90))));
+        var sides = new SideBySide(options, ($"{what}, baseline", before), ($"{what}, this build", after));
         foreach (var load in loads)
-        {
-            List<Row> ofBefore = [], ofAfter = [];
-            for (var run = 0; run < options.Number("runs", 9); run++)
-            {
-                ofBefore.Add(await measurement.Of($"{what}, baseline", before.Nodes, [], load));
-                ofAfter.Add(await measurement.Of($"{what}, this build", after.Nodes, [], load));
-            }
-
-            Console.WriteLine(Report.LineOf(Row.Median(ofBefore)));
-            Console.WriteLine(Report.LineOf(Row.Median(ofAfter)));
-            var ratios = ofAfter.Zip(ofBefore, static (one, other) => one.PerSecond / other.PerSecond).Order().ToList();
-            Findings.AtLeast(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"writes to {what}, to the baseline's, {load.Clients:N0} clients (rounds from {ratios[0]:0.00} to {ratios[^1]:0.00})"),
-                ratios[ratios.Count / 2],
-                minRatio);
-        }
+            await sides.Compare($"{(reads > 0 ? "requests" : "writes")} to {what}, to the baseline's", load, minRatio);
     }
 }

@@ -74,7 +74,7 @@ internal sealed class LoadRounds
             Begin();
             if (_options.IsWanted("disk"))
                 Add(DiskFlush.Measure(_options.Folder, _measurement.Time));
-            var nodes = group is null ? [] : await LeaderFirst(group);
+            var nodes = group is null ? [] : await group.LeaderFirst();
             if (_options.IsWanted("alone"))
                 await MeasureBaselines(nodes);
             Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet)];
@@ -90,7 +90,7 @@ internal sealed class LoadRounds
 
         // Large writes run last, because they would make later reads large as well.
         foreach (var bytes in _options.IsWanted("sizes") ? _sizes[1..] : [])
-            await Measure(RowNames.Writes, await LeaderFirst(group!), new Workload(Target.Group, TypicalClients, Bytes: bytes));
+            await Measure(RowNames.Writes, await group!.LeaderFirst(), new Workload(Target.Group, TypicalClients, Bytes: bytes));
     }
 
     /// <summary>Measures writes to larger groups, each newly started.</summary>
@@ -104,15 +104,9 @@ internal sealed class LoadRounds
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
             await Measure(
                 RowNames.WritesOf(count),
-                await LeaderFirst(group),
+                await group.LeaderFirst(),
                 new Workload(Target.Group, _clients[^Math.Min(2, _clients.Length)], Bytes: Bytes));
         }
-    }
-
-    private static async Task<NodeProcess[]> LeaderFirst(Deployment group)
-    {
-        var leader = await group.WaitForLeader();
-        return [leader, .. group.Nodes.Where(node => node != leader)];
     }
 
     /// <summary>Measures the baselines: the overhead of the clients themselves, and a round trip between two nodes.</summary>

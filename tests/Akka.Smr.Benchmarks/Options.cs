@@ -25,7 +25,13 @@ internal sealed class Options
 
     public int Number(string name, int defaultValue) => _values.TryGetValue(name, out var value) ? Parse(value) : defaultValue;
 
-    public TimeSpan Seconds(string name, int defaultValue) => TimeSpan.FromSeconds(Number(name, defaultValue));
+    /// <summary>Returns a duration, which may have a fraction: <c>--seconds 0.5</c>.</summary>
+    public TimeSpan Seconds(string name, double defaultValue) =>
+        TimeSpan.FromSeconds(Text(name) is { } value ? double.Parse(value, CultureInfo.InvariantCulture) : defaultValue);
+
+    /// <summary>Returns lines of HOCON that are separated by semicolons; see <see cref="Nodes.NodeOptions.Settings"/>.</summary>
+    public string[] Settings(string name) =>
+        Text(name)?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     public int[] Numbers(string name, params int[] defaultValue) =>
         _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : defaultValue;

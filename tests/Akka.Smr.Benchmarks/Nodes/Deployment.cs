@@ -93,6 +93,13 @@ internal sealed class Deployment : IDisposable
         throw new TimeoutException("There is no leader.");
     }
 
+    /// <summary>Returns the nodes with the leader first, which is where a single client runs.</summary>
+    public async Task<NodeProcess[]> LeaderFirst()
+    {
+        var leader = await WaitForLeader();
+        return [leader, .. _nodes.Where(node => node != leader)];
+    }
+
     /// <summary>Waits until a node's status satisfies the predicate.</summary>
     public static async Task<NodeStatus> WaitFor(NodeProcess node, Func<NodeStatus, bool> holds)
     {
