@@ -3,7 +3,7 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// The events of one folder. A single thread runs all requests in order, and writes that are queued at the same time share one flush. After
+/// The events of one folder. One thread at a time runs the requests in order, and writes that are queued together share one flush. After
 /// any file failure the file is closed and reopened for the next request, because only the disk can tell what a failed flush has left.
 /// </summary>
 internal sealed class EventLog
@@ -47,8 +47,23 @@ internal sealed class EventLog
         return true;
     });
 
+    /// <summary>Queues a request without starting it. The caller must call <see cref="RunHere"/> or <see cref="RunInBackground"/>.</summary>
+    public void Stage(LogRequest request)
+    {
+        if (!_thread.Stage(request))
+            request.Fail(Closed());
+    }
+
+    /// <inheritdoc cref="StorageThread{TWork}.RunHere"/>
+    public void RunHere() => _thread.RunHere();
+
+    /// <inheritdoc cref="StorageThread{TWork}.Wake"/>
+    public void RunInBackground() => _thread.Wake();
+
     /// <summary>Finishes the queued requests and closes the file. Returns false if that exceeds the timeout.</summary>
     public bool Stop(TimeSpan timeout) => _thread.Stop(timeout);
+
+    private static ObjectDisposedException Closed() => new(nameof(EventLog), "The journal is closed.");
 
     /// <summary>Removes deleted events from the file in small steps, between other requests.</summary>
     private void Sweep(string id) => _ = Enqueue(true, file =>
@@ -62,7 +77,7 @@ internal sealed class EventLog
     {
         var request = new LogRequest<T>(isWrite, run);
         if (!_thread.Post(request))
-            request.Fail(new ObjectDisposedException(nameof(EventLog), "The journal is closed."));
+            request.Fail(Closed());
         return request.Answer;
     }
 

@@ -29,20 +29,63 @@ internal sealed class StorageThread<TWork>
         _thread.Start();
     }
 
-    /// <summary>Queues work. Returns false if the thread is stopping.</summary>
+    /// <summary>Queues work and starts it. Returns false if the thread is stopping.</summary>
     public bool Post(TWork work)
     {
-        AutoResetEvent? wakeUp;
+        var isQueued = Stage(work);
+        Wake();
+        return isQueued;
+    }
+
+    /// <summary>Queues work, which waits for <see cref="Wake"/> or <see cref="RunHere"/>. Returns false if the thread is stopping.</summary>
+    public bool Stage(TWork work)
+    {
         lock (_gate)
         {
-            if (_isStopping)
-                return false;
-            _waiting.Add(work);
-            (wakeUp, _wakeUp) = (_wakeUp, null);
+            if (!_isStopping)
+                _waiting.Add(work);
+            return !_isStopping;
+        }
+    }
+
+    /// <summary>Makes the dedicated thread process the queued work.</summary>
+    public void Wake()
+    {
+        AutoResetEvent? wakeUp = null;
+        lock (_gate)
+        {
+            if (_waiting.Count > 0)
+                (wakeUp, _wakeUp) = (_wakeUp, null);
         }
 
         wakeUp?.Set();
-        return true;
+    }
+
+    /// <summary>Processes the queued work on the calling thread if the dedicated one is idle. Otherwise that one processes it.</summary>
+    public void RunHere()
+    {
+        // Holding the signal keeps the dedicated thread asleep.
+        AutoResetEvent wakeUp;
+        lock (_gate)
+        {
+            if (_wakeUp is null || _waiting.Count == 0)
+                return;
+            (wakeUp, _wakeUp) = (_wakeUp, null);
+            (_batch, _waiting) = (_waiting, _batch);
+        }
+
+        _process(_batch);
+        _batch.Clear();
+        lock (_gate)
+        {
+            if (_waiting.Count == 0 && !_isStopping)
+            {
+                _wakeUp = wakeUp;
+                return;
+            }
+        }
+
+        wakeUp.Set();
     }
 
     /// <summary>Finishes the queued work and stops the thread. Returns false if that exceeds the timeout.</summary>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Sockets.IO;
+using Akka.Remote.Sockets.Loops;
 using Akka.Remote.Sockets.Settings;
 using Akka.Remote.Sockets.Tls;
 using Akka.Remote.Transport;
@@ -22,7 +23,7 @@ internal sealed class ConnectionManager
     private readonly TcpSockets _sockets;
     private readonly TlsAuthenticator? _tls;
     private readonly ILoggingAdapter _log;
-    private readonly List<SelectLoop> _loops = [];
+    private readonly List<EventLoop> _loops = [];
     private readonly CancellationTokenSource _stopping = new();
     private uint _nextLoop;
     private int _inboundConnections;
@@ -53,6 +54,7 @@ internal sealed class ConnectionManager
         try
         {
             manager.Listen(listener);
+            EventLoops.Of(system).Offer([.. manager._loops]);
             return manager;
         }
         catch
@@ -67,7 +69,7 @@ internal sealed class ConnectionManager
     {
         try
         {
-            // Name resolution blocks, and asynchronous socket methods are not allowed: see SelectLoop. Akka.Remote makes only one attempt
+            // Name resolution blocks, and asynchronous socket methods are not allowed: see SocketSet. Akka.Remote makes only one attempt
             // at a time for each address.
             var deadline = DueTime.After(_settings.ConnectTimeout);
             var dialing = Task.Factory.StartNew(
@@ -104,8 +106,9 @@ internal sealed class ConnectionManager
 
     private void Listen(Task<IAssociationEventListener> listener)
     {
+        var watchdog = new LoopWatchdog(_settings.WatchdogInterval, _log);
         for (var number = 1; number <= _settings.IoThreads; number++)
-            _loops.Add(new SelectLoop($"akka-sockets-{number}", _log));
+            _loops.Add(watchdog.StartLoop($"akka-sockets-{number}"));
 
         var socket = Bind();
         if (_settings.PublicPort == 0)

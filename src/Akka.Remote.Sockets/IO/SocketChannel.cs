@@ -1,18 +1,23 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Akka.Dispatch;
+using Akka.Remote.Sockets.Loops;
 
 namespace Akka.Remote.Sockets.IO;
 
 /// <summary>
 /// The I/O of one connected socket. It knows neither frames nor TLS. A writer sends on its own thread, which saves a thread wake-up, and
-/// never blocks: the event loop sends what the socket did not take.
+/// never blocks: the event loop sends what the socket did not take. A writer that runs on an event loop sends at the end of the round.
 /// </summary>
-internal sealed class SocketChannel : ISelectable
+internal sealed class SocketChannel : ISelectable, IRunnable
 {
     // A write belongs to a burst if it follows the previous send within the gap. The first writes of a burst are sent at once, so that a
     // request and its few companions never wait for the loop.
     private const int ImmediateWritesPerBurst = 4;
     private static readonly long BurstGapTicks = Stopwatch.Frequency * 30 / 1_000_000;
+
+    // From this size on, waiting for the end of the round saves nothing.
+    private const int MaxDeferredBytes = 64 * 1024;
 
     private readonly ChannelOptions _options;
     private readonly Action _wakeLoop;
@@ -29,6 +34,9 @@ internal sealed class SocketChannel : ISelectable
 
     // True while the loop is responsible for sending the queue, which is then not empty.
     private bool _loopSends;
+
+    // True while an event loop has this channel among the sends of its round.
+    private bool _isDeferred;
 
     /// <param name="socket">A connected, non-blocking socket. The channel closes it.</param>
     /// <param name="options">The settings.</param>
@@ -94,7 +102,7 @@ internal sealed class SocketChannel : ISelectable
         _wakeLoop();
     }
 
-    /// <summary>Queues bytes for the next <see cref="Flush"/>. They are dropped if the channel is not open.</summary>
+    /// <summary>Queues bytes for the next <see cref="Flush()"/>. They are dropped if the channel is not open.</summary>
     public void Enqueue(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second = default)
     {
         lock (_gate)
@@ -107,21 +115,12 @@ internal sealed class SocketChannel : ISelectable
     }
 
     /// <summary>Sends the queue, or leaves it to the loop if the socket is full or writes arrive in a burst.</summary>
-    public void Flush()
-    {
-        lock (_gate)
-        {
-            if (_loopSends || _queue.Length == 0)
-                return;
-            if (!ContinuesBurst())
-                Send();
-            _loopSends = _queue.Length > 0;
-            if (!_loopSends && _state == State.Open)
-                return;
-        }
+    public void Flush() => Flush(isEndOfRound: false);
 
-        _wakeLoop();
-    }
+    /// <summary>Sends what was written during a round of an event loop.</summary>
+    public void Run() => Flush(isEndOfRound: true);
+
+    void IThreadPoolWorkItem.Execute() => Run();
 
     /// <summary>Sends the queue and then closes the connection in order, within the close timeout. Any thread may call it.</summary>
     /// <param name="cause">The failure to report to the receiver, if any.</param>
@@ -184,6 +183,26 @@ internal sealed class SocketChannel : ISelectable
     }
 
     public void OnFailure(Exception failure) => CloseSocket(failure);
+
+    private void Flush(bool isEndOfRound)
+    {
+        lock (_gate)
+        {
+            _isDeferred &= !isEndOfRound;
+            if (_loopSends || _queue.Length == 0 || (!isEndOfRound && TryDefer()))
+                return;
+            if (isEndOfRound || !ContinuesBurst())
+                Send();
+            _loopSends = _queue.Length > 0;
+            if (!_loopSends && _state == State.Open)
+                return;
+        }
+
+        _wakeLoop();
+    }
+
+    private bool TryDefer() => _options.Batches && _queue.Length < MaxDeferredBytes
+        && (_isDeferred || (_isDeferred = EventLoop.Current?.Queue.TryAdd(LoopStage.Sends, new LoopTask(this, Policy: null)) == true));
 
     private bool ContinuesBurst()
     {

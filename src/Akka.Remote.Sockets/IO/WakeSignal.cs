@@ -3,7 +3,10 @@ using System.Net.Sockets;
 
 namespace Akka.Remote.Sockets.IO;
 
-/// <summary>Ends a wait in <c>Socket.Select</c> from another thread. A loopback connection does that on every operating system.</summary>
+/// <summary>
+/// Ends a wait in <c>Socket.Select</c> from another thread. A loopback connection does that on every operating system. On Linux it is an
+/// abstract Unix domain socket, which is cheaper than TCP and needs no file.
+/// </summary>
 internal sealed class WakeSignal : IDisposable
 {
     private readonly Socket _writer;
@@ -12,12 +15,16 @@ internal sealed class WakeSignal : IDisposable
     private int _isSet;
 
     public WakeSignal()
+        : this(usesTcp: !OperatingSystem.IsLinux())
     {
-        var loopback = Socket.OSSupportsIPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;
-        using var listener = new Socket(loopback.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        listener.Bind(new IPEndPoint(loopback, 0));
+    }
+
+    /// <param name="usesTcp">True for the portable implementation.</param>
+    public WakeSignal(bool usesTcp)
+    {
+        using var listener = Bind(usesTcp);
         listener.Listen();
-        _writer = new Socket(loopback.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        _writer = Bind(usesTcp);
         try
         {
             _writer.Connect(listener.LocalEndPoint!);
@@ -63,5 +70,25 @@ internal sealed class WakeSignal : IDisposable
     {
         _writer.Dispose();
         Reader.Dispose();
+    }
+
+    private static Socket Bind(bool usesTcp)
+    {
+        EndPoint address = usesTcp
+            ? new IPEndPoint(Socket.OSSupportsIPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback, 0)
+            : new UnixDomainSocketEndPoint($"\0akka-sockets-{Guid.NewGuid():N}");
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            if (usesTcp)
+                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.NoDelay, true);
+            socket.Bind(address);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 }

@@ -23,11 +23,11 @@ internal sealed class SettingsReader(Config config, string section)
     public int Bytes(string key, int min, int max) => (int)Parse(
         key, Invariant($"a size from {min}b to {max}b"), () => config.GetByteSize(key) ?? 0, value => value >= min && value <= max);
 
-    public TimeSpan Duration(string key, TimeSpan min) => Parse(
+    public TimeSpan Duration(string key, TimeSpan min, TimeSpan? max = null) => Parse(
         key,
-        Invariant($"a duration from {min.TotalMilliseconds} ms to 365 d"),
+        Invariant($"a duration from {min.TotalMilliseconds} ms to {(max is { } limit ? Invariant($"{limit.TotalSeconds} s") : "365 d")}"),
         () => config.GetTimeSpan(key, allowInfinite: false),
-        value => value >= min && value <= TimeSpan.FromDays(365));
+        value => value >= min && value <= (max ?? TimeSpan.FromDays(365)));
 
     public string Choice(string key, params string[] choices) =>
         Parse(key, string.Join(" or ", choices), () => Text(key).ToLowerInvariant(), choices.Contains);

@@ -37,7 +37,10 @@ internal sealed class TransportSettings
         KeepAlive = tcp.Switch("tcp-keepalive");
         SendBufferBytes = tcp.Bytes("send-buffer-size", 0, int.MaxValue);
         ReceiveBufferBytes = tcp.Bytes("receive-buffer-size", 0, int.MaxValue);
-        IoThreads = tcp.Number("sockets.io-threads", 1, 64);
+        IoThreads = tcp.Text("sockets.io-threads") == "auto"
+            ? LoopsFor(Environment.ProcessorCount)
+            : tcp.Number("sockets.io-threads", 1, 64);
+        WatchdogInterval = tcp.Duration("sockets.watchdog-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
         MaxInboundConnections = tcp.Number("sockets.max-inbound-connections", 1, 50_000);
         Format = new FrameFormat(
             tcp.Bytes("maximum-frame-size", 32_000, MaxFrameBytes),
@@ -87,11 +90,17 @@ internal sealed class TransportSettings
 
     public int IoThreads { get; }
 
+    /// <summary>The time between two samples of the event loops.</summary>
+    public TimeSpan WatchdogInterval { get; }
+
     public int MaxInboundConnections { get; }
 
     public FrameFormat Format { get; }
 
     public ChannelOptions Channel { get; }
+
+    /// <summary>Returns the default number of event loops. Half of the cores remain for handlers and the application.</summary>
+    public static int LoopsFor(int cores) => Math.Clamp(cores / 2, 1, 8);
 
     /// <summary>Reads the settings. Throws a <see cref="ConfigurationException"/> for an invalid value.</summary>
     /// <param name="section">The transport's section.</param>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
@@ -9,7 +8,7 @@ namespace Akka.Smr.Replicas;
 
 /// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
 internal sealed class JournalWriter(
-    IReplicaIncarnation incarnation, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
+    IReplicaIncarnation incarnation, IRecordWriter recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly JournalStallDetector _stallDetector = new(
@@ -37,7 +36,7 @@ internal sealed class JournalWriter(
         _bytes = SizeOf(record.Entries.Span);
         _startedAt = _host.PreciseClock;
         _stallDetector.Started(record.Number, _host.Clock);
-        recorder.Tell(new WriteRecord(incarnation.Core.Group, record), _host.Me);
+        recorder.Write(new WriteRecord(incarnation.Core.Group, record));
         ScheduleStallCheck();
     }
 
@@ -45,6 +44,7 @@ internal sealed class JournalWriter(
     {
         if (number != _stallDetector.InFlight)
             return;
+        recorder.OnWritten();
         _host.Metrics.RecordWritten(_bytes, _host.PreciseClock - _startedAt);
         if (_stallDetector.Finished())
         {

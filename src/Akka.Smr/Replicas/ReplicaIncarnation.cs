@@ -80,8 +80,9 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         LeaderFailureDetector = new LeaderFailureDetector(this);
         Membership = new MembershipStatus(this, startup, duplicateGroups, LeaderFailureDetector);
         Log = new ReplicaLog(this, Membership);
-        Snapshots = new ReplicaSnapshots(this, startup.State.Snapshot, Store, Machine, startup.Recorder, Membership, Requests.Queries);
-        Writer = new JournalWriter(this, startup.Recorder, Snapshots, startup.OwnerCheck);
+        var recorder = startup.StartWriting(host.Me);
+        Snapshots = new ReplicaSnapshots(this, startup.State.Snapshot, Store, Machine, recorder, Membership, Requests.Queries);
+        Writer = new JournalWriter(this, recorder, Snapshots, startup.OwnerCheck);
         AdminRequests = new AdminRequests(this);
         MemberChanges = new MemberChanges(this, AdminRequests, Membership);
         Quiescence = new QuiescenceHandler(this);

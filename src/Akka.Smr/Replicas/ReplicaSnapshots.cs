@@ -19,7 +19,7 @@ namespace Akka.Smr.Replicas;
 /// Coordinates the snapshots of one incarnation between the state machine, the store and peers. Snapshot data bypasses the core.
 /// </summary>
 internal sealed class ReplicaSnapshots(
-    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, IActorRef recorder,
+    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, Storage.Journal.IRecordWriter recorder,
     MembershipStatus membership,
     QueryHandler queries)
 {
@@ -80,7 +80,7 @@ internal sealed class ReplicaSnapshots(
                 store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
                 break;
             case EffectKind.Compact:
-                recorder.Tell(new Storage.Journal.TrimJournal(effect.Index), _host.Me);
+                recorder.Trim(effect.Index);
                 DeleteOlder();
                 break;
             default:

@@ -30,6 +30,7 @@ internal sealed class ReplicaStartup
     private BootstrapProtocol? _bootstrap;
     private Identity _self;
     private IActorRef _recordsActor = ActorRefs.Nobody;
+    private DirectJournal? _direct;
 
     /// <param name="host">The state that outlives the incarnation.</param>
     /// <param name="number">The incarnation number.</param>
@@ -137,7 +138,7 @@ internal sealed class ReplicaStartup
     private void OnRecovered(JournalRecovered found)
     {
         _self = new Identity(_host.Member, found.Storage);
-        _recordsActor = found.RecordsActor;
+        (_recordsActor, _direct) = (found.RecordsActor, found.Direct);
         if (found is not { State: { } state, Group: { } group })
         {
             _ownerCheck.Find();
@@ -149,6 +150,7 @@ internal sealed class ReplicaStartup
         WarnIfRestoreIgnored(group);
         _onStarted(new StartupResult(_self, group, state, _journal, _recordsActor, _ownerCheck)
         {
+            Direct = _direct,
             IsBootstrapDurable = true,
             Fence = found.Fence,
         });
@@ -216,6 +218,7 @@ internal sealed class ReplicaStartup
         WarnIfRestoreIgnored(group);
         _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck)
         {
+            Direct = _direct,
             IsInvited = isInvited,
             Restore = restore,
         });

@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Recovery;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas;
 
@@ -40,6 +41,9 @@ internal sealed record StartupResult(
         }
     }
 
+    /// <inheritdoc cref="JournalRecovered.Direct" />
+    public DirectJournal? Direct { get; init; }
+
     /// <summary>True if the state was recovered from storage, and so is already durable.</summary>
     public bool IsBootstrapDurable { get; init; }
 
@@ -51,4 +55,13 @@ internal sealed record StartupResult(
 
     /// <summary>True if the replica is known to be a member, although it may not have a configuration yet.</summary>
     public bool IsInvited { get; init; }
+
+    /// <summary>Returns the writer for the records of a Raft core. Call it at most once.</summary>
+    public IRecordWriter StartWriting(IActorRef replica)
+    {
+        if (Direct is null)
+            return new PersistentRecordWriter(Recorder, replica);
+        Direct.DeleteCovered();
+        return Direct;
+    }
 }

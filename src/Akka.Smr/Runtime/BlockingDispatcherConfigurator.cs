@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Remote.Sockets.Loops;
 
 #pragma warning disable RS0030 // A dispatcher needs threads and a lock.
 
@@ -7,7 +8,8 @@ namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// A dispatcher type with dedicated threads that block while idle. The threads of Akka.NET's ForkJoinDispatcher spin for a while after each
-/// task, which used half of the CPU on a node with a sequential workload.
+/// task, which used half of the CPU on a node with a sequential workload. With <c>event-loop</c>, tasks run on the event loops of the socket
+/// transport instead, while that transport is running.
 /// </summary>
 internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
@@ -59,6 +61,8 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
         private readonly int _threads;
         private readonly int _maxReplacementThreads;
         private readonly TimeSpan? _pollInterval;
+        private readonly EventLoops? _loops;
+        private readonly InlinePolicy? _inlinePolicy;
         private BlockingWorkerPool? _pool;
 
         public BlockingDispatcher(MessageDispatcherConfigurator configurator)
@@ -75,16 +79,19 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
             _maxReplacementThreads = config.GetInt("max-replacement-threads", BlockingWorkerPool.DefaultMaxReplacementThreads);
             if (_maxReplacementThreads < 0)
                 throw new ConfigurationException($"{Id}.max-replacement-threads is {_maxReplacementThreads}. It must be at least 0.");
+
+            var use = config.GetString("event-loop") is { Length: > 0 } value ? value : "off";
+            if (use is not ("on" or "off" or "true" or "false" or "while-fast"))
+                throw new ConfigurationException($"{Id}.event-loop is \"{use}\". It must be on, off or while-fast.");
+            _loops = use is "off" or "false" ? null : EventLoops.Of(configurator.Prerequisites.Settings.System);
+            _inlinePolicy = use == "while-fast" ? new InlinePolicy(RunOnPool) : null;
         }
 
-        /// <summary>
-        /// Runs a task, restarting the pool if necessary: Akka.NET shuts down a dispatcher that has had no actors for a while, and may use
-        /// it again later.
-        /// </summary>
         public void Run(IRunnable run)
         {
-            while (!(Volatile.Read(ref _pool) ?? GetOrStartPool()).TryEnqueue(run))
-                GetOrStartPool();
+            var isOnLoop = _inlinePolicy is null ? _loops?.TryRun(run) : _loops?.TryRunInline(run, LoopStage.Handlers, _inlinePolicy);
+            if (isOnLoop != true)
+                RunOnPool(run);
         }
 
         public void StopThreads() => Interlocked.Exchange(ref _pool, null)?.Stop();
@@ -92,6 +99,16 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
         protected override void ExecuteTask(IRunnable run) => Run(run);
 
         protected override void Shutdown() => StopThreads();
+
+        /// <summary>
+        /// Runs a task, restarting the pool if necessary: Akka.NET shuts down a dispatcher that has had no actors for a while, and may use
+        /// it again later.
+        /// </summary>
+        private void RunOnPool(IRunnable run)
+        {
+            while (!(Volatile.Read(ref _pool) ?? GetOrStartPool()).TryEnqueue(run))
+                GetOrStartPool();
+        }
 
         private BlockingWorkerPool GetOrStartPool()
         {

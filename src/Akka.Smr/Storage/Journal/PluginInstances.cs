@@ -13,9 +13,11 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal static class PluginInstances
 {
+    /// <summary>The class of the embedded journal.</summary>
+    public const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
+
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
-    private const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
     private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.BlockingExecutorConfigurator, Akka.Persistence.Log";
     private const string FormerEmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";

@@ -23,20 +23,14 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly RetainedRecords _retained = new();
     private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
-    private readonly long _grownStep;
 
     // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
     private RecoveredState? _recovered;
 
-    private HardState _hardState;
-    private long _incarnation;
-    private long _last;
-
-    // A durable record declares that all records below this number may be deleted.
-    private long _declared;
-
-    private StoredRecord? _writing;
+    // Null until the records have been read. A replica that uses the direct journal takes it over.
+    private RecordSequence? _records;
+    private EmbeddedAppender? _appender;
     private long? _deleting;
 
     // A write that waits for a deletion in progress; there is at most one.
@@ -48,7 +42,6 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _self = self;
         _replica = replica;
         _replay = new JournalReplay(self);
-        _grownStep = Math.Max(1, settings.SnapshotAfterRecords / 10);
         PersistenceId = JournalIds.Records(settings, self.Storage);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
@@ -70,6 +63,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         _timers.CancelAll();
         _mark.SaveOnStop();
+        _appender?.Dispose();
     }
 
     protected override void OnRecover(object message)
@@ -93,11 +87,17 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 Write(write);
                 break;
             case TrimJournal trim:
-                _retained.Cover(trim.Covered);
+                _records!.Cover(trim.Covered);
                 Trim();
                 break;
+            case RecordWritten direct:
+                _mark.Advance(direct.Number);
+                break;
+            case JournalFailed direct:
+                ReportAndStop(direct);
+                break;
             case DeleteMessagesSuccess success:
-                _retained.Deleted(success.ToSequenceNr);
+                _records!.Deleted(success.ToSequenceNr);
                 OnDeletionCompleted(mayTrim: true);
                 break;
             case DeleteMessagesFailure failure:
@@ -134,13 +134,11 @@ internal sealed class RecordsActor : UntypedPersistentActor
         Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(
-            new JournalFailed(
-                $"Record {_writing?.Record.Number} failed to be written, although the write may still take effect: {cause.Message}"));
+        Context.Parent.Tell(RecordSequence.WriteFailure(_records?.Writing?.Record.Number, cause));
 
     // Akka.NET continues after a rejection, but the next record would then leave a gap.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        ReportAndStop(new JournalFailed($"The journal rejects record {_writing?.Record.Number}: {cause.Message}"));
+        ReportAndStop(new JournalFailed($"The journal rejects record {_records?.Writing?.Record.Number}: {cause.Message}"));
 
     /// <summary>
     /// Handles a journal reply to the reader, and returns false for any other message. An invalid record stops the journal.
@@ -189,22 +187,20 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
 
         _recovered = _replay!.Finish();
-        _last = _replay.Last;
-        _hardState = _replay.HardState;
-        _incarnation = _replay.Incarnation + 1;
-        _declared = _replay.NeededFrom;
+        _records = new RecordSequence(_settings, _self, _replay, _retained);
         _mark.Load();
     }
 
     private void CheckHighWaterMark(SelectedSnapshot? found)
     {
+        var last = _records!.Last;
         try
         {
             _mark.Loaded(found);
-            if (_mark.Acknowledged > _last)
+            if (_mark.Acknowledged > last)
                 throw new CorruptJournalException(
-                    $"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last "
-                    + $"{_mark.Acknowledged - _last} or more are missing.");
+                    $"It ends with record {last}, and record {_mark.Acknowledged} had been acknowledged: the last "
+                    + $"{_mark.Acknowledged - last} or more are missing.");
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
@@ -212,13 +208,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
             return;
         }
 
-        if (_mark.Saved < 0 && _last > 0)
+        if (_mark.Saved < 0 && last > 0)
         {
-            ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(_self.Storage, _last));
+            ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(_self.Storage, last));
             return;
         }
 
-        _mark.Advance(_last);
+        _mark.Advance(last);
         TellRecovered();
     }
 
@@ -228,59 +224,47 @@ internal sealed class RecordsActor : UntypedPersistentActor
     /// </summary>
     private void TellRecovered()
     {
-        if (_replay is null || _mark.Saved < _last)
+        if (_replay is null || _records is null || _mark.Saved < _records.Last)
             return;
-        Context.Parent.Tell(
-            new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self) { Fence = _replay.Fence });
+        _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, JournalPluginId, PersistenceId);
+        var growth = _records.Growth(force: true);
+        Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self)
+        {
+            Fence = _replay.Fence,
+            Direct = _appender is null ? null : new DirectJournal(_appender, _records, LastSequenceNr, _replica, Context),
+        });
         _replay = null;
         _recovered = null;
-        TellGrown(force: true);
-        Trim();
+        if (growth is not null)
+            Context.Parent.Tell(growth);
+        if (_appender is null)
+            Trim();
     }
 
     private void Write(WriteRecord write)
     {
-        if (_replay is not null || _writing is not null || write.Record.Number != _last + 1)
-            throw new InvalidOperationException(
-                $"Cannot write record {write.Record.Number}: the last record is {_last}, with record "
-                + $"{_writing?.Record.Number ?? 0} in flight.");
-
-        _hardState = write.Record.HardState ?? _hardState;
-        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record)
-        {
-            Fence = write.Fence,
-        };
-        PersistAsync(JournalRecord.ToStore(_writing), Written);
+        if (_replay is not null)
+            throw new InvalidOperationException($"Cannot write record {write.Record.Number} before the journal has been recovered.");
+        PersistAsync(_records!.Begin(write), Written);
     }
 
     private void Written(byte[] bytes)
     {
-        var stored = _writing!;
-        _writing = null;
-        _last = stored.Record.Number;
-        _declared = stored.NeededFrom;
-        _retained.Add(stored, LastSequenceNr);
+        _records!.Complete(LastSequenceNr);
 
         // Every command waits for this message, so it goes directly to the replica, with the journal as sender.
-        _replica.Tell(new RecordWritten(_last), Context.Parent);
-        _mark.Advance(_last);
-        TellGrown(force: false);
+        _replica.Tell(new RecordWritten(_records.Last), Context.Parent);
+        _mark.Advance(_records.Last);
+        if (_records.Growth(force: false) is { } grown)
+            Context.Parent.Tell(grown);
 
         // Trim now, while no write is pending. A better moment may never come.
         Trim();
     }
 
-    private void TellGrown(bool force)
-    {
-        var beyond = _retained.SinceSnapshot - _settings.SnapshotAfterRecords;
-        if (beyond >= 0 && (force || beyond % _grownStep == 0))
-            Context.Parent.Tell(new JournalGrown(_retained.SinceSnapshot));
-    }
-
     private void Trim()
     {
-        if (_replay is not null || _writing is not null || _deleting is not null
-            || _retained.NextStep(_declared, _settings.TrimRecords) is not { } upTo)
+        if (_replay is not null || _records!.Writing is not null || _deleting is not null || _records.NextDeletion() is not { } upTo)
             return;
         _deleting = upTo;
         DeleteMessages(upTo);

@@ -1,0 +1,93 @@
+using Akka.Actor;
+using Akka.Dispatch;
+using Akka.Persistence.Journal;
+using Akka.Remote.Sockets.Loops;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Storage.Journal;
+
+/// <summary>
+/// Calls the <c>DirectAppender</c> of Akka.Persistence.Log, and chooses the thread that flushes. The class is bound by name, so that this
+/// package depends on no journal.
+/// </summary>
+internal sealed class EmbeddedAppender : IRunnable, IDisposable
+{
+    private const string TypeName = "Akka.Persistence.Log.DirectAppender, Akka.Persistence.Log";
+
+    private readonly IDisposable _appender;
+    private readonly Action<long, object, Action<Exception?>> _append;
+    private readonly Action<long, Action<Exception>> _delete;
+    private readonly Action _flushHere;
+    private readonly Action _flushInBackground;
+    private readonly EventLoops _loops;
+    private readonly InlinePolicy? _flushPolicy;
+
+    private EmbeddedAppender(ActorSystem system, IDisposable appender)
+    {
+        _appender = appender;
+        _append = Bind<Action<long, object, Action<Exception?>>>("Append");
+        _delete = Bind<Action<long, Action<Exception>>>("Delete");
+        _flushHere = Bind<Action>("FlushHere");
+        _flushInBackground = Bind<Action>("FlushInBackground");
+        _loops = EventLoops.Of(system);
+        _flushPolicy = system.WithExtension<Flushes, Provider>().Policy;
+    }
+
+    /// <summary>
+    /// Opens a persistence id for direct appends. Returns null if the journal is another one or an older version, if its
+    /// <c>direct-append</c> is off, or if an event adapter must see the records.
+    /// </summary>
+    public static EmbeddedAppender? TryOpen(ExtendedActorSystem system, string journalId, string persistenceId)
+    {
+        var section = journalId.Length > 0 ? system.Settings.Config.GetConfig(journalId) : null;
+        return section?.GetString("class") == PluginInstances.EmbeddedJournal && section.GetBoolean("direct-append", true)
+            && Persistence.Persistence.Instance.Apply(system).AdaptersFor(journalId).Get<byte[]>() is IdentityEventAdapter
+            && Type.GetType(TypeName) is { } type
+                ? new EmbeddedAppender(system, (IDisposable)Activator.CreateInstance(type, system, section, persistenceId)!)
+                : null;
+    }
+
+    /// <summary>Appends an event. On an event loop, all appends of a round share one flush at its end.</summary>
+    public void Append(long sequenceNr, byte[] bytes, Action<Exception?> completed)
+    {
+        try
+        {
+            _append(sequenceNr, bytes, completed);
+        }
+        catch (Exception unserializable) when (unserializable is not OutOfMemoryException)
+        {
+            // An application may bind its own serializer to byte arrays.
+            completed(unserializable);
+            return;
+        }
+
+        if (_flushPolicy is null || !_loops.TryRunInline(this, LoopStage.Flushes, _flushPolicy))
+            _flushInBackground();
+    }
+
+    public void Delete(long toSequenceNr, Action<Exception> failed) => _delete(toSequenceNr, failed);
+
+    /// <summary>Flushes on the calling thread.</summary>
+    public void Run() => _flushHere();
+
+    void IThreadPoolWorkItem.Execute() => Run();
+
+    public void Dispose() => _appender.Dispose();
+
+    private T Bind<T>(string method)
+        where T : Delegate => (T)Delegate.CreateDelegate(typeof(T), _appender, method);
+
+    /// <summary>The policy for the flushes of all groups of an actor system; null if they never run on an event loop.</summary>
+    private sealed class Flushes(InlinePolicy? policy) : IExtension
+    {
+        public InlinePolicy? Policy => policy;
+    }
+
+    private sealed class Provider : ExtensionIdProvider<Flushes>
+    {
+        public override Flushes CreateExtension(ExtendedActorSystem system) => new(
+            system.Settings.Config.GetBoolean($"{SmrDispatchers.Replicas}.inline-flush")
+                ? new InlinePolicy(static flush => ((EmbeddedAppender)flush)._flushInBackground())
+                : null);
+    }
+}
