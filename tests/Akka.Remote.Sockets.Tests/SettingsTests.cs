@@ -21,6 +21,7 @@ public sealed class SettingsTests
     [InlineData("connection-timeout = 0 s", "connection-timeout = \"0 s\" is invalid. Use a duration from 1 ms")]
     [InlineData("enable-ssl = maybe", "enable-ssl = \"maybe\" is invalid. Use on or off.")]
     [InlineData("sockets.io-threads = 0", "sockets.io-threads = \"0\" is invalid.")]
+    [InlineData("sockets.watchdog-interval = 2 m", "sockets.watchdog-interval = \"2 m\" is invalid. Use a duration from 1 ms to 60 s.")]
     [InlineData("sockets.send-queue-size = 0b", "sockets.send-queue-size = \"0b\" is invalid.")]
     [InlineData("sockets.max-inbound-connections = 0", "sockets.max-inbound-connections = \"0\" is invalid.")]
     public async Task Invalid_setting_is_refused_with_its_key_and_value(string setting, string expected)

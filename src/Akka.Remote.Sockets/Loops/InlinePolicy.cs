@@ -26,6 +26,9 @@ internal sealed class InlinePolicy(Action<IRunnable> offload)
     // The tasks that are still running on a thread from which a loop was taken over.
     private int _stalled;
 
+    /// <summary>Returns a policy that offloads every task when its stage is reached.</summary>
+    public static InlinePolicy Never(Action<IRunnable> offload) => new(offload) { _pausedUntil = long.MaxValue };
+
     /// <summary>Returns true if a task may start on a loop at this <see cref="Stopwatch"/> timestamp.</summary>
     public bool Allows(long now) => Volatile.Read(ref _stalled) == 0 && now >= Volatile.Read(ref _pausedUntil);
 

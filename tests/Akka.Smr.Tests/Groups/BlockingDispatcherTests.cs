@@ -17,6 +17,7 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
           dedicated-thread-pool.thread-count = 3
           shutdown-timeout = 1 ms
         }
+        mistyped { type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr", event-loop = fast }
         alone { type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
         """;
 
@@ -36,6 +37,11 @@ public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
 
         Assert.Equal(["threads_1", "threads_2", "threads_3"], threads.Select(thread => thread.Name).Order());
     }
+
+    [Fact]
+    public void Unknown_use_of_the_event_loop_is_refused_with_the_choices() => Assert.Equal(
+        "mistyped.event-loop is \"fast\". It must be on, off or while-fast.",
+        Assert.ThrowsAny<Exception>(() => Sys.Dispatchers.Lookup("mistyped")).GetBaseException().Message);
 
     [Theory]
     [InlineData(false)]

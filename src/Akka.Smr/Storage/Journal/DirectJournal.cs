@@ -9,6 +9,10 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class DirectJournal : IRecordWriter
 {
+    // More entries in one record mean that further commands arrive during its flush. Measured: a loop that flushes gains with one
+    // client, and loses with 64.
+    private const int MaxSmallEntries = 2;
+
     private readonly EmbeddedAppender _appender;
     private readonly RecordSequence _records;
     private readonly IActorRef _replica;
@@ -36,7 +40,7 @@ internal sealed class DirectJournal : IRecordWriter
     {
         var bytes = _records.Begin(write);
         _writing = write.Record.Number;
-        _appender.Append(++_sequenceNr, bytes, _completed);
+        _appender.Append(++_sequenceNr, bytes, isSmall: write.Record.Entries.Length <= MaxSmallEntries, _completed);
     }
 
     public void OnWritten()

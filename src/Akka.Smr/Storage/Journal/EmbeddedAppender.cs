@@ -14,6 +14,8 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
 {
     private const string TypeName = "Akka.Persistence.Log.DirectAppender, Akka.Persistence.Log";
 
+    private static readonly InlinePolicy InBackground = InlinePolicy.Never(FlushInBackground);
+
     private readonly IDisposable _appender;
     private readonly Action<long, object, Action<Exception?>> _append;
     private readonly Action<long, Action<Exception>> _delete;
@@ -48,7 +50,11 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     }
 
     /// <summary>Appends an event. On an event loop, all appends of a round share one flush at its end.</summary>
-    public void Append(long sequenceNr, byte[] bytes, Action<Exception?> completed)
+    /// <param name="sequenceNr">A number above that of the last event.</param>
+    /// <param name="bytes">The event.</param>
+    /// <param name="isSmall">False if so many clients are active that the loop should serve them during the flush.</param>
+    /// <param name="completed">Called with null once the event is durable, and otherwise with the failure.</param>
+    public void Append(long sequenceNr, byte[] bytes, bool isSmall, Action<Exception?> completed)
     {
         try
         {
@@ -61,7 +67,8 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
             return;
         }
 
-        if (_flushPolicy is null || !_loops.TryRunInline(this, LoopStage.Flushes, _flushPolicy))
+        var policy = (isSmall ? _flushPolicy : null) ?? InBackground;
+        if (!_loops.TryRunInline(this, LoopStage.Flushes, policy))
             _flushInBackground();
     }
 
@@ -73,6 +80,8 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     void IThreadPoolWorkItem.Execute() => Run();
 
     public void Dispose() => _appender.Dispose();
+
+    private static void FlushInBackground(IRunnable flush) => ((EmbeddedAppender)flush)._flushInBackground();
 
     private T Bind<T>(string method)
         where T : Delegate => (T)Delegate.CreateDelegate(typeof(T), _appender, method);
@@ -86,8 +95,6 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     private sealed class Provider : ExtensionIdProvider<Flushes>
     {
         public override Flushes CreateExtension(ExtendedActorSystem system) => new(
-            system.Settings.Config.GetBoolean($"{SmrDispatchers.Replicas}.inline-flush")
-                ? new InlinePolicy(static flush => ((EmbeddedAppender)flush)._flushInBackground())
-                : null);
+            system.Settings.Config.GetBoolean($"{SmrDispatchers.Replicas}.inline-flush") ? new InlinePolicy(FlushInBackground) : null);
     }
 }
