@@ -35,6 +35,18 @@ public sealed record RaftOptions
     public TimeSpan CommitNewsDelay { get; init; }
 
     /// <summary>
+    /// The longest time for which an append that is not full waits for the follower to acknowledge the previous one, so that later entries
+    /// share it. Nothing is held for a follower that has never acknowledged within this time. Zero sends every append immediately.
+    /// </summary>
+    public TimeSpan MaxAppendHold { get; init; }
+
+    /// <summary>
+    /// The interval between appends that are not full to a voter that the quorum does not need. That voter lags by up to this time, and
+    /// commands wait for up to this time when a needed follower fails. Zero treats all followers alike.
+    /// </summary>
+    public TimeSpan SpareFollowerDelay { get; init; }
+
+    /// <summary>
     /// The idle time after which a group quiesces: the leader sends no heartbeats and the followers expect none, until any member gets a
     /// request or the host reports that the leader is lost. With zero, this member never quiesces, and neither does its group.
     /// </summary>
@@ -118,6 +130,8 @@ public sealed record RaftOptions
         Require(ElectionTimeoutMax > ElectionTimeoutMin, nameof(ElectionTimeoutMax), "must exceed ElectionTimeoutMin");
         Require(PriorityDelay >= TimeSpan.Zero, nameof(PriorityDelay), "must not be negative");
         Require(CommitNewsDelay >= TimeSpan.Zero, nameof(CommitNewsDelay), "must not be negative");
+        Require(MaxAppendHold >= TimeSpan.Zero, nameof(MaxAppendHold), "must not be negative");
+        Require(SpareFollowerDelay >= TimeSpan.Zero, nameof(SpareFollowerDelay), "must not be negative");
         Require(SleepAfter >= TimeSpan.Zero, nameof(SleepAfter), "must not be negative");
         Require(LeadershipTransferTimeout > TimeSpan.Zero, nameof(LeadershipTransferTimeout), "must be positive");
         Require(SnapshotTransferTimeout > TimeSpan.Zero, nameof(SnapshotTransferTimeout), "must be positive");

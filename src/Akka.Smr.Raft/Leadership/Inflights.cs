@@ -3,7 +3,7 @@ namespace Akka.Smr.Raft.Leadership;
 /// <summary>The window of in-flight appends to one follower (§10.2.1), limited by the number of appends, entries and bytes.</summary>
 internal sealed class Inflights(int maxAppends, int maxEntries, long maxBytes)
 {
-    private readonly Queue<(long Last, int Entries, long Bytes)> _appends = new();
+    private readonly Queue<(long Last, int Entries, long Bytes, TimeSpan SentAt)> _appends = new();
     private long _entries;
     private long _bytes;
 
@@ -21,22 +21,26 @@ internal sealed class Inflights(int maxAppends, int maxEntries, long maxBytes)
     /// <summary>The maximum size of the next append in bytes, unless its first entry alone is larger.</summary>
     public long RoomBytes => Math.Max(1, maxBytes - _bytes);
 
-    public void Add(long last, int entries, long bytes)
+    public void Add(long last, int entries, long bytes, TimeSpan sentAt)
     {
-        _appends.Enqueue((last, entries, bytes));
+        _appends.Enqueue((last, entries, bytes, sentAt));
         _entries += entries;
         _bytes += bytes;
     }
 
-    /// <summary>Frees the appends up to an acknowledged index.</summary>
-    public void FreeTo(long index)
+    /// <summary>Frees the appends up to an acknowledged index. Returns the send time of the last one freed, if any.</summary>
+    public TimeSpan? FreeTo(long index)
     {
+        TimeSpan? sentAt = null;
         while (_appends.TryPeek(out var append) && append.Last <= index)
         {
             _appends.Dequeue();
             _entries -= append.Entries;
             _bytes -= append.Bytes;
+            sentAt = append.SentAt;
         }
+
+        return sentAt;
     }
 
     public void Clear()

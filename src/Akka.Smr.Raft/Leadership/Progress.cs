@@ -9,6 +9,9 @@ namespace Akka.Smr.Raft.Leadership;
 /// </summary>
 internal sealed class Progress
 {
+    // A new sample has this fraction of the weight in AckTime.
+    private const int AckSmoothing = 8;
+
     // The entries that the first probe of this probing phase carried, which need not be resent. Cleared once their delivery is in doubt.
     private (LogIndex Last, int Entries, long Bytes) _probed;
 
@@ -83,6 +86,24 @@ internal sealed class Progress
     /// <summary>The time since which an acknowledgement has been outstanding without progress, or null if none is outstanding.</summary>
     public TimeSpan? StuckSince { get; set; }
 
+    /// <summary>The time at which entries were last sent to the member.</summary>
+    public TimeSpan SentAt { get; private set; }
+
+    /// <summary>The shortest time in which the member has acknowledged an append in this term, or null before the first.</summary>
+    public TimeSpan? FastestAck { get; private set; }
+
+    /// <summary>The moving average of the time in which the member acknowledges an append.</summary>
+    public TimeSpan AckTime { get; private set; }
+
+    /// <summary>The time of the member's last request for a read index, or null.</summary>
+    public TimeSpan? ReadAt { get; set; }
+
+    /// <summary>True if the quorum does not need the member, so that its appends are delayed; see <see cref="AppendPacing"/>.</summary>
+    public bool IsSpare { get; set; }
+
+    /// <summary>The time at which the entries that are held back must be sent, or null if none are held.</summary>
+    public TimeSpan? HeldUntil { get; set; }
+
     /// <summary>The snapshot being transferred, or null.</summary>
     public SnapshotMeta? Transfer { get; private set; }
 
@@ -113,15 +134,19 @@ internal sealed class Progress
 
         Match = index;
         Next = LogIndex.Max(Next, index.Next);
-        Window.FreeTo(index.Value);
+        if (Window.FreeTo(index.Value) is { } sentAt)
+            RecordAckTime(now - sentAt);
+        else if (State == ProgressState.Probe && _probed.Entries > 0 && index >= _probed.Last)
+            RecordAckTime(now - SentAt);
         StuckSince = Match.Next == Next ? null : now;
         if (State == ProgressState.Probe)
             StreamAfterProbe(now);
     }
 
     /// <summary>Records that a probe was sent. The first probe carries entries. After a second probe, their delivery is in doubt.</summary>
-    public void OnProbeSent(LogIndex last, int entries, long bytes)
+    public void OnProbeSent(LogIndex last, int entries, long bytes, TimeSpan now)
     {
+        SentAt = now;
         _probed = HasProbed ? default : (last, entries, bytes);
         _probedAfter = Round;
         HasProbed = true;
@@ -143,9 +168,8 @@ internal sealed class Progress
     /// <summary>Records that the entries up to an index are in flight.</summary>
     public void OnEntriesSent(LogIndex last, int entries, long bytes, TimeSpan now)
     {
-        StuckSince ??= now;
-        Window.Add(last.Value, entries, bytes);
-        Next = last.Next;
+        SentAt = now;
+        AddInFlight(last, entries, bytes, now);
     }
 
     public void BecomeProbe(LogIndex next)
@@ -181,7 +205,20 @@ internal sealed class Progress
         var probed = _probed;
         BecomeReplicate();
         if (probed.Last > Match)
-            OnEntriesSent(probed.Last, probed.Entries, probed.Bytes, now);
+            AddInFlight(probed.Last, probed.Entries, probed.Bytes, now);
+    }
+
+    private void AddInFlight(LogIndex last, int entries, long bytes, TimeSpan now)
+    {
+        StuckSince ??= now;
+        Window.Add(last.Value, entries, bytes, SentAt);
+        Next = last.Next;
+    }
+
+    private void RecordAckTime(TimeSpan time)
+    {
+        AckTime = FastestAck is null ? time : new TimeSpan(AckTime.Ticks + ((time - AckTime).Ticks / AckSmoothing));
+        FastestAck = FastestAck < time ? FastestAck : time;
     }
 
     public void BecomeSnapshot(SnapshotMeta transfer)
@@ -206,7 +243,8 @@ internal sealed class Progress
         writer.BeginRecord(Identity);
         writer.Write(
             (long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0)
-                + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0) + (IsDiverged ? 128 : 0) + (Replacement is null ? 0 : 256));
+                + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0) + (IsDiverged ? 128 : 0) + (Replacement is null ? 0 : 256)
+                + (IsSpare ? 512 : 0) + (HeldUntil is null ? 0 : 1024) + (FastestAck < options.MaxAppendHold ? 2048 : 0));
         writer.Write(Session);
         writer.Write(Match.Value);
         writer.Write(Next.Value);

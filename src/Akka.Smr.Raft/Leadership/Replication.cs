@@ -11,11 +11,21 @@ namespace Akka.Smr.Raft.Leadership;
 /// </summary>
 internal sealed class Replication(RaftState state, Followers followers)
 {
-    /// <summary>Sends each follower as much as its state allows.</summary>
-    public void PushAll()
+    /// <summary>Returns the time at which the first held append is due, or <paramref name="limit"/> if that is earlier.</summary>
+    public TimeSpan DeadlineBefore(TimeSpan limit)
     {
         foreach (var follower in followers.All)
-            Push(follower);
+            limit = follower.HeldUntil < limit ? follower.HeldUntil.Value : limit;
+        return limit;
+    }
+
+    /// <summary>Sends each follower as much as its state allows.</summary>
+    /// <param name="mayHold">False to send appends that <see cref="AppendPacing"/> would hold back.</param>
+    public void PushAll(bool mayHold)
+    {
+        AppendPacing.ChooseSpares(state, followers);
+        foreach (var follower in followers.All)
+            Push(follower, mayHold);
     }
 
     public void OnAppendResponse(Progress follower, AppendResponse message)
@@ -180,8 +190,9 @@ internal sealed class Replication(RaftState state, Followers followers)
         follower.BecomeProbe(LogIndex.Min(message.Index, agreed.Next));
     }
 
-    private void Push(Progress follower)
+    private void Push(Progress follower, bool mayHold)
     {
+        follower.HeldUntil = null;
         if (follower.IsSelf || follower.State == ProgressState.Snapshot)
             return;
         if (follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum())
@@ -201,7 +212,12 @@ internal sealed class Replication(RaftState state, Followers followers)
         }
 
         while (follower.Next <= LastSendableIndex(follower) && follower.Window.HasRoom)
+        {
+            follower.HeldUntil = mayHold ? AppendPacing.HoldUntil(state, follower, LastSendableIndex(follower)) : null;
+            if (follower.HeldUntil is not null)
+                return;
             SendEntries(follower);
+        }
     }
 
     private void Probe(Progress follower)
@@ -211,7 +227,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         var entries = follower.HasProbed ? ReadOnlyMemory<Entry>.Empty : EntriesFor(follower);
         SendAppend(follower, follower.Next.Previous, entries);
         var last = new LogIndex(follower.Next.Previous.Value + entries.Length);
-        follower.OnProbeSent(last, entries.Length, BytesOf(entries));
+        follower.OnProbeSent(last, entries.Length, BytesOf(entries), state.Now.Monotonic);
     }
 
     private void SendEntries(Progress follower)

@@ -45,6 +45,7 @@ internal sealed partial class Leader
     /// </summary>
     protected override Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
     {
+        _followers.Find(from)?.ReadAt = State.Now.Monotonic;
         if ((HasCommittedInTerm && _followers.IsQuorumWith(from)) || (message.Lease && HoldsLease))
             _reads.Serve(from, message);
         else

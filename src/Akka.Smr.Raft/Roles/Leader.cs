@@ -76,7 +76,7 @@ internal sealed partial class Leader : Role
     public override RoleKind Kind => RoleKind.Leader;
 
     public override TimeSpan Deadline =>
-        IsQuiesced ? TimeSpan.MaxValue : _commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick;
+        IsQuiesced ? TimeSpan.MaxValue : _replication.DeadlineBefore(_commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick);
 
     /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
     public override bool IsSticky => QuorumCheck.IsInContact(State, _followers) || base.IsSticky;
@@ -266,7 +266,7 @@ internal sealed partial class Leader : Role
 
         _transfer.Advance();
         _reads.Advance(HasCommittedInTerm);
-        _replication.PushAll();
+        _replication.PushAll(mayHold: !_transfer.IsInProgress);
         if (State.Options.CommitNewsDelay == TimeSpan.Zero)
             _rounds.NotifyCommit();
         else if (!_rounds.HasUnsentCommit())

@@ -155,7 +155,8 @@ public sealed record GroupSettings
     public TimeSpan TimerCheckpointInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Time-outs and limits of the Raft protocol.</summary>
-    public RaftOptions Raft { get; init; } = new() { CommitNewsDelay = TimeSpan.FromMilliseconds(10) };
+    public RaftOptions Raft { get; init; } =
+        new() { CommitNewsDelay = TimeSpan.FromMilliseconds(10), MaxAppendHold = TimeSpan.FromMilliseconds(10) };
 
     /// <summary>The size of the chunks in which a snapshot is stored and sent. Must fit in a remoting frame.</summary>
     public int SnapshotChunkBytes { get; init; } = 64 * 1024;

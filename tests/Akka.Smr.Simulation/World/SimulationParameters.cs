@@ -144,6 +144,16 @@ internal sealed record SimulationParameters
             Options = LimitsOf(random, isTight: founders > 1 && !hasSlowWires && !hasSlowDisks),
         };
 
+        var pacing = new SplitMixRandom(seed).Fork(12);
+        parameters = parameters with
+        {
+            Options = parameters.Options with
+            {
+                MaxAppendHold = TimeSpan.FromMilliseconds(pacing.Pick<int>([0, 10, 10, 40])),
+                SpareFollowerDelay = TimeSpan.FromMilliseconds(pacing.Pick<int>([0, 0, 10, 40])),
+            },
+        };
+
         // A machine that is slow and gets one entry at a time falls ever further behind.
         return parameters.MaxApply > Ms && parameters.Options.MaxApplyingEntries == 1
             ? parameters with { Options = parameters.Options with { MaxApplyingEntries = 8 } }

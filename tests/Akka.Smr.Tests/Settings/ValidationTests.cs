@@ -52,6 +52,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "raft.election-timeout-min", "299 ms", "300 ms" },
         { "raft.election-timeout-max", "1 s", "1150 ms" },
         { "raft.election-timeout-max", "1149 ms", "1150 ms" },
+        { "raft.max-append-hold", "101 ms", "100 ms" },
+        { "raft.spare-follower-delay", "101 ms", "100 ms" },
         { "raft.priority-delay", "61 s", "0 s" },
         { "raft.leadership-transfer-timeout", "1 ms", "10 ms" },
         { "raft.snapshot-transfer-timeout", "500 ms", "1 s" },

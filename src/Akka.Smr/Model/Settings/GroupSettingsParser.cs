@@ -138,6 +138,8 @@ internal static class GroupSettingsParser
         PriorityDelay = reader.Time("priority-delay"),
         HeartbeatInterval = reader.Time("heartbeat-interval"),
         CommitNewsDelay = reader.Time("commit-news-delay"),
+        MaxAppendHold = reader.Time("max-append-hold"),
+        SpareFollowerDelay = reader.Time("spare-follower-delay"),
         SleepAfter = reader.Time("sleep-after"),
         LeadershipTransferTimeout = reader.Time("leadership-transfer-timeout"),
         SnapshotTransferTimeout = reader.Time("snapshot-transfer-timeout"),

@@ -161,6 +161,8 @@ internal static class GroupSettingsValidator
     {
         errors.Between("raft.heartbeat-interval", raft.HeartbeatInterval, Tick, 10 * Second);
         errors.Between("raft.commit-news-delay", raft.CommitNewsDelay, TimeSpan.Zero, raft.HeartbeatInterval);
+        errors.Between("raft.max-append-hold", raft.MaxAppendHold, TimeSpan.Zero, raft.HeartbeatInterval);
+        errors.Between("raft.spare-follower-delay", raft.SpareFollowerDelay, TimeSpan.Zero, raft.HeartbeatInterval);
         errors.Between("raft.sleep-after", raft.SleepAfter, TimeSpan.Zero, TimeSpan.FromDays(1));
         errors.Require(
             raft.ElectionTimeoutMin >= 3 * raft.HeartbeatInterval, "raft.election-timeout-min", raft.ElectionTimeoutMin,
