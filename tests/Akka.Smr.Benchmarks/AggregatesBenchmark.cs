@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Akka.Smr.Benchmarks.Load;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
 
@@ -13,76 +12,26 @@ namespace Akka.Smr.Benchmarks;
 /// </summary>
 internal static class AggregatesBenchmark
 {
-    private const int Probed = 100;
-    private const string LedHere = "Aggregates, clients at the leaders";
+    private const int Probed = AggregateSystems.Probed;
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "ids", "shards", "clients", "compile", "seconds", "runs", "kills", "rows", "folder", "postgres");
-        var loads = options.Numbers("clients", 64, 1024)
-            .Select(clients => new Workload(Target.Group, clients, Slots: Math.Max(1, options.Number("ids", 10_000) / clients))).ToList();
-        using var shared = new Processes(options.Folder);
-        var systems = new List<SystemUnderTest>();
-        try
-        {
-            await Start("Akka.Smr.Aggregates", NodeKind.Region, [NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log")]);
-            if (options.IsWanted("kommander"))
-                await Start("Kommander", NodeKind.Kommander, []);
-            if (options.IsWanted("sqlite"))
-                await Start("Cluster.Sharding on SQLite", NodeKind.ClusterSharding, NodeConfiguration.SharedSqlite(shared.Folder));
-            if (options.Text("postgres") is { } connection)
-                await Start("Cluster.Sharding on PostgreSQL", NodeKind.ClusterSharding, NodeConfiguration.SharedPostgres(connection));
-
-            Console.WriteLine(Report.Head);
-            foreach (var load in loads)
-                await Write(
-                    systems, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
-            foreach (var system in systems)
-                await Kill(system, options.Number("kills", 3));
-        }
-        finally
-        {
-            foreach (var system in systems)
-                system.Nodes.Dispose();
-        }
-
-        // The warm-up activates every aggregate and lets JIT compilation finish.
-        async Task Start(string name, NodeKind kind, string[] settings)
-        {
-            var nodes = await Deployment.Start(
-                kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
-            systems.Add(new SystemUnderTest(name, nodes));
-            await nodes.Reach(Probed);
-            await WarmUp.Of(nodes.Nodes, loads[0], options.Seconds("compile", 90));
-        }
-    }
-
-    private static async Task Write(List<SystemUnderTest> systems, Workload load, Measurement measurement, int runs)
-    {
-        var rows = new List<Row>();
-        for (var run = 0; run < runs; run++)
-        {
-            foreach (var system in systems)
-                rows.Add(await measurement.Of(system.Name, system.Nodes.Nodes, [], load));
-
-            // Clients write only to shards that their own node leads, as Kommander's clients must.
-            rows.Add(await measurement.Of(LedHere, systems[0].Nodes.Nodes, [], load with { LedHereOf = load.Clients * load.Slots }));
-        }
-
-        var medians = rows.GroupBy(row => row.What).Select(same => Row.Median([.. same])).ToList();
-        foreach (var row in medians)
-            Console.WriteLine(Report.LineOf(row));
-        foreach (var rival in medians.Skip(1).Where(static row => row.What != LedHere))
-            Findings.AtLeast(
-                string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"),
-                medians[0].PerSecond / rival.PerSecond,
-                1);
+        var options = new Options(
+            words, "ids", "shards", "partitions", "clients", "compile", "warm-up", "seconds", "runs", "kills", "rows", "folder", "postgres",
+            "transport");
+        string[] settings = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
+        using var systems = await AggregateSystems.Start(options, settings, options.Numbers("clients", 64, 1024));
+        var report = Report.Of(await systems.Measure());
+        report.Print(Console.Out);
+        Findings.Add(report.Findings);
+        foreach (var system in systems.All)
+            await Kill(system, options.Number("kills", 3));
     }
 
     /// <summary>
     /// Kills a different node each time, starting with the youngest, because a node that has just restarted may lead nothing.
     /// </summary>
-    private static async Task Kill(SystemUnderTest system, int times)
+    private static async Task Kill((string Name, Deployment Nodes) system, int times)
     {
         for (var time = 0; time < times; time++)
         {
@@ -100,6 +49,4 @@ internal static class AggregatesBenchmark
 
         system.Nodes.Dispose();
     }
-
-    private sealed record SystemUnderTest(string Name, Deployment Nodes);
 }

@@ -20,7 +20,7 @@ internal static class BuildsBenchmark
             "runs", "folder");
         var baseline = options.Text("baseline") is { } file ? Path.GetFullPath(file) : null;
         if (baseline is null ? options.Text("with") is null && options.Text("baseline-with") is null : !File.Exists(baseline))
-            throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll, or --with and settings.");
+            throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll, or --with and HOCON.");
         string[] common = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
         Console.WriteLine(Report.Head);
         if (options.IsWanted("actors"))

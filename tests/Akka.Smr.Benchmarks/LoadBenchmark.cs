@@ -64,16 +64,16 @@ internal static class LoadBenchmark
         if (!options.IsWanted("rest") && !options.IsWanted("restart") && !options.IsWanted("failover"))
             return;
         using var group = await Deployment.Start(options.Folder, 3, settings);
-        using (var plain = await Deployment.Start(NodeKind.Plain, options.Folder, 1, settings))
+        using (var cluster = await Deployment.Start(NodeKind.Plain, options.Folder, 3, settings))
         {
             if (options.IsWanted("rest"))
             {
-                using var cluster = await Deployment.Start(NodeKind.Plain, options.Folder, 3, settings);
+                using var plain = await Deployment.Start(NodeKind.Plain, options.Folder, 1, settings);
                 await IdleBenchmark.Compare(group, cluster, plain, options.Seconds("settle", 60), options.Seconds("rest", 20));
             }
 
             if (options.IsWanted("restart"))
-                await RestartBenchmark.Compare(group, plain, options.Number("starts", 5));
+                await RestartBenchmark.Compare(group, cluster, options.Number("starts", 5));
         }
 
         if (options.IsWanted("failover"))

@@ -14,7 +14,7 @@ internal sealed class LoadRounds
     // An actor that persists one event at a time gains no throughput beyond this many clients.
     private const int ClientsOfPersist = 64;
 
-    private static readonly string[] OfGroup = ["alone", "writes", "reads", "sizes", "variants"];
+    private static readonly string[] OfGroup = ["alone", "baselines", "writes", "reads", "sizes", "variants"];
 
     private static readonly (string What, Target Target, string Journal)[] LoneActors =
     [
@@ -52,6 +52,15 @@ internal sealed class LoadRounds
     /// <summary>The reason, by name, why a requested competing system was not measured.</summary>
     public IReadOnlyDictionary<string, string> LeftOut { get; private set; } = new Dictionary<string, string>();
 
+    /// <summary>Further groups whose writes are measured, each with the name of its rows and its settings.</summary>
+    public IReadOnlyList<(string What, string[] Settings)> OtherGroups { get; init; } = [];
+
+    // The row "baselines" is the part of "alone" that the goals need.
+    private bool WantsBaselines => _options.IsWanted("alone") || _options.IsWanted("baselines");
+
+    private (string What, Target Target, string Journal)[] WantedLoneActors =>
+        _options.IsWanted("alone") ? LoneActors : WantsBaselines ? LoneActors[..1] : [];
+
     private int Bytes => _sizes[0];
 
     // Supplementary rows are measured with only one client count.
@@ -59,11 +68,30 @@ internal sealed class LoadRounds
 
     public async Task Run(IReadOnlyList<string> rivals)
     {
+        var others = new List<(string What, Deployment Group)>();
+        try
+        {
+            foreach (var (what, settings) in OtherGroups)
+            {
+                others.Add((what, await Deployment.Start(_options.Folder, _nodes[0], settings)));
+                await WarmUp.Of(others[^1].Group.Nodes, new Workload(Target.Group, 64), _compile);
+            }
+
+            await Run(rivals, others);
+        }
+        finally
+        {
+            others.ForEach(static other => other.Group.Dispose());
+        }
+    }
+
+    private async Task Run(IReadOnlyList<string> rivals, List<(string What, Deployment Group)> others)
+    {
         using var group = OfGroup.Any(_options.IsWanted) ? await Deployment.Start(_options.Folder, _nodes[0], _settings) : null;
-        using var plain = _options.IsWanted("alone") ? await Deployment.Start(NodeKind.Plain, _options.Folder, 1) : null;
+        using var plain = WantsBaselines ? await Deployment.Start(NodeKind.Plain, _options.Folder, 1) : null;
         if (group is not null)
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
-        foreach (var (_, target, journal) in plain is null ? [] : LoneActors)
+        foreach (var (_, target, journal) in WantedLoneActors)
             await WarmUp.Of(plain!.Nodes, new Workload(target, 64, Journal: journal), _compile);
         using var rivalSet = await RivalSet.Start(_options.Folder, rivals, _compile);
         LeftOut = rivalSet.LeftOut;
@@ -75,9 +103,9 @@ internal sealed class LoadRounds
             if (_options.IsWanted("disk"))
                 Add(DiskFlush.Measure(_options.Folder, _measurement.Time));
             var nodes = group is null ? [] : await group.LeaderFirst();
-            if (_options.IsWanted("alone"))
+            if (WantsBaselines)
                 await MeasureBaselines(nodes);
-            Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet)];
+            Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet), .. others.Select(TurnOf)];
             foreach (var clients in _clients)
             {
                 for (var turn = 0; turn < turns.Length; turn++)
@@ -87,6 +115,9 @@ internal sealed class LoadRounds
             if (_options.IsWanted("variants"))
                 await Variants(nodes);
         }
+
+        if (_options.IsWanted("latency") && _options.IsWanted("writes"))
+            await MeasureLatencies([(RowNames.Writes, group!), .. others]);
 
         // Large writes run last, because they would make later reads large as well.
         foreach (var bytes in _options.IsWanted("sizes") ? _sizes[1..] : [])
@@ -112,9 +143,21 @@ internal sealed class LoadRounds
     /// <summary>Measures the baselines: the overhead of the clients themselves, and a round trip between two nodes.</summary>
     private async Task MeasureBaselines(NodeProcess[] nodes)
     {
-        await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, TypicalClients, Bytes: Bytes));
+        if (_options.IsWanted("alone"))
+            await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, TypicalClients, Bytes: Bytes));
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
+
+    private async Task MeasureLatencies((string What, Deployment Group)[] groups)
+    {
+        var medians = Report.Of(Rows).Rows;
+        var measurement = _measurement with { Time = _options.Seconds("latency-seconds", 20) };
+        foreach (var (what, group) in groups)
+            Add(await HalfLoad.Measure(medians.Where(row => row.What == what).MaxBy(row => row.PerSecond)!, group, measurement));
+    }
+
+    private Func<int, Task> TurnOf((string What, Deployment Group) other) =>
+        async clients => await Measure(other.What, await other.Group.LeaderFirst(), new Workload(Target.Group, clients, Bytes: Bytes));
 
     private IEnumerable<Func<int, Task>> TurnsOf(NodeProcess[] nodes)
     {
@@ -127,7 +170,7 @@ internal sealed class LoadRounds
 
     private IEnumerable<Func<int, Task>> TurnsOf(Deployment? plain)
     {
-        foreach (var (what, target, journal) in plain is null ? [] : LoneActors)
+        foreach (var (what, target, journal) in WantedLoneActors)
         {
             yield return clients => target == Target.Persist && clients > ClientsOfPersist
                 ? Task.CompletedTask

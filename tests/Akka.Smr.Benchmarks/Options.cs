@@ -21,6 +21,20 @@ internal sealed class Options
         }
     }
 
+    private Options(Options other) => _values = new(other._values, StringComparer.Ordinal);
+
+    /// <summary>Returns a copy with one option set.</summary>
+    public Options With(string name, string value) => new(this) { _values = { [name] = value } };
+
+    /// <summary>Returns the selected choices: all by default, and none for "none". Throws for an unknown choice.</summary>
+    public string[] Choices(string name, string[] known)
+    {
+        string[] chosen = Text(name) switch { null => known, "none" => [], var some => [.. some.Split(',').Distinct()] };
+        return chosen.Except(known).FirstOrDefault() is { } unknown
+            ? throw new ArgumentException($"--{name} has no choice {unknown}. Pass {string.Join(',', known)}, some of them, or none.")
+            : chosen;
+    }
+
     public string? Text(string name) => _values.GetValueOrDefault(name);
 
     public int Number(string name, int defaultValue) => _values.TryGetValue(name, out var value) ? Parse(value) : defaultValue;

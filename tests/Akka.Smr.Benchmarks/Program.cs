@@ -11,6 +11,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["builds"] = BuildsBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["formats"] = FormatsBenchmark.Run,
+    ["goals"] = GoalsBenchmark.Run,
     ["groups"] = GroupsBenchmark.Run,
     ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,

@@ -8,11 +8,12 @@ namespace Akka.Smr.Benchmarks;
 
 /// <summary>
 /// Kills all nodes of a group with short logs at once, restarts them, and measures the time until the first successful write. Compares that
-/// with restarting a single plain node until its persistent actor has stored an event in the same kind of journal.
+/// with restarting a cluster of three plain nodes until a persistent actor on one has stored an event in the same kind of journal.
 /// </summary>
 internal static class RestartBenchmark
 {
-    public static async Task Compare(Deployment group, Deployment plain, int times)
+    /// <summary>Returns a line with all times.</summary>
+    public static async Task<string> Compare(Deployment group, Deployment plain, int times)
     {
         var (together, alone) = (new List<double>(), new List<double>());
         for (var time = 0; time < times; time++)
@@ -22,10 +23,10 @@ internal static class RestartBenchmark
             await group.WaitForLeader();
         }
 
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"first write after a start, in ms: three nodes {Shown(together)}; a plain one {Shown(alone)}"));
-        Findings.Add([Goal.Restart.Measured(Median(together) / Median(alone))]);
+        var line = $"first write after a start, in ms: the group {Shown(together)}; plain nodes {Shown(alone)}";
+        Console.WriteLine(line);
+        Findings.Add([Aims.Median(together.Zip(alone, static (one, other) => Goal.Restart.Measured(one / other)))]);
+        return line;
     }
 
     private static async Task<double> FirstWrite(Deployment deployment, Target target)
@@ -41,8 +42,6 @@ internal static class RestartBenchmark
         await Task.WhenAll(writes);
         return first;
     }
-
-    private static double Median(List<double> times) => times.Order().ElementAt(times.Count / 2);
 
     private static string Shown(List<double> times) =>
         string.Join(' ', times.Select(time => time.ToString("0", CultureInfo.InvariantCulture)));

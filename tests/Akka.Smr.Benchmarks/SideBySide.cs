@@ -5,7 +5,7 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>Compares two deployments that run at the same time. They are loaded in turn, and the order changes from round to round.</summary>
+/// <summary>Compares two deployments that run at the same time. They are loaded in turn, in an order that alternates.</summary>
 internal sealed class SideBySide(Options options, (string Name, Deployment Nodes) baseline, (string Name, Deployment Nodes) candidate)
 {
     private readonly Measurement _measurement = new(options.Seconds("warm-up", 1), options.Seconds("seconds", 2));
@@ -25,7 +25,8 @@ internal sealed class SideBySide(Options options, (string Name, Deployment Nodes
         Console.WriteLine(Report.LineOf(Row.Median(rows[1])));
         var ratios = rows[1].Zip(rows[0], static (one, other) => one.PerSecond / other.PerSecond).Order().ToList();
         Findings.AtLeast(
-            string.Create(CultureInfo.InvariantCulture, $"{what}, {load.Clients:N0} clients (rounds from {ratios[0]:0.00} to {ratios[^1]:0.00})"),
+            string.Create(
+                CultureInfo.InvariantCulture, $"{what}, {load.Clients:N0} clients (rounds from {ratios[0]:0.00} to {ratios[^1]:0.00})"),
             ratios[ratios.Count / 2],
             minRatio);
     }

@@ -25,6 +25,9 @@ internal sealed class KommanderNode : RivalNode
 {
     private const int Partition = 1;
 
+    // With up to one partition for each node, waiting before a flush would only add latency.
+    private const int FewPartitions = 3;
+
     // With the default of 10 entries, entries already in flight are resent to followers as soon as many clients write.
     private const int MaxEntriesInFlight = 100_000;
 
@@ -60,7 +63,7 @@ internal sealed class KommanderNode : RivalNode
                 // The settings that its guides recommend for many partitions. Quiescence and shared threads are on by default.
                 InitialPartitions = options.Shards,
                 GrpcEnableAppendLogsCoalescing = options.Shards > 1,
-                WalGroupCommitLingerMs = options.Shards > 1 ? 2 : 0,
+                WalGroupCommitLingerMs = options.Shards > FewPartitions ? 2 : 0,
             },
             new StaticDiscovery([.. others]),
             new RocksDbWAL(options.Folder, "log", NullLogger<IRaft>.Instance),
@@ -79,6 +82,8 @@ internal sealed class KommanderNode : RivalNode
 
     public override async Task<object> Answer(NodeRequest request)
     {
+        if (request.Verb == Verb.LeadsAny)
+            return LedHere().Length > 0;
         if (request.Verb != Verb.Reach)
             return await base.Answer(request);
         var dead = Ports.TryGetValue(request.Member, out var port) ? EndpointAt(port) : null;
@@ -92,8 +97,7 @@ internal sealed class KommanderNode : RivalNode
         if (Options.Shards == 1)
             return base.RequestsOf(workload, client);
         var (command, random) = (Workload.BytesOf(workload.FirstSlot + client, workload.Bytes), new Random(workload.FirstSlot + client));
-        var led = Enumerable.Range(Partition, Options.Shards)
-            .Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port)).ToArray();
+        var led = LedHere();
         return led.Length > 0
             ? () => Write(led[random.Next(led.Length)], command)
             : throw new InvalidOperationException($"{Options.Name} leads no partition, so its clients have nothing to write to.");
@@ -122,6 +126,10 @@ internal sealed class KommanderNode : RivalNode
         await _raft.LeaveCluster(dispose: true);
         await _host.DisposeAsync();
     }
+
+    private int[] LedHere() =>
+        [.. Enumerable.Range(Partition, Options.Shards)
+            .Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port))];
 
     private async Task<bool> Write(int partition, byte[] command) => (await _raft.ReplicateLogs(partition, "command", command)).Success;
 

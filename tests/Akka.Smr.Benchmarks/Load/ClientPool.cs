@@ -10,7 +10,9 @@ internal sealed class ClientPool(IReadOnlyList<IActorRef> targets, Workload work
         for (var i = 0; i < workload.Clients; i++)
         {
             var (target, requests) = (targets[(workload.FirstSlot + i) % targets.Count], workload.RequestsOf(i));
-            Context.ActorOf(Props.Create(() => new ClosedLoopClient(target, requests, sampler)));
+            Context.ActorOf(workload.PerSecond > 0
+                ? Props.Create(() => new OpenLoopClient(target, requests, workload.PerSecond, sampler))
+                : Props.Create(() => new ClosedLoopClient(target, requests, sampler)));
         }
     }
 

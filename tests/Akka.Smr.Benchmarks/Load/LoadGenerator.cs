@@ -36,6 +36,13 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     /// <summary>Writes to all slots of one client concurrently, until each has replied.</summary>
     public Task ReachAll(Workload workload) => Write(workload, workload.Slots, SecondTry);
 
+    /// <summary>Writes once to every slot of all clients, with one request in flight for each client.</summary>
+    public Task ActivateAll(Workload workload) => Task.WhenAll(Enumerable.Range(0, workload.Clients).Select(async client =>
+    {
+        for (var slot = client * workload.Slots; slot < (client + 1) * workload.Slots; slot++)
+            await WriteOnce(workload with { FirstSlot = slot, Slots = 1 });
+    }));
+
     /// <summary>Returns the measurements since the last sample.</summary>
     public LoadSample Sample() => _meter.Take(_records.Count);
 

@@ -30,6 +30,8 @@ internal static class WarmUp
             best = Math.Max(best, perSecond);
         }
 
+        if (calm < CalmSeconds)
+            Console.WriteLine($"The warm-up of {nodes[0].Options.Kind} nodes ended at its limit, before they had settled; see --compile.");
         await Deployment.StopLoad(nodes);
     }
 }

@@ -18,7 +18,7 @@ internal enum Target
     Echo,
 }
 
-/// <summary>The workload of one node's clients, each with one request in flight.</summary>
+/// <summary>The workload of one node's clients. Each has one request in flight, unless it has a fixed rate.</summary>
 /// <param name="Target">The recipient of the requests.</param>
 /// <param name="Clients">The number of clients on this node.</param>
 /// <param name="FirstSlot">The slot of the first client. Each client has its own.</param>
@@ -32,10 +32,11 @@ internal enum Target
 /// <param name="LedHereOf">
 /// In a region, restricts the clients to those of this many aggregates whose shards their node leads. Zero means no restriction.
 /// </param>
+/// <param name="PerSecond">The rate of each client if it is an <see cref="OpenLoopClient"/>; zero for closed loops.</param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
     ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0,
-    int LedHereOf = 0)
+    int LedHereOf = 0, double PerSecond = 0)
 {
     /// <summary>Returns the endless sequence of one client's requests, which is the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client)

@@ -24,11 +24,17 @@ public class AggregateBenchmarks
     [Params(1_000, Aggregates)]
     public int Awake { get; set; }
 
+    /// <summary>
+    /// True to decide each command as a leader does and then apply the decision as a follower does. False to run it as a logged command.
+    /// </summary>
+    [Params(true, false)]
+    public bool Decides { get; set; }
+
     [GlobalSetup]
     public void Setup()
     {
         _system = ActorSystem.Create("micro", "akka.loglevel = WARNING");
-        _shard = new InMemoryShard(_system, Props.Create<Counter>(), new ShardOptions { MaxActive = Awake });
+        _shard = new InMemoryShard(_system, Props.Create<Counter>(), new ShardOptions { MaxActive = Awake }) { Decides = Decides };
         for (var i = 0; i < Aggregates; i++)
             _shard.Run(new AggregateCommand($"counter-{i}", new Count(i)));
         var random = new Random(1);

@@ -4,6 +4,7 @@ using Akka.Persistence.Sql;
 using Akka.Remote.Sockets;
 using Akka.Smr.Benchmarks.Machine;
 using Microsoft.Data.Sqlite;
+using Npgsql;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
@@ -61,8 +62,17 @@ internal static class NodeConfiguration
     /// <summary>One file for the journals of all nodes.</summary>
     public static string[] SharedSqlite(string folder) => Shared(ConnectionTo(Path.Combine(folder, "shared.db")), "SQLite.MS");
 
-    /// <summary>One database for the journals of all nodes.</summary>
-    public static string[] SharedPostgres(string connection) => Shared(connection, "PostgreSQL.15");
+    /// <summary>
+    /// One database for the journals of all nodes. Unless the connection string sets a pool size, the pools of three nodes fit in
+    /// PostgreSQL's default of 100 connections. A refused connection would open the journal's circuit breaker.
+    /// </summary>
+    public static string[] SharedPostgres(string connection)
+    {
+        var builder = new NpgsqlConnectionStringBuilder(connection);
+        if (!builder.ShouldSerialize("Maximum Pool Size"))
+            builder.MaxPoolSize = 30;
+        return Shared(builder.ConnectionString, "PostgreSQL.15");
+    }
 
     private static string[] Shared(string connection, string provider) =>
     [

@@ -51,6 +51,12 @@ internal enum Verb
 
     /// <summary>Split a region's only shard, or merge its two. Answered by true, when that is done.</summary>
     Reshape,
+
+    /// <summary>Write once to every slot of all clients of <see cref="NodeRequest.Workload"/>. Then answered by true.</summary>
+    Activate,
+
+    /// <summary>Answered by true if this node of Kommander leads a partition.</summary>
+    LeadsAny,
 }
 
 /// <inheritdoc cref="Verb"/>

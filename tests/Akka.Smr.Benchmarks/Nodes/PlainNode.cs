@@ -53,6 +53,9 @@ internal class PlainNode : INode
             case Verb.Reach:
                 await _load.ReachAll(request.Workload!);
                 return true;
+            case Verb.Activate:
+                await _load.ActivateAll(request.Workload!);
+                return true;
             case Verb.Memory:
                 return MemorySample.Take(state: 0, status: null);
             default:

@@ -29,22 +29,32 @@ internal static class Aims
                 yield return Goal.Rivals(row.Clients).Measured(row.PerSecond / best);
             if (row.Clients < MinClientsForBatching)
                 continue;
-            if (Find(RowNames.PersistAsyncSql, row.Clients) is { } lone)
+            if (Find(RowNames.PersistAsyncSql, row.Clients) is { PerSecond: > 0 } lone)
                 yield return Goal.LoneActor(row.Clients).Measured(row.PerSecond / lone.PerSecond);
-            if (Find(RowNames.Linearizable, row.Clients) is { } reads)
+            if (Find(RowNames.Linearizable, row.Clients) is { } reads && row.PerSecond > 0)
                 yield return Goal.Reads(row.Clients).Measured(reads.PerSecond / row.PerSecond);
             if (Find(RowNames.WritesOf(5), row.Clients) is { } five)
                 yield return new Finding("growth: writes of five nodes to writes", five.PerSecond / row.PerSecond, "", 0.6, IsLimit: false);
+        }
+
+        foreach (var row in round.Where(row => row.What == RowNames.Aggregates))
+        {
+            foreach (var rival in Goal.RivalsOfAggregates)
+            {
+                if (round.FirstOrDefault(other => other.What == rival.What && other.Clients == row.Clients) is { PerSecond: > 0 } its)
+                    yield return Goal.Aggregates(rival, row.Clients).Measured(row.PerSecond / its.PerSecond);
+            }
         }
 
         Row? Find(string what, int clients) =>
             round.FirstOrDefault(row => row.What == what && row.Clients == clients && row.Bytes == smallest);
     }
 
-    /// <summary>Returns the median of the same finding over several rounds.</summary>
+    /// <summary>Returns the median of the same finding over several rounds, with their range.</summary>
     public static Finding Median(IEnumerable<Finding> rounds)
     {
         var all = rounds.OrderBy(finding => finding.Measured).ToList();
-        return all[all.Count / 2];
+        var median = (all[(all.Count - 1) / 2].Measured + all[all.Count / 2].Measured) / 2;
+        return all.Count == 1 ? all[0] : all[0] with { Measured = median, Lowest = all[0].Measured, Highest = all[^1].Measured };
     }
 }

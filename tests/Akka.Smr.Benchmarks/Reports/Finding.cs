@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
@@ -10,14 +11,25 @@ namespace Akka.Smr.Benchmarks.Reports;
 /// <param name="IsLimit">True if the target is a maximum, false if it is a minimum.</param>
 internal sealed record Finding(string What, double Measured, string Unit, double Aim, bool IsLimit)
 {
+    /// <summary>The lowest figure, if <see cref="Measured"/> is the median of several rounds.</summary>
+    public double? Lowest { get; init; }
+
+    /// <summary>The highest figure, if <see cref="Measured"/> is the median of several rounds.</summary>
+    public double? Highest { get; init; }
+
+    /// <summary>The figure with the range of the rounds.</summary>
+    [JsonIgnore]
+    public string MeasuredShown =>
+        Shown(Measured) + (Lowest is { } lowest && Highest is { } highest ? $" ({Shown(lowest)} to {Shown(highest)})" : "");
+
     public bool IsReached => IsLimit ? Measured <= Aim : Measured >= Aim;
 
     /// <summary>Formats the finding as a Markdown table row.</summary>
     public string ToLine() => double.IsNaN(Measured)
         ? $"| {What} | not measured | {AimShown} | |"
-        : $"| {What} | {Shown(Measured)} | {AimShown} | {(IsReached ? "yes" : "**no**")} |";
+        : $"| {What} | {MeasuredShown} | {AimShown} | {(IsReached ? "yes" : "**no**")} |";
 
-    public override string ToString() => $"{What}: {Shown(Measured)}, aim {AimShown}: {(IsReached ? "reached" : "MISSED")}";
+    public override string ToString() => $"{What}: {MeasuredShown}, aim {AimShown}: {(IsReached ? "reached" : "MISSED")}";
 
     private string AimShown => $"{(IsLimit ? "at most" : "at least")} {Shown(Aim)}";
 

@@ -11,6 +11,9 @@ internal static class Findings
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
     private static readonly List<Finding> Found = [];
 
+    /// <summary>The findings added since the last save, in order.</summary>
+    public static IReadOnlyList<Finding> All => Found;
+
     public static void AtMost(string what, double measured, double aim, string unit = "") =>
         Add([new Finding(what, measured, unit, aim, IsLimit: true)]);
 
@@ -27,12 +30,15 @@ internal static class Findings
     }
 
     /// <summary>Prints a Markdown table of the goals, with the findings added since the last save.</summary>
-    public static void PrintGoals()
+    public static void PrintGoals() => WriteGoals(Console.Out, Goal.All, Found);
+
+    /// <summary>Writes a Markdown table of the goals, each with the last of its findings.</summary>
+    public static void WriteGoals(TextWriter to, IEnumerable<Goal> goals, IReadOnlyList<Finding> findings)
     {
-        Console.WriteLine("| goal | measured | aim | met |");
-        Console.WriteLine("|---|---|---|---|");
-        foreach (var goal in Goal.All)
-            Console.WriteLine((Found.FindLast(finding => finding.What == goal.What) ?? goal.Measured(double.NaN)).ToLine());
+        to.WriteLine("| goal | measured | aim | met |");
+        to.WriteLine("|---|---|---|---|");
+        foreach (var goal in goals)
+            to.WriteLine((findings.LastOrDefault(finding => finding.What == goal.What) ?? goal.Measured(double.NaN)).ToLine());
     }
 
     /// <summary>Saves the findings to the file. A finding replaces an earlier one of the same name, or is appended.</summary>

@@ -13,13 +13,21 @@ namespace Akka.Smr.Benchmarks.Reports;
 internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit = "")
 {
     private static readonly int[] Clients = [1, 64, 256, 1024];
+    private static readonly int[] ClientsOfAggregates = [64, 1024];
 
-    public static Goal OneWrite { get; } = new("one client's write, to a flush of the disk and a remote round trip", 1.6, IsLimit: true);
+    /// <summary>Kommander's numbers of partitions: many, and as few as a new region has shards.</summary>
+    public static IReadOnlyList<int> Partitions { get; } = [32, 3];
 
-    public static Goal NoWriteAfterKill { get; } = new("no write after `kill -9` of the leader, median", 300, IsLimit: true, "ms");
+    /// <summary>The rows that aggregates are compared with, each with the minimum ratio.</summary>
+    public static IEnumerable<(string What, double Aim)> RivalsOfAggregates =>
+        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.2)), (RowNames.ShardingOnPostgres, 2)];
+
+    public static Goal OneWrite { get; } = new("one client's write, to a flush of the disk and a remote round trip", 1.5, IsLimit: true);
+
+    public static Goal NoWriteAfterKill { get; } = new("no write after `kill -9` of the leader, median", 178, IsLimit: true, "ms");
 
     public static Goal Restart { get; } = new(
-        "first write after three nodes were killed and started, to that of one plain Akka.NET node", 1.5, IsLimit: true);
+        "first write after three nodes were killed and started, to that of three plain Akka.NET nodes", 1.25, IsLimit: true);
 
     public static Goal CpuAtRest { get; } = new(
         "at rest: CPU of a node, less that of one without the plugin", 1, IsLimit: true, "% of a core");
@@ -36,18 +44,25 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     public static Goal HandedBytes { get; } = new(
         "bytes that a node hands to write calls for one client's command of 128 bytes", 1_000, IsLimit: true);
 
-    /// <summary>All goals, in display order.</summary>
-    public static IEnumerable<Goal> All =>
+    /// <summary>The goals for speed, in display order.</summary>
+    public static IEnumerable<Goal> OfSpeed =>
     [
-        OneWrite,
         .. Clients.Select(Rivals),
         .. Clients[1..].Select(LoneActor),
+        OneWrite,
         .. Clients[1..].Select(Reads),
-        NoWriteAfterKill, Restart, CpuAtRest, MemoryAtRest, HandedBytes,
+        .. RivalsOfAggregates.SelectMany(static rival => ClientsOfAggregates.Select(clients => Aggregates(rival, clients))),
+        HandedBytes, Restart, NoWriteAfterKill,
     ];
 
+    /// <summary>All goals, in display order.</summary>
+    public static IEnumerable<Goal> All => [.. OfSpeed, CpuAtRest, MemoryAtRest];
+
     public static Goal Rivals(int clients) =>
-        new($"writes to those of the best rival, {Shown(clients)}", clients == 1 ? 1.5 : 2, IsLimit: false);
+        new($"writes to those of the best rival, {Shown(clients)}", clients switch { < 256 => 2, < 1024 => 1.8, _ => 1.5 }, IsLimit: false);
+
+    public static Goal Aggregates((string What, double Aim) rival, int clients) =>
+        new($"writes to aggregates, to those of {rival.What}, {Shown(clients)}", rival.Aim, IsLimit: false);
 
     public static Goal LoneActor(int clients) =>
         new($"writes to one unreplicated actor's PersistAsync on Akka.Persistence.Sql, {Shown(clients)}", 1, IsLimit: false);

@@ -11,6 +11,15 @@ namespace Akka.Smr.Benchmarks.Reports;
 /// <param name="P99">The 99th percentile of the latency.</param>
 internal sealed record Row(string What, int Clients, int Bytes, double PerSecond, double P50, double P99)
 {
+    /// <summary>The 99.9th percentile of the latency.</summary>
+    public double? P999 { get; init; }
+
+    /// <summary>The requests per second that open-loop clients sent.</summary>
+    public double? Offered { get; init; }
+
+    /// <summary>The number of replicas that took a snapshot during a measurement with open-loop clients.</summary>
+    public int? Snapshotted { get; init; }
+
     /// <summary>CPU time of all nodes per request, in microseconds, including the clients.</summary>
     public double? Cpu { get; init; }
 
@@ -38,6 +47,7 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
         var requests = Math.Max(1, sample.Latencies.Total);
         return new Row(what, clients, bytes, sample.PerSecond, sample.Latencies.Quantile(0.5), sample.Latencies.Quantile(0.99))
         {
+            P999 = sample.Latencies.Quantile(0.999),
             Cpu = sample.Cost.CpuMicroseconds / requests,
             Allocated = (double)sample.Cost.AllocatedBytes / requests,
             Written = (double)sample.Cost.WrittenBytes / requests,
@@ -53,6 +63,7 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
         PerSecond = Median(runs, row => row.PerSecond)!.Value,
         P50 = Median(runs, row => row.P50)!.Value,
         P99 = Median(runs, row => row.P99)!.Value,
+        P999 = Median(runs, row => row.P999),
         Cpu = Median(runs, row => row.Cpu),
         Allocated = Median(runs, row => row.Allocated),
         Written = Median(runs, row => row.Written),
@@ -64,6 +75,6 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
     private static double? Median(IReadOnlyList<Row> runs, Func<Row, double?> figure)
     {
         var known = runs.Select(figure).Where(value => value is not null).Order().ToList();
-        return known.Count == 0 ? null : known[known.Count / 2];
+        return known.Count == 0 ? null : (known[(known.Count - 1) / 2] + known[known.Count / 2]) / 2;
     }
 }

@@ -13,6 +13,8 @@ internal static class RowNames
     public const string PersistSql = "one actor, Persist, SQLite";
     public const string PersistAsyncSql = "one actor, PersistAsync, SQLite";
     public const string Writes = "writes";
+    public const string WritesOnDotNetty = "writes, DotNetty";
+    public const string WritesWithSpare = "writes, spare follower";
     public const string WritesElsewhere = "writes, client beside a follower";
     public const string Linearizable = "reads, linearizable";
     public const string Local = "reads, local";
@@ -21,9 +23,22 @@ internal static class RowNames
     public const string KommanderWrites = "Kommander writes";
     public const string DotNextWrites = "DotNext writes";
     public const string EtcdReads = "etcd reads, linearizable";
+    public const string Aggregates = "Akka.Smr.Aggregates";
+    public const string AggregatesAtLeaders = "Aggregates, clients at the leaders";
+    public const string ShardingOnSqlite = "Cluster.Sharding on SQLite";
+    public const string ShardingOnPostgres = "Cluster.Sharding on PostgreSQL";
+
+    /// <summary>The writes to groups of Akka.Smr with different settings.</summary>
+    public static IReadOnlyList<string> Groups { get; } = [Writes, WritesWithSpare, WritesOnDotNetty];
 
     /// <summary>The competing systems that also replicate, and store a write on a majority of disks before acknowledging it.</summary>
     public static IReadOnlyList<string> Rivals { get; } = [KommanderWrites, DotNextWrites, EtcdWrites];
+
+    /// <summary>Writes from open-loop clients, at half of the peak throughput of the given row.</summary>
+    public static string AtHalfLoad(string what) => $"{what}, half load";
+
+    public static string KommanderWith(int partitions) =>
+        string.Create(CultureInfo.InvariantCulture, $"Kommander, {partitions} partitions");
 
     /// <summary>Writes to a group of another size.</summary>
     public static string WritesOf(int nodes) => string.Create(CultureInfo.InvariantCulture, $"writes, {nodes} nodes");

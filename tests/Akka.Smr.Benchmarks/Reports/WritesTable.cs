@@ -12,6 +12,8 @@ internal static class WritesTable
     private static readonly (string What, string Who, string Safe)[] All =
     [
         (RowNames.Writes, "Akka.Smr", Majority),
+        (RowNames.WritesWithSpare, "Akka.Smr with `spare-follower-delay`", Majority),
+        (RowNames.WritesOnDotNetty, "Akka.Smr on DotNetty", Majority),
         (RowNames.KommanderWrites, "Kommander", Majority),
         (RowNames.DotNextWrites, "DotNext.Net.Cluster", "on a majority of disks, since the benchmark has followers wait for their flush"),
         (RowNames.EtcdWrites, "etcd", Majority),
@@ -20,6 +22,9 @@ internal static class WritesTable
         (RowNames.PersistSql, "one actor, Persist, Akka.Persistence.Sql on SQLite", OneDisk),
         (RowNames.Persist, "one actor, Persist, Akka.Persistence.Log", OneDisk),
     ];
+
+    /// <summary>Returns the display name of a row.</summary>
+    public static string NameOf(string what) => Array.Find(All, system => system.What == what).Who ?? what;
 
     /// <param name="to">The output.</param>
     /// <param name="rows">The figures.</param>
