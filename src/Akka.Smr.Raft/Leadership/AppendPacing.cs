@@ -52,7 +52,8 @@ internal static class AppendPacing
             var best = -1;
             for (var slot = 0; slot < all.Length; slot++)
             {
-                if (!Contains(chosen, slot) && IsPrompt(state, all[slot]) && (best < 0 || CostOf(state, all[slot]) < CostOf(state, all[best])))
+                if (!Contains(chosen, slot) && IsPrompt(state, all[slot])
+                    && (best < 0 || CostOf(state, all[slot]) < CostOf(state, all[best])))
                     best = slot;
             }
 

@@ -75,8 +75,8 @@ internal sealed partial class Leader : Role
 
     public override RoleKind Kind => RoleKind.Leader;
 
-    public override TimeSpan Deadline =>
-        IsQuiesced ? TimeSpan.MaxValue : _replication.DeadlineBefore(_commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick);
+    public override TimeSpan Deadline => IsQuiesced ? TimeSpan.MaxValue
+        : _replication.DeadlineBefore(_commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick);
 
     /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
     public override bool IsSticky => QuorumCheck.IsInContact(State, _followers) || base.IsSticky;
