@@ -25,7 +25,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// </summary>
     public string? Zone { get; set; }
 
-    /// <summary>The number of shards of a new region, 1 to 1024. The default is 32.</summary>
+    /// <summary>The number of shards of a new region, 1 to 1024. The default, also for zero, is one for each initial node.</summary>
     public int? Shards { get; set; }
 
     /// <summary>The number of members of each shard, 1 to 7. The default is 3.</summary>

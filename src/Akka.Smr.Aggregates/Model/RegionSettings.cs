@@ -9,6 +9,9 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed record RegionSettings
 {
+    private const int AwakePerRegion = 32_000;
+    private const int MinAwakePerShard = 1000;
+
     /// <summary>The region's name: letters, digits, '-' and '_', at most 48.</summary>
     public required string Name { get; init; }
 
@@ -39,8 +42,11 @@ public sealed record RegionSettings
     /// <summary>The prefix of the cluster roles that name zones.</summary>
     public string ZoneRole { get; init; } = "zone-";
 
-    /// <summary>The number of shards of a new region.</summary>
-    public int Shards { get; init; } = 32;
+    /// <summary>
+    /// The number of shards of a new region. Unless it is set to a value other than zero, it is the number of nodes that bootstrap the
+    /// region. An existing region keeps its shards; see <see cref="RegionClient.Plan"/>.
+    /// </summary>
+    public int Shards { get => field != 0 ? field : Math.Max(1, BootstrapNodes); init; }
 
     /// <summary>The number of members of each shard.</summary>
     public int Replicas { get; init; } = 3;
@@ -60,8 +66,11 @@ public sealed record RegionSettings
     /// <summary>The delay after which a node erases the data of a shard that has moved away. Zero means never; at most 30 days.</summary>
     public TimeSpan EraseAfter { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The maximum number of active aggregates, which are kept as objects, per shard and node.</summary>
-    public int AwakeAggregates { get; init; } = 1000;
+    /// <summary>
+    /// The maximum number of active aggregates, which are kept as objects, per shard and node. Zero means 32,000 divided by the number of
+    /// shards when the replica starts, but at least 1,000.
+    /// </summary>
+    public int AwakeAggregates { get; init; }
 
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
     internal bool BootstrapsWithCommands { get; init; }
@@ -90,6 +99,10 @@ public sealed record RegionSettings
 
     /// <summary>The initial members of the coordinator group, if there is a member list.</summary>
     internal IReadOnlyList<MemberAddress> CoordinatorMembers => [.. Members.Take(CoordinatorCount)];
+
+    /// <summary>Returns the limit on active aggregates for a shard that starts while the region has this many shards.</summary>
+    internal int AwakeAggregatesAmong(int shards) =>
+        AwakeAggregates > 0 ? AwakeAggregates : Math.Max(MinAwakePerShard, AwakePerRegion / Math.Max(1, shards));
 
     /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>

@@ -62,7 +62,7 @@ internal static class RegionSettingsValidator
             "role",
             settings.Role,
             "only nodes of a cluster have roles: set akka.actor.provider = cluster, or leave it out");
-        errors.Between("shards", settings.Shards, 1, Slices.Count);
+        errors.Between("shards", settings.Shards, 0, Slices.Count);
         errors.Between("replicas", settings.Replicas, 1, Raft.Membership.Configuration.MaxVoters);
         errors.Between("moves-at-once", settings.MovesAtOnce, 1, 64);
         errors.Between("beacon-interval", settings.BeaconInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(60));
@@ -72,7 +72,7 @@ internal static class RegionSettingsValidator
             settings.ReplaceAfter,
             $"it must exceed away-after, {ValidationErrors.Show(settings.AwayAfter)}, and be at most 30 d");
         errors.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
-        errors.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
+        errors.Between("awake-aggregates", settings.AwakeAggregates, 0, 10_000_000);
         errors.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         errors.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
         errors.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);

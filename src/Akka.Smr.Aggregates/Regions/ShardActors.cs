@@ -16,9 +16,14 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
-        var shared = new ShardOptions { MaxActive = settings.AwakeAggregates };
+        var shared = new ShardOptions();
         return new ShardActors(
-            (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, InitialShards = plan.InitialShards }),
+            (number, plan) => ShardMachine.Props(aggregate, shared with
+            {
+                Number = number,
+                InitialShards = plan.InitialShards,
+                MaxActive = settings.AwakeAggregatesAmong(plan.Slices.Distinct().Count()),
+            }),
             effects is null ? null : ShardMachine.Effects(effects));
     }
 }

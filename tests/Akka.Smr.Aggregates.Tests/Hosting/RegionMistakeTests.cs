@@ -52,7 +52,7 @@ public sealed class RegionMistakeTests
         var system = ActorSystem.Create("shop", """
             akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [] }
             akka.smr.region.growth.merge-after = 10
-            akka.smr.regions.orders { shards = 0, group.request-timeout = 5000 }
+            akka.smr.regions.orders { shards = -1, group.request-timeout = 5000 }
             """);
         using var inbox = Inbox.Create(system);
         system.EventStream.Subscribe(inbox.Receiver, typeof(Warning));
