@@ -1,8 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Protocol.Serialization;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
@@ -15,11 +17,13 @@ public sealed class SerializerTests
         "027B222474797065223A22416B6B612E536D722E416767726567617465732E54657374732E4578616D706C65732E436F756E742C20416B6B612E536D722E416767726567617465732E5465737473222C224279223A377D";
 
     private readonly AggregateSerializer _serializer;
+    private readonly Akka.Serialization.Serialization _serialization;
 
     public SerializerTests(OneSystem one)
     {
         AggregateSerializer.Bind(one.System);
         _serializer = new AggregateSerializer((ExtendedActorSystem)one.System);
+        _serialization = one.System.Serialization;
     }
 
     public static TheoryData<string, string, object> Formats => new()
@@ -34,6 +38,15 @@ public sealed class SerializerTests
         { "h1", "080420012801", new ImportEvents(4, []) { IsComplete = true } },
         { "p1", "0A070A016112020102", new ShardPart([("a", new byte[] { 1, 2 })]) },
     };
+
+    [Fact]
+    public void Event_with_a_serialized_body_is_published_as_its_serializer_would_write_it()
+    {
+        var published = new AggregateEvent("a", 5, new Count(7)) { At = DateTimeOffset.UnixEpoch, Tags = ["x", "y"], IsLast = true };
+
+        Assert.Equal(
+            UserPayload.EncodeByName(_serialization, published), EventCodec.WritePayload(Convert.FromHexString(Message), published));
+    }
 
     [Theory]
     [MemberData(nameof(Formats))]

@@ -98,8 +98,11 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     public EventHandling HandlingOf(object @event)
     {
         var type = @event.GetType();
-        if (_byConcreteType.TryGetValue(type, out var known))
-            return known;
+        return _byConcreteType.TryGetValue(type, out var known) ? known : FindHandling(type);
+    }
+
+    private EventHandling FindHandling(Type type)
+    {
         var found = _events.Find(handling => handling.Type.IsAssignableFrom(type))
             ?? throw new InvalidOperationException(
                 $"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");

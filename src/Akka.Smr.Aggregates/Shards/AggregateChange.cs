@@ -46,7 +46,7 @@ internal sealed class AggregateChange(string id)
 
     public long CreatedAtIndex { get; set; }
 
-    public List<byte[]> Events { get; } = [];
+    public List<ReadOnlyMemory<byte>> Events { get; } = new(1);
 
     public List<TimerChange> Timers { get; } = [];
 
@@ -100,7 +100,7 @@ internal sealed class AggregateChange(string id)
         writer.Int64(4, Sequence);
         writer.Int64(5, CreatedAtIndex);
         foreach (var published in Events)
-            writer.Bytes(6, published);
+            writer.Bytes(6, published.Span);
         foreach (var timer in Timers)
         {
             var start = writer.Begin(7, timer.Command.Length);
@@ -150,7 +150,7 @@ internal sealed class AggregateChange(string id)
                 CreatedAtIndex = reader.Int64();
                 break;
             case 6:
-                Events.Add(reader.Bytes().ToArray());
+                Events.Add(reader.Bytes());
                 break;
             case 7:
                 Timers.Add(ReadTimer(reader.Message()));

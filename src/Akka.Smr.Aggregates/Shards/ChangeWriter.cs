@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Serialization;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
@@ -32,8 +33,9 @@ internal sealed class ChangeWriter(
 
     public void Publish(long sequence, (byte[] Body, object Event) read, DateTimeOffset at, bool isLast)
     {
-        var published = StateMachineApi.CheckEventSize(Encode(
-            new AggregateEvent(change.Id, sequence, new SerializedEvent(read.Body))
+        var published = StateMachineApi.CheckEventSize(EventCodec.WritePayload(
+            read.Body,
+            new AggregateEvent(change.Id, sequence, read.Event)
             {
                 At = at,
                 Tags = definition.TagsOf(read.Event),
@@ -50,7 +52,7 @@ internal sealed class ChangeWriter(
 
     public void AddWork(RecordingTurn turn)
     {
-        foreach (var (key, message, delay, interval) in turn.Timers ?? [])
+        foreach (var (key, message, delay, interval) in CollectionsMarshal.AsSpan(turn.Timers))
         {
             byte[] command = [];
             if (message is not null)
@@ -66,7 +68,7 @@ internal sealed class ChangeWriter(
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
         }
 
-        foreach (var message in turn.Effects ?? [])
+        foreach (var message in CollectionsMarshal.AsSpan(turn.Effects))
         {
             var effect = new AggregateEffect(change.Id, message, turn.Metadata.CreatedAtIndex);
             change.Effects.Add(Encode(effect));

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
@@ -29,11 +30,13 @@ internal sealed partial class ShardDecider
         if (decided.IsEmpty)
             return new Staged(decided, null, 0);
 
-        var events = decided.Events.ConvertAll(ReadEvent);
+        var events = new object[decided.Events.Count];
+        for (var i = 0; i < events.Length; i++)
+            events[i] = ReadEvent(decided.Events[i]);
         var offsets = slices.OffsetsOf(Slices.Of(decided.Id));
         apply.Shift = (offsets.Index, offsets.Ticks);
         aggregate.AggregateContext.Enter(new AggregateTurn(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers });
-        shard.Watch.Enter(events.Count > 0 ? events[0] : decided);
+        shard.Watch.Enter(events.Length > 0 ? events[0] : decided);
         try
         {
             var before = store.Find(decided.Id);
@@ -58,7 +61,7 @@ internal sealed partial class ShardDecider
     {
         var (change, after, lastImported) = (Staged)staged;
         Applied++;
-        foreach (var tell in ((Staged)staged).Tells ?? [])
+        foreach (var tell in CollectionsMarshal.AsSpan(((Staged)staged).Tells))
             shard.Tell(tell);
         if (change.IsEmpty)
             return;
@@ -84,7 +87,7 @@ internal sealed partial class ShardDecider
             store.EndedImports.Add(new EndedImport(change.Id, lastImported));
     }
 
-    private void Verify(AggregateChange change, List<object> events, object? state)
+    private void Verify(AggregateChange change, object[] events, object? state)
     {
         var own = FingerprintOf(state);
         if (own.Shape == change.Fingerprint.Shape)
@@ -103,7 +106,7 @@ internal sealed partial class ShardDecider
     }
 
     /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>
-    private void ThrowIfEventIsIncomplete(AggregateChange change, List<object> events)
+    private void ThrowIfEventIsIncomplete(AggregateChange change, object[] events)
     {
         foreach (var published in change.Events)
         {
@@ -121,7 +124,7 @@ internal sealed partial class ShardDecider
         }
     }
 
-    private static string Describe(AggregateChange change, List<object> events) =>
+    private static string Describe(AggregateChange change, object[] events) =>
         $"Applying {string.Join(", ", events.Select(static one => one.GetType().Name).Distinct().DefaultIfEmpty("a decision"))} "
         + $"to the aggregate \"{change.Id}\"";
 
@@ -142,7 +145,7 @@ internal sealed partial class ShardDecider
         }
     }
 
-    private object? RunEventHandlers(object? state, IEnumerable<object> events)
+    private object? RunEventHandlers(object? state, ReadOnlySpan<object> events)
     {
         apply.BeginEvents();
         aggregate.State = state;
@@ -152,7 +155,7 @@ internal sealed partial class ShardDecider
     }
 
     /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
-    private object ReadEvent(byte[] published)
+    private object ReadEvent(ReadOnlyMemory<byte> published)
     {
         object @event;
         try

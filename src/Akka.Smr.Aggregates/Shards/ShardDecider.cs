@@ -156,15 +156,18 @@ internal sealed partial class ShardDecider(
         var state = StateOf(record);
         if (decision.Events.Count > 0)
         {
-            var events = decision.Events.Select(writer.RoundTrip).ToList();
+            var events = new object[decision.Events.Count];
+            var bodies = new byte[events.Length][];
+            for (var i = 0; i < events.Length; i++)
+                (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
             change.StartState = record?.Sequence > 0 ? default : InitialBytes;
-            state = RunEventHandlers(StartOfEvents(change, record), events.Select(static read => read.Event));
+            state = RunEventHandlers(StartOfEvents(change, record), events);
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
             AddFingerprint(change, state);
-            for (var i = 0; i < events.Count; i++)
-                writer.Publish(++change.Sequence, events[i], apply.UtcNow, isLast: decision.IsEnd && i == events.Count - 1);
+            for (var i = 0; i < events.Length; i++)
+                writer.Publish(++change.Sequence, (bodies[i], events[i]), apply.UtcNow, isLast: decision.IsEnd && i == events.Length - 1);
         }
 
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
@@ -189,7 +192,7 @@ internal sealed partial class ShardDecider(
         aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
         try
         {
-            var state = RunEventHandlers(StartOfEvents(change, record), events.Select(static imported => imported.Read.Event));
+            var state = RunEventHandlers(StartOfEvents(change, record), [.. events.Select(static imported => imported.Read.Event)]);
             foreach (var (sequence, at, read) in events)
                 writer.Publish(sequence, read, at, isLast: false);
             change.Sequence = batch.Sequence;

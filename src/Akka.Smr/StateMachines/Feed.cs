@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
@@ -16,7 +17,7 @@ internal sealed class Feed
     private const int MaxNameBytes = 256;
 
     // Uncommitted changes of the current command.
-    private readonly List<byte[]> _published = [];
+    private readonly List<ReadOnlyMemory<byte>> _published = [];
     private FeedState? _pendingState;
     private long _utcTicks;
     private long _nowTicks;
@@ -29,22 +30,31 @@ internal sealed class Feed
     public FeedState State { get; private set; } = FeedState.Empty;
 
     /// <summary>The serialized events that the current command has published so far.</summary>
-    public IReadOnlyList<byte[]> Published => _published;
+    public ReadOnlySpan<ReadOnlyMemory<byte>> Published => CollectionsMarshal.AsSpan(_published);
 
     /// <summary>True if the current command changes the feed.</summary>
     public bool IsChanging => _published.Count > 0 || _pendingState is not null;
 
     public void Enter(Entry entry) => (_utcTicks, _nowTicks) = (entry.UtcTicks, entry.ClusterTimeTicks);
 
-    public void Publish(byte[] payload) => _published.Add(CheckSize(payload));
+    public void Publish(ReadOnlyMemory<byte> payload)
+    {
+        CheckSize(payload.Length);
+        _published.Add(payload);
+    }
 
     public static byte[] CheckSize(byte[] payload)
     {
-        if (payload.Length > EventBytes.MaxPayloadBytes)
-            throw new InvalidOperationException(
-                $"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MaxPayloadBytes}. "
-                + $"Publish a reference to the data instead.");
+        CheckSize(payload.Length);
         return payload;
+    }
+
+    private static void CheckSize(int bytes)
+    {
+        if (bytes > EventBytes.MaxPayloadBytes)
+            throw new InvalidOperationException(
+                $"Cannot publish an event of {bytes} bytes: the limit is {EventBytes.MaxPayloadBytes}. "
+                + $"Publish a reference to the data instead.");
     }
 
     /// <summary>Executes a feed command and returns its reply.</summary>
@@ -90,7 +100,7 @@ internal sealed class Feed
             return;
         var state = _pendingState ?? State;
         foreach (var payload in _published)
-            state = state.Add(payload, _utcTicks, _nowTicks, _closed);
+            state = state.Add(payload.Span, _utcTicks, _nowTicks, _closed);
         _hasUpdate |= state != State;
         State = state;
         DiscardPending();

@@ -114,7 +114,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 
     /// <summary>Publishes a serialized event.</summary>
-    public void ImportEvent(byte[] payload) => ScheduledWork.Feed.Publish(payload);
+    public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);
 
     /// <inheritdoc cref="MachineDefinition.OnSuccession" />
     public void DeclareSuccession(Action<Succession> adjust) => _definition.OnSuccession += adjust;

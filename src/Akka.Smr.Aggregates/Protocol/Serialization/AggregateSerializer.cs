@@ -21,7 +21,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Timer = "t1";
     private const string Effect = "o1";
     private const string EffectResultManifest = "a1";
-    private const string Event = "e1";
+    internal const string Event = "e1";
     private const string Sample = "s1";
     private const string Part = "p1";
     private const string Import = "h1";

@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
@@ -25,17 +26,23 @@ internal static class EventCodec
 {
     private const int ExpectedHeaderBytes = 96;
 
-    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization)
+    private static readonly byte[] PayloadHead = UserPayload.HeadFor(AggregateSerializer.Id, AggregateSerializer.Event);
+
+    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization) =>
+        Write(head: [], UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second), @event);
+
+    /// <summary>Returns the <see cref="UserPayload"/> of an event whose user's event is already serialized as the given body.</summary>
+    public static byte[] WritePayload(ReadOnlySpan<byte> body, AggregateEvent @event) => Write(PayloadHead, body, @event);
+
+    private static byte[] Write(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, AggregateEvent @event)
     {
-        var body = (@event.Event as SerializedEvent)?.Body
-            ?? UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second);
         var writer = new ProtoWriter(ExpectedHeaderBytes + body.Length);
         writer.String(1, @event.AggregateId);
         writer.Int64(2, @event.Sequence);
         writer.Bytes(3, body);
         writer.Fixed64(4, @event.At.UtcTicks);
-        foreach (var tag in @event.Tags)
-            writer.String(5, tag);
+        for (var i = 0; i < @event.Tags.Count; i++)
+            writer.String(5, @event.Tags[i]);
         writer.Bool(6, @event.IsLast);
         foreach (var position in @event.Follows)
         {
@@ -45,7 +52,9 @@ internal static class EventCodec
             writer.End(start);
         }
 
-        return writer.ToArray();
+        byte[] bytes = [.. head, .. writer.Written];
+        writer.ReleaseBuffer();
+        return bytes;
     }
 
     public static AggregateEvent Read(byte[] bytes, Akka.Serialization.Serialization serialization)
@@ -133,6 +142,3 @@ internal static class EventCodec
         return position;
     }
 }
-
-/// <summary>Stands for a user's event that is already serialized.</summary>
-internal sealed record SerializedEvent(byte[] Body);

@@ -121,6 +121,14 @@ internal static class UserPayload
         return length <= payload.Length ? payload[..length] : [];
     }
 
+    /// <summary>Returns the header with which the second and third formats precede the output of a serializer.</summary>
+    public static byte[] HeadFor(int serializerId, string manifest)
+    {
+        var head = new byte[HeaderBytes + Encoding.UTF8.GetByteCount(manifest)];
+        WriteHead(head, OfSerializerInSecondFormat, serializerId, manifest);
+        return head;
+    }
+
     /// <summary>Describes a payload from its header alone, as the start of a sentence.</summary>
     public static string Describe(ReadOnlyMemory<byte> payload)
     {
@@ -258,11 +266,16 @@ internal static class UserPayload
 
         var whole = new byte[reservedBytes + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(reservedBytes);
-        bytes[0] = format == PayloadFormatVersion.First ? OfSerializer : OfSerializerInSecondFormat;
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializer.Identifier);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
-        Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);
+        WriteHead(bytes, format == PayloadFormatVersion.First ? OfSerializer : OfSerializerInSecondFormat, serializer.Identifier, manifest);
         body.CopyTo(bytes[(HeaderBytes + manifestBytes)..]);
         return whole;
+    }
+
+    private static void WriteHead(Span<byte> bytes, byte formatByte, int serializerId, string manifest)
+    {
+        bytes[0] = formatByte;
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializerId);
+        var manifestBytes = Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
     }
 }

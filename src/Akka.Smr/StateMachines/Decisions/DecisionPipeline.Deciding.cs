@@ -143,9 +143,15 @@ internal sealed partial class DecisionPipeline
                 ? (command.Failure.Failed(TimeoutReason(message)), null)
                 : Runner.Decide(message, prepared, command.Handler?.Decision, command.Failure, UserPayload.FormatOf(command.Body));
             _versions.Current.Definition.Watch.Exit();
-            var bytes = decision.Encode();
+
+            // Most decisions fit in one entry, and are logged without another copy.
+            var single = decision.EncodeAfter([DecisionParts.First]);
+            var bytes = single.AsSpan(1);
             if (bytes.Length > Math.Max(MaxDecisionBytes, _settings.Raft.MaxCommandBytes))
-                (bytes, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).Encode(), null);
+            {
+                (single, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).EncodeAfter([DecisionParts.First]), null);
+                bytes = single.AsSpan(1);
+            }
 
             var needed = DecisionParts.CountFor(bytes.Length, _settings.Raft.MaxCommandBytes);
             if (needed > parts)
@@ -155,7 +161,7 @@ internal sealed partial class DecisionPipeline
             }
 
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
-            Send(command, DecisionParts.Split(bytes, parts), draft?.Required ?? []);
+            Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
             return;
         }
     }

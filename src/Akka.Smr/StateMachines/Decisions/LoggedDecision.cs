@@ -54,7 +54,10 @@ internal readonly record struct LoggedDecision
     public LoggedDecision Failed(string reason) =>
         this with { HasFailed = true, Reply = CommandRunner.TextOutcome(ReplyKind.Failed, At, reason).Payload };
 
-    public byte[] Encode()
+    public byte[] Encode() => EncodeAfter([]);
+
+    /// <summary>Returns the given bytes, followed by the encoded decision.</summary>
+    public byte[] EncodeAfter(ReadOnlySpan<byte> prefix)
     {
         var writer = new ProtoWriter(ExpectedHeaderBytes + Origin.Session.Length + Reply.Length + Change.Length);
         writer.Int64(1, At.Index.Value);
@@ -70,7 +73,9 @@ internal readonly record struct LoggedDecision
         writer.Bool(11, HasFailed);
         writer.Bytes(12, Reply.Span);
         writer.Bytes(13, Change.Span);
-        return writer.ToArray();
+        byte[] bytes = [.. prefix, .. writer.Written];
+        writer.ReleaseBuffer();
+        return bytes;
     }
 
     public static LoggedDecision Decode(ReadOnlyMemory<byte> bytes)

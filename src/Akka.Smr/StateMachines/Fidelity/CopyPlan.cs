@@ -52,8 +52,16 @@ internal sealed class CopyPlan
     /// Returns true for a value of a class that is used as an enum: it has no public constructor, and static fields hold its instances.
     /// Such values are compared by reference, so a copy would not equal them.
     /// </summary>
-    public bool IsNamedInstance(object value) =>
-        _namedInstances.Length > 0 && Array.Exists(_namedInstances, field => ReferenceEquals(field.GetValue(null), value));
+    public bool IsNamedInstance(object value)
+    {
+        foreach (var field in _namedInstances)
+        {
+            if (ReferenceEquals(field.GetValue(null), value))
+                return true;
+        }
+
+        return false;
+    }
 
     private static FieldInfo[] NamedInstancesOf(Type? type) => type is null || KnownTypes.IsLibrary(type)
         ? []

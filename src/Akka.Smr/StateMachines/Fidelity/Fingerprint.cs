@@ -156,10 +156,13 @@ internal static class Fingerprint
             if (declared?.Order == ItemOrder.Indexed && count is { } length)
             {
                 var (samples, sampled) = (Math.Min(length, Math.Min(MaxSamples, budget)), (ulong)length);
+
+                // The hash of a byte is its value. Reading it directly saves a box for each sample.
+                var bytes = item.Type == typeof(byte) && collection.GetType() == typeof(byte[]) ? (byte[])collection : null;
                 for (var i = 0; i < samples; i++)
                 {
                     var index = samples == 1 ? length - 1 : (int)((long)i * (length - 1) / (samples - 1));
-                    sampled = Append(sampled, Hash(actual.ItemAt(collection, index), item, budget / samples, depth + 1));
+                    sampled = Append(sampled, bytes?[index] ?? Hash(actual.ItemAt(collection, index), item, budget / samples, depth + 1));
                 }
 
                 return sampled;

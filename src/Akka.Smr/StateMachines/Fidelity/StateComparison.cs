@@ -11,6 +11,7 @@ namespace Akka.Smr.StateMachines.Fidelity;
 [ExtensionApi]
 internal static class StateComparison
 {
+    private const int MaxEvidentDepth = 3;
     private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
 
     /// <summary>Returns a sentence that names the first member that differs, or null if nothing is lost.</summary>
@@ -19,11 +20,39 @@ internal static class StateComparison
     /// <summary>Returns the first difference, or null. A difference in public members takes precedence.</summary>
     public static StateLoss? Find(object? original, object? readBack)
     {
+        if (original is not null && readBack is not null
+            && AreEvidentlyEqual(original, readBack, TypeModel.Of(original.GetType()), depth: 0))
+            return null;
         var root = new Step(null, null, 0, (original ?? readBack)?.GetType(), IsPrivate: false);
         var loss = new Walk(null, fillsCaches: false).Run(original, readBack, root);
 
         // A private field that a getter computes on first use is a cache, even if it is not marked as one.
         return loss is { IsPrivate: true } ? new Walk(null, fillsCaches: true).Run(original, readBack, root) : loss;
+    }
+
+    // Saves allocating a path for the most frequent case.
+    private static bool AreSame(object? original, object? readBack, TypeModel declared) => ReferenceEquals(original, readBack)
+        || (declared.Kind == TypeKind.Scalar && original is not (null or DateTimeOffset) && original.Equals(readBack));
+
+    /// <summary>
+    /// Returns true for equal shallow objects of scalars and lists of scalars, as most events are, without the tables of a
+    /// <see cref="Walk"/>. False means that a walk must decide.
+    /// </summary>
+    private static bool AreEvidentlyEqual(object original, object readBack, TypeModel model, int depth)
+    {
+        var hasOnlyMembersLeft = readBack.GetType() == model.Type && depth < MaxEvidentDepth && (model.Kind == TypeKind.Composite
+            || (model.Kind == TypeKind.Collection && model.Collection.HasSameScalars(original, readBack)));
+        if (!hasOnlyMembersLeft)
+            return false;
+        foreach (var member in model.Content)
+        {
+            var (before, after) = (member.Get(original), member.Get(readBack));
+            if (!AreSame(before, after, member.Model)
+                && (before is null || after is null || !AreEvidentlyEqual(before, after, member.Model.For(before), depth + 1)))
+                return false;
+        }
+
+        return true;
     }
 
     /// <summary>Calls the public getters of an object, and returns the object.</summary>
@@ -106,10 +135,6 @@ internal static class StateComparison
 
         private static bool IsEmpty(object value, TypeModel model) =>
             value is "" || (model.Kind == TypeKind.Collection && !model.Collection.Items(value).Cast<object?>().Any());
-
-        // Saves allocating a path for the most frequent case.
-        private static bool AreSame(object? original, object? readBack, TypeModel declared) => ReferenceEquals(original, readBack)
-            || (declared.Kind == TypeKind.Scalar && original is not (null or DateTimeOffset) && original.Equals(readBack));
 
         private static ulong KeyHash(object? item) =>
             Fingerprint.OfValue(

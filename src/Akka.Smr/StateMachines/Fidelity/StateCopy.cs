@@ -43,6 +43,10 @@ internal static class StateCopy
     {
         private const int None = -1;
 
+        // Comparing this many references is faster than giving a new object its identity hash code.
+        private const int MaxUnindexedNodes = 16;
+
+        // Empty, or the index of every node.
         private readonly Dictionary<object, int> _indexes = new(ReferenceEqualityComparer.Instance);
         private readonly List<Node> _nodes = [];
 
@@ -111,12 +115,14 @@ internal static class StateCopy
             var plan = model.CopyPlan;
             if (plan.IsImmutable || value is Array { Length: 0 } || (owner != None && plan.IsNamedInstance(value)))
                 return;
-            ref var index = ref CollectionsMarshal.GetValueRefOrAddDefault(_indexes, value, out var isKnown);
-            if (!isKnown)
+            var index = IndexOf(value);
+            if (index == None)
             {
                 index = _nodes.Count;
                 HasIterator |= value is IEnumerator;
                 _nodes.Add(new Node { Original = value, Model = model, IsStorage = isStorage, FirstReference = None });
+                for (var i = _indexes.Count; _nodes.Count > MaxUnindexedNodes && i < _nodes.Count; i++)
+                    _indexes.Add(_nodes[i].Original, i);
             }
 
             if (plan.HasWritableFields && !plan.IsImmutableCollection && !isStorage)
@@ -174,7 +180,21 @@ internal static class StateCopy
             return value;
         }
 
-        private object CloneOf(object value) => _indexes.TryGetValue(value, out var index) ? _nodes[index].Clone ?? value : value;
+        private object CloneOf(object value) => IndexOf(value) is var index and not None ? _nodes[index].Clone ?? value : value;
+
+        private int IndexOf(object value)
+        {
+            if (_indexes.Count > 0)
+                return _indexes.TryGetValue(value, out var index) ? index : None;
+            var nodes = CollectionsMarshal.AsSpan(_nodes);
+            for (var i = 0; i < nodes.Length; i++)
+            {
+                if (ReferenceEquals(nodes[i].Original, value))
+                    return i;
+            }
+
+            return None;
+        }
     }
 
     private struct Node

@@ -314,7 +314,7 @@ internal sealed partial class ScheduledWork
         foreach (var effect in _addedEffects)
             ScheduledWorkCodec.Write(changes, effect);
         foreach (var published in Feed.Published)
-            ScheduledWorkCodec.Write(changes, published);
+            ScheduledWorkCodec.Write(changes, published.Span);
         return changes.WrittenMemory;
     }
 

@@ -22,6 +22,19 @@ public sealed class FingerprintTests
             2935613127u, Fingerprint.Of((1.5, -1, true, id, new DateTime(2000, 1, 1), new string('x', 100) + new string('y', 100))).Value);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(16)]
+    [InlineData(1000)]
+    public void Array_of_bytes_has_the_fingerprint_of_a_list_of_the_same_bytes(int length)
+    {
+        var bytes = new byte[length];
+        new Random(length).NextBytes(bytes);
+
+        Assert.Equal(Fingerprint.Of(new Box<IReadOnlyList<byte>>(bytes.ToList())), Fingerprint.Of(new Box<IReadOnlyList<byte>>(bytes)));
+    }
+
     [Fact]
     public void Changed_value_changes_the_fingerprint_but_not_the_shape()
     {

@@ -36,6 +36,21 @@ public sealed class StateCopyTests
     }
 
     [Fact]
+    public void Object_that_is_referenced_twice_is_copied_once_in_a_graph_of_any_size()
+    {
+        for (var count = 40; count > 0; count--)
+        {
+            int[][] items = [.. Enumerable.Range(0, count).Select(number => new[] { number })];
+
+            var copy = Assert.IsType<int[][]>(StateCopy.Of(items.Concat(items).ToArray()));
+
+            Assert.All(items, (item, place) => Assert.NotSame(item, copy[place]));
+            Assert.All(items, (_, place) => Assert.Same(copy[place], copy[count + place]));
+            Assert.Equal(items, copy[..count]);
+        }
+    }
+
+    [Fact]
     public void Immutable_graph_is_returned_as_it_is()
     {
         object[] states =

@@ -18,7 +18,7 @@ internal sealed class PayloadReader : JsonTextReader
     public PayloadReader(string json)
         : base(new StringReader(json))
     {
-        (DateParseHandling, MaxDepth) = (DateParseHandling.None, UserJson.MaxNestingDepth);
+        (DateParseHandling, MaxDepth, ArrayPool) = (DateParseHandling.None, UserJson.MaxNestingDepth, PooledCharacters.Instance);
         _current = this;
     }
 

@@ -226,7 +226,9 @@ internal sealed class UserJson
 
     private static byte[] Bytes(StringBuilder text, byte formatByte, int reservedBytes)
     {
-        var json = text.ToString();
+        // Most payloads are in the builder's first chunk, and need no copy as a string.
+        var chunks = text.GetChunks();
+        var json = chunks.MoveNext() && chunks.Current.Length == text.Length ? chunks.Current.Span : text.ToString();
         var bytes = new byte[reservedBytes + 1 + Encoding.UTF8.GetByteCount(json)];
         bytes[reservedBytes] = formatByte;
         Encoding.UTF8.GetBytes(json, bytes.AsSpan(reservedBytes + 1));
