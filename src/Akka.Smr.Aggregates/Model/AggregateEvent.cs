@@ -19,6 +19,12 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     /// </summary>
     public bool IsLast { get; init; }
 
+    /// <summary>The id of the transaction that has persisted the event; null for the event of a single command.</summary>
+    public string? TransactionId { get; init; }
+
+    /// <summary>The <see cref="TransactionResult.Stamp"/> of that transaction; zero for the event of a single command.</summary>
+    public long Stamp { get; init; }
+
     /// <summary>The positions in other shards' feeds up to which earlier events of the aggregate may be stored.</summary>
     internal IReadOnlyList<ShardFeedOffset> Follows { get; init; } = [];
 }

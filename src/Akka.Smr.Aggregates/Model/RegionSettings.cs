@@ -69,6 +69,9 @@ public sealed record RegionSettings
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();
 
+    /// <summary>The settings of transactions.</summary>
+    public TransactionSettings Transactions { get; init; } = new();
+
     /// <summary>The group settings of each shard. The region sets the name, members and bootstrap mode itself.</summary>
     /// <remarks>Of the limits in <see cref="GroupSettings.Feed"/>, only those that were set explicitly apply.</remarks>
     public required GroupSettings Group { get; init => field = RegionRetention.UnlessSet(value); }

@@ -45,6 +45,7 @@ internal static class RegionSettingsParser
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             Growth = Growth(reader.Section("growth")),
+            Transactions = Transactions(reader.Section("transactions")),
             Group = OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"))),
         };
     }
@@ -58,6 +59,9 @@ internal static class RegionSettingsParser
         MinShards = reader.Count("min-shards"),
         MaxShards = reader.Count("max-shards"),
     };
+
+    private static TransactionSettings Transactions(SettingsReader reader) =>
+        new() { LockTimeout = reader.Time("lock-timeout"), CommitWait = reader.Time("commit-wait") };
 
     /// <summary>Clears the settings inherited from akka.smr.group that do not apply to the groups of a region.</summary>
     private static GroupSettings OfRegion(GroupSettings group) => group with

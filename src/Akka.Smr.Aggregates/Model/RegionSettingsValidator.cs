@@ -79,6 +79,8 @@ internal static class RegionSettingsValidator
         errors.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         errors.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
         errors.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
+        errors.Between("transactions.lock-timeout", settings.Transactions.LockTimeout, TimeSpan.Zero, TransactionSettings.Limit);
+        errors.Between("transactions.commit-wait", settings.Transactions.CommitWait, TimeSpan.Zero, TransactionSettings.Limit);
         errors.Throw();
         GroupSettingsValidator.Check(settings.Group, $"{path}.group");
     }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>
 /// Records which slices a shard has received and given away. It is part of the replicated state, and is included in snapshots after the
-/// first handover.
+/// first handover or transaction.
 /// </summary>
 internal sealed record SliceOwnership : IShardPart, IRegionMessage
 {
@@ -48,6 +48,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     /// <summary>True if this shard was added to a region whose states have always been checked for serialization loss.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasCheckedSource { get; init; }
+
+    /// <summary>The clock of the shard's transactions; null until its first one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Transactions.TransactionClock? Transactions { get; init; }
 }
 
 /// <summary>The offsets that a slice carries over from its previous shards.</summary>

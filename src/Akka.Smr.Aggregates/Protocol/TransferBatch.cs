@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -15,7 +16,16 @@ internal sealed record TransferBatch(
     int To,
     ImmutableSortedDictionary<int, SliceOffsets> Slices,
     IReadOnlyList<SuspendedTimer> Timers,
-    IReadOnlyList<byte[]> Calls);
+    IReadOnlyList<byte[]> Calls)
+{
+    /// <summary>The source's <see cref="Transactions.TransactionClock.Stamp"/>; zero if it has had no transaction.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Stamp { get; init; }
+
+    /// <summary>The source's <see cref="Transactions.TransactionClock.Fence"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Fence { get; init; }
+}
 
 /// <summary>A timer that is suspended during a transfer.</summary>
 /// <param name="Key">The timer's name within the shard.</param>

@@ -3,6 +3,8 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
@@ -134,6 +136,13 @@ internal sealed class RegionActor : UntypedActor
                 if (completed.About is NodeHeartbeat)
                     _replicas?.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
                 break;
+            case RouteUnordered route:
+                Route(route.Slice, route.Message, route.Completion, isUnordered: true);
+                break;
+            case OverdueTransactions overdue:
+                RegionExtension.Of(Context.System).TransactionDriverFor(_settings.Name)
+                    .Tell(new TransactionDriver.Resolve(_settings.Name, overdue.Parts));
+                break;
             case Overdue:
                 RejectOverdue();
                 break;
@@ -176,11 +185,17 @@ internal sealed class RegionActor : UntypedActor
             return;
         }
 
+        Route(Slices.Of(id), payload, SenderCompletion, isUnordered: false);
+    }
+
+    private void Route(int slice, object payload, RequestCompletion? completion, bool isUnordered)
+    {
         var now = Now;
-        var request = new RoutedRequest(Self, SenderCompletion)
+        var request = new RoutedRequest(Self, completion)
         {
             Number = ++_requestCount,
-            Slice = Slices.Of(id),
+            Slice = slice,
+            IsUnordered = isUnordered,
             Message = payload,
             Deadline = now + _settings.Group.RequestTimeout,
             Span = _span

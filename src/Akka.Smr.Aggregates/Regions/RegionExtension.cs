@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
@@ -15,6 +16,7 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<Running>> _running = new(StringComparer.Ordinal);
+    private Lazy<IActorRef>? _transactionDriver;
 
     public static RegionExtension Of(ActorSystem system) => system.WithExtension<RegionExtension, Provider>();
 
@@ -58,15 +60,30 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionGroups GroupsOf(string region) => _running.TryGetValue(region, out var running)
         ? new RegionGroups(Smr.Get(system), running.Value.Settings)
-        : throw new InvalidOperationException(
-            $"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
+        : throw new InvalidOperationException(NotStarted(region));
+
+    public static string NotStarted(string region) =>
+        $"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.";
+
+    /// <summary>Returns a region that has started on this node; otherwise null.</summary>
+    public Running? Find(string region) => _running.TryGetValue(region, out var running) && running.IsValueCreated ? running.Value : null;
+
+    /// <summary>Returns the node's <see cref="TransactionDriver"/>. The first call creates it, on the dispatcher of a region.</summary>
+    public IActorRef TransactionDriverFor(string region)
+    {
+        if (_transactionDriver is null)
+        {
+            var (group, regions) = (_running[region].Value.Settings.Group, this);
+            var props = Props.Create(() => new TransactionDriver(regions, group.NodeName)).OnDispatcherOf(group);
+            Interlocked.CompareExchange(ref _transactionDriver, new(() => system.SystemActorOf(props, "smr-transactions")), null);
+        }
+
+        return _transactionDriver.Value;
+    }
 
     /// <summary>Returns this node's view of a region; null if the region has not started here.</summary>
     public static RegionMetrics? Find(ActorSystem system, string region) =>
-        system.TryGetExtension<RegionExtension>(out var regions) && regions._running.TryGetValue(region, out var running)
-            && running.IsValueCreated
-            ? running.Value.Metrics
-            : null;
+        system.TryGetExtension<RegionExtension>(out var regions) ? regions.Find(region)?.Metrics : null;
 
     private Running Run(RegionSettings requested, ShardActors? actors, IMessageExtractor? extractor)
     {
@@ -97,7 +114,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         return new Running(region, requested, settings, isProxy, metrics);
     }
 
-    private sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy, RegionMetrics Metrics);
+    public sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy, RegionMetrics Metrics);
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>
     {

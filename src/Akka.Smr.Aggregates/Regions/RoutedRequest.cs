@@ -33,6 +33,15 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
     /// <summary>The trace context in which the request was sent.</summary>
     public ActivityContext Span { get; init; }
 
+    /// <summary>
+    /// True if the request need not wait for the lookup of its slice. The lookup may itself wait for commands that wait for a lock, and the
+    /// request may be the one that ends the lock.
+    /// </summary>
+    public bool IsUnordered { get; set; }
+
+    /// <summary>True for a query that is sent as a command, so that it waits for a lock.</summary>
+    public bool IsQueryAfterLock { get; set; }
+
     public bool HasCaller => completion is not null;
 
     public override Type? Expected => completion?.Expected;
@@ -43,6 +52,14 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
         {
             _mayHaveRun = Message is SmrCommand;
             region.Tell(new RequestCompleted(this, result), ActorRefs.NoSender);
+        }
+        else if (IsQueryAfterLock && result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.TimedOut })
+        {
+            completion?.Answer(
+                Results.Rejected(
+                    SmrRejection.Unavailable,
+                    "The aggregate is locked by a transaction, and the query has timed out while it waited. Check that the shard of the "
+                    + "transaction's home has a majority; RegionClient.GetTransactions names the home."));
         }
         else if (_mayHaveRun && result.Outcome == SmrOutcome.Rejected)
         {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Runtime;
@@ -41,7 +42,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     public bool TrySend(RoutedRequest request, TimeSpan now)
     {
         ref var route = ref _routes[request.Slice];
-        if (route.Shard == 0 || route.IsResolving)
+        if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered))
             return false;
         route.UsedUntil = now + _settings.RequestTimeout;
         ShardOf(route.Shard).Submit(request.Message, MessageKind.None, request, request.Span);
@@ -79,7 +80,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     {
         var redirect = completed.Result.Value as WrongShard;
         if (completed.About is RoutedRequest request)
-            OnRedirect(request, redirect!);
+            OnRedirect(request, redirect!, now);
         else if (completed.About is OwnerLookup lookup)
             OnReply(lookup, redirect?.Shard ?? Plan.Slices[lookup.Slice], now);
         return completed.About is RoutedRequest or OwnerLookup;
@@ -96,8 +97,17 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     private bool IsAheadOfPlan(int slice) =>
         Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);
 
-    private void OnRedirect(RoutedRequest request, WrongShard redirect)
+    private void OnRedirect(RoutedRequest request, WrongShard redirect, TimeSpan now)
     {
+        request.IsUnordered = false;
+        if (redirect.IsLocked)
+        {
+            LockedQuery.Rewrite(request, _settings.Read);
+            if (!TrySend(request, now))
+                waiting.Add(request);
+            return;
+        }
+
         // A lagging replica would return the same redirect again.
         if (redirect.IsQuery)
             request.Message = EntityMessageExtractor.AsLinearizable(request.Message);

@@ -17,6 +17,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
         var shared = new ShardOptions { MaxActive = settings.AwakeAggregates };
+        shared = shared with { Region = settings.Name, IsRegionStarted = static (system, name) => RegionExtension.Find(system, name) is not null };
         return new ShardActors(
             (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, InitialShards = plan.InitialShards }),
             effects is null ? null : ShardMachine.Effects(effects));

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Shards.Transactions;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -12,5 +13,29 @@ internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata
     public byte[]? Bytes { get; set; }
 
     /// <summary>True if the record is equivalent to an aggregate that does not exist.</summary>
-    public bool IsEmpty => Sequence == 0 && Metadata.IsEmpty;
+    public bool IsEmpty => !Exists && Transactions is null;
+
+    /// <summary>False if the record holds nothing but transactions. It then has no state.</summary>
+    public bool Exists => Sequence != 0 || !Metadata.IsEmpty;
+
+    /// <summary>The aggregate's lock, and the commits whose home it is; null if it has neither.</summary>
+    public OpenTransactions? Transactions { get; init; }
+
+    /// <summary>True if a transaction that changes the aggregate may have committed without being applied here.</summary>
+    public bool HasPendingChanges => Transactions?.Lock is { HasChanges: true };
+
+    /// <summary>Adds transactions to a record that has none. Null stands for an aggregate that does not exist.</summary>
+    public static AggregateRecord? With(AggregateRecord? record, OpenTransactions open) =>
+        open.IsEmpty ? record : (record ?? new AggregateRecord(0, default, null)) with { Transactions = open, Bytes = null };
+
+    /// <summary>Returns the record as the user's handlers see it; null if the aggregate does not exist.</summary>
+    public AggregateRecord? WithoutTransactions() => Transactions is null ? this : Exists ? new(Sequence, Metadata, State) : null;
+
+    /// <summary>Returns the record with its state converted, and also the state that its lock has staged.</summary>
+    public AggregateRecord Convert(Func<object?, object?> convert) => new(Sequence, Metadata, Exists ? convert(State) : null)
+    {
+        Transactions = Transactions is { Lock: { Staged: { } staged } held } open
+            ? open with { Lock = held with { Staged = staged.Convert(convert) } }
+            : Transactions,
+    };
 }

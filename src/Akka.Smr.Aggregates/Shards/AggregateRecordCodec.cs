@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -18,12 +19,16 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   bool of_version_before = 6;    // the state is still to be upgraded
 ///   uint64 last_imported = 7;      // of an imported aggregate
 ///   bool is_importing = 8;
+///   OpenTransactions transactions = 9;
 /// }
 /// </code>
+/// A record with transactions starts with an impossible number of effects, so that a version without transactions refuses it instead of
+/// ignoring its lock.
 /// </summary>
 internal sealed class AggregateRecordCodec
 {
     private const int ExpectedHeaderBytes = 32;
+    private const long TransactionsMarker = 1L << 32;
     private static readonly byte[] PreviousVersionMarker = [6 << 3, 1];
 
     private readonly Akka.Serialization.Serialization _serialization;
@@ -49,11 +54,10 @@ internal sealed class AggregateRecordCodec
         if (record.Bytes is { } cached)
             return cached;
 
-        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
-        var state = UserPayload.MarkAsState(
-            _serialization, UserPayload.EncodeByName(_serialization, record.State));
-        _losses.Enforce(_states.FindLoss(record.State, state));
-        var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length);
+        var transactions = record.Transactions is { } open ? OpenTransactionsCodec.Write(open, Write) : [];
+        var state = record.Exists || record.Transactions is null ? Encode(record.State) : [];
+        var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length + transactions.Length);
+        writer.Int64(3, record.Transactions is null ? 0 : TransactionsMarker);
         writer.Int64(1, record.Sequence);
         writer.Int64(2, record.Metadata.CreatedAtIndex);
         writer.Int64(3, record.Metadata.PendingEffects);
@@ -62,6 +66,7 @@ internal sealed class AggregateRecordCodec
         writer.Bytes(5, state);
         writer.Int64(7, record.Metadata.LastImported);
         writer.Bool(8, record.Metadata.IsImporting);
+        writer.Bytes(9, transactions);
         return record.Bytes = writer.ToArray();
     }
 
@@ -86,6 +91,7 @@ internal sealed class AggregateRecordCodec
     {
         var (sequence, metadata, state, isPreviousVersion) = (0L, default(AggregateMetadata), ReadOnlyMemory<byte>.Empty, false);
         ImmutableSortedSet<string>.Builder? timers = null;
+        var transactions = ReadOnlyMemory<byte>.Empty;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -116,20 +122,36 @@ internal sealed class AggregateRecordCodec
                 case 8:
                     metadata = metadata with { IsImporting = reader.Bool() };
                     break;
+                case 9:
+                    transactions = reader.Bytes();
+                    break;
             }
         }
 
         metadata = metadata with { Timers = timers?.ToImmutable() };
-        if (!isStateWanted)
-            return new AggregateRecord(sequence, metadata, null);
+        var open = transactions.IsEmpty ? null : ReadTransactions(transactions, isPreviousVersion, isStateWanted);
+        if (!isStateWanted || (open is not null && state.IsEmpty))
+            return new AggregateRecord(sequence, metadata, null) { Transactions = open };
         if (isPreviousVersion && _previousStates is null)
             throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
         return isPreviousVersion
-            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state)))
-            : new AggregateRecord(sequence, metadata, Decode(_states, state)) { Bytes = bytes };
+            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state))) { Transactions = open }
+            : new AggregateRecord(sequence, metadata, Decode(_states, state)) { Bytes = bytes, Transactions = open };
     }
 
-    private static int ReadEffectCount(long calls) =>
+    private OpenTransactions ReadTransactions(ReadOnlyMemory<byte> bytes, bool isPreviousVersion, bool isStateWanted) =>
+        OpenTransactionsCodec.Read(
+            bytes, staged => Read(isPreviousVersion ? MarkAsPreviousVersion(staged.Span) : staged.ToArray(), isStateWanted));
+
+    private byte[] Encode(object? state)
+    {
+        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
+        var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByName(_serialization, state));
+        _losses.Enforce(_states.FindLoss(state, bytes));
+        return bytes;
+    }
+
+    private static int ReadEffectCount(long calls) => calls == TransactionsMarker ? 0 :
         calls is >= int.MinValue and <= int.MaxValue ? (int)calls : throw ProtoReader.Malformed($"{calls} open calls do not fit 32 bits");
 
     private static object? Decode(StateCodec codec, ReadOnlyMemory<byte> state)

@@ -115,7 +115,11 @@ internal sealed partial class HandoverParticipant(
             slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(OffsetsOf(slice))),
             [.. timers.Select(
                 timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
-            [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
+            [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))])
+        {
+            Stamp = Clock.Stamp,
+            Fence = Clock.Fence,
+        };
         shard.InvalidateDecisions();
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
         effects.ForEach(effect => shard.RemoveEffect(effect.Id));
@@ -133,6 +137,7 @@ internal sealed partial class HandoverParticipant(
     private void Serve(TransferBatch batch)
     {
         shard.InvalidateDecisions();
+        AdoptClock(batch);
         foreach (var timer in batch.Timers)
             shard.ImportTimer(timer.Key, timer.Command, timer.LeftTicks, timer.IntervalTicks);
         foreach (var effect in batch.Calls)
@@ -195,6 +200,8 @@ internal sealed partial class HandoverParticipant(
                 id,
                 $"The aggregates are of version {payload.Version}, and shard {options.Number} runs version {apply.Version}: update all "
                 + $"nodes first.", 0);
+        if (ObjectionTo(payload.Batch) is { } objection)
+            return new TransferDecision(id, objection, 0);
 
         var mark = Sessions.Import(payload.Sessions.Span, apply.ClusterTime.Ticks);
         foreach (var (aggregate, record) in payload.Aggregates.Aggregates)

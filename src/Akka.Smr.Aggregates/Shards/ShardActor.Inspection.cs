@@ -9,7 +9,7 @@ internal sealed partial class ShardActor
 {
     private AggregateReport Inspect(string id)
     {
-        var record = _store.Find(id);
+        var record = _store.Find(id)?.WithoutTransactions();
         var (state, metadata) = record is null ? (_definition.Initial, default) : (record.State, record.Metadata);
         return new AggregateReport(
             record is not null,

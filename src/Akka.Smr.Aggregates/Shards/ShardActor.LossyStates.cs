@@ -17,7 +17,7 @@ internal sealed partial class ShardActor
         {
             if (stored is not AggregateRecord record || !old._store.IsLossy(record))
                 continue;
-            _store.Put(id, record with { State = _definition.Upgrade!.Convert(StateCopy.Of(record.State)) });
+            _store.Put(id, record.Convert(state => _definition.Upgrade!.Convert(StateCopy.Of(state))));
             old._store.Remove(id);
         }
     }

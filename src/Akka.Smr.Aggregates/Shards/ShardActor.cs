@@ -44,9 +44,9 @@ internal sealed partial class ShardActor : StateMachineBase
         pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed);
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
-        _api.DeclareDecider(_decider);
         _api.Losses.IsSourceChecked = () => _slices.IsSourceChecked;
         DeclareHandovers();
+        DeclareTransactions(options);
         DeclareHandlers();
         DeclareState(codec, options);
     }
@@ -61,12 +61,12 @@ internal sealed partial class ShardActor : StateMachineBase
     public Exception? PassivationFailure { get; private set; }
 
     /// <summary>The state of an aggregate.</summary>
-    public object? StateOf(string id) => _store.Find(id) is { } record ? record.State : StateCopy.Of(_definition.Initial);
+    public object? StateOf(string id) => _store.Find(id) is { Exists: true } record ? record.State : StateCopy.Of(_definition.Initial);
 
     /// <summary>For tests: applies events to an aggregate without a command and without publishing them.</summary>
     public void ApplyGiven(string id, IEnumerable<object> events)
     {
-        var record = _store.Find(id);
+        var record = _store.Find(id)?.WithoutTransactions();
         var (sequence, metadata) = (record?.Sequence ?? 0, record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null));
         EnterAggregate(record, new AggregateTurn(id, metadata, Apply));
         try
@@ -92,7 +92,7 @@ internal sealed partial class ShardActor : StateMachineBase
         {
             ImportedTypes = [.. _definition.ImportedTypes],
         });
-        _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, RunQuery, isQuery: true));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, query => RunQuery(query, ignoresLock: false), isQuery: true));
         _api.Declare(new AggregateEnvelopeHandler<AggregateTimer>(handlers, OnTimer, isQuery: false));
         _api.Declare(
             new AggregateEnvelopeHandler<AggregateEffectResult>(
@@ -188,7 +188,7 @@ internal sealed partial class ShardActor : StateMachineBase
         _pending.Remove(turn.Id, turn.Metadata.LastImported);
     }
 
-    private object? RunQuery(AggregateQuery query)
+    private object? RunQuery(AggregateQuery query, bool ignoresLock)
     {
         if (Enter(query.Id) is { } redirect)
             return redirect with { IsQuery = true };
@@ -197,6 +197,9 @@ internal sealed partial class ShardActor : StateMachineBase
         if (query.Message is InspectAggregate)
             return Inspect(query.Id);
         var record = _store.Find(query.Id);
+        if (record is { HasPendingChanges: true } && !ignoresLock)
+            return Locked(query.Id);
+        record = record?.WithoutTransactions();
         EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, Apply, _api));
         if (record is not null)
             _aggregate.State = StateCopy.Of(record.State);

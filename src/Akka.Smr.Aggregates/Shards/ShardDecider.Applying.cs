@@ -26,6 +26,31 @@ internal sealed partial class ShardDecider
     public object Stage(ReadOnlyMemory<byte> change, bool verifies)
     {
         var decided = AggregateChange.Decode(change);
+        return Stage(decided, decided.IsEmpty ? null : Find(decided), verifies);
+    }
+
+    /// <summary>Returns the record to which a change applies. Reading it may run the user's serializer and upgrade.</summary>
+    public AggregateRecord? Find(AggregateChange decided)
+    {
+        shard.Watch.Enter(decided);
+        try
+        {
+            return store.Find(decided.Id);
+        }
+        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        {
+            throw new ResultMismatchException(
+                $"{Describe(decided, [])} succeeded on the leader, but throws here: {thrown.Message} {EventHandlerRemedy}", thrown);
+        }
+        finally
+        {
+            shard.Watch.Exit();
+        }
+    }
+
+    /// <summary>Computes the result of a change to a record.</summary>
+    public Staged Stage(AggregateChange decided, AggregateRecord? before, bool verifies)
+    {
         if (decided.IsEmpty)
             return new Staged(decided, null, 0);
 
@@ -36,7 +61,6 @@ internal sealed partial class ShardDecider
         shard.Watch.Enter(events.Count > 0 ? events[0] : decided);
         try
         {
-            var before = store.Find(decided.Id);
             var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
             if (verifies && decided.Fingerprint != default)
                 Verify(decided, events, state);
@@ -174,7 +198,7 @@ internal sealed partial class ShardDecider
     /// <param name="Change">The change.</param>
     /// <param name="After">The aggregate's record afterwards; null if it does not exist.</param>
     /// <param name="LastImported">The last imported event of the aggregate before the change.</param>
-    private sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
+    internal sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
     {
         /// <summary>The messages to send. They exist only on the leader that made the decision.</summary>
         public List<PendingTell>? Tells { get; init; }

@@ -216,8 +216,11 @@ internal sealed partial class ShardDecider(
     /// <summary>
     /// A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.
     /// </summary>
-    private sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
+    internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
     {
+        /// <summary>The speculations of the other aggregates, for a command that has several; null if there are none.</summary>
+        public ISpeculations? Others { get; init; }
+
         /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
         public bool IsForEnded { get; init; }
     }

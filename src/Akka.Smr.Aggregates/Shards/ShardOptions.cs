@@ -10,6 +10,12 @@ internal sealed record ShardOptions
     /// </summary>
     public int MaxActive { get; init; } = 1000;
 
+    /// <summary>The name of the shard's region.</summary>
+    public string Region { get; init; } = "";
+
+    /// <summary>Returns true if another region was started on this node, at least as a proxy.</summary>
+    public Func<Actor.ActorSystem, string, bool> IsRegionStarted { get; init; } = static (_, _) => true;
+
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 

@@ -56,7 +56,10 @@ internal static class ShardParts
             Write(destination, record.Metadata.Timers?.Count ?? 0);
             foreach (var timer in record.Metadata.Timers ?? [])
                 Write(destination, timer);
-            definition.Digest?.Invoke(record.State, destination);
+            if (record.Transactions is { } open)
+                destination.Write(Transactions.OpenTransactionsCodec.Write(open, static _ => []));
+            if (record.Exists)
+                definition.Digest?.Invoke(record.State, destination);
         }
     }
 

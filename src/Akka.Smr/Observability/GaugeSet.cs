@@ -18,6 +18,14 @@ internal sealed class GaugeSet<TSource>
 
     public void Remove(TSource source) => _sources.TryRemove(source, out _);
 
+    /// <summary>Creates a counter that accompanies the gauges.</summary>
+    public static Counter<long> DefineCounter(string name, string unit, string description) =>
+        SmrMetrics.Meter.CreateCounter<long>(name, unit, description);
+
+    /// <summary>Creates a histogram for the durations of requests, in seconds.</summary>
+    public static Histogram<double> DefineDurations(string name, string description) =>
+        SmrMetrics.Meter.CreateHistogram(name, "s", description, tags: null, SmrMetrics.ShortDurations);
+
     /// <summary>Creates a gauge that reports any number of measurements for the current objects.</summary>
     public void Define<T>(string name, string unit, string description, Func<IEnumerable<TSource>, IEnumerable<Measurement<T>>> read)
         where T : struct =>

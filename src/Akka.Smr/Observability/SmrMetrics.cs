@@ -19,7 +19,7 @@ internal static class SmrMetrics
     private static readonly GaugeSet<GroupMetrics> Proxies = new();
 
     // OpenTelemetry's default buckets are made for milliseconds: the first one ends at 5.
-    private static readonly InstrumentAdvice<double> ShortDurations = new()
+    public static readonly InstrumentAdvice<double> ShortDurations = new()
     {
         HistogramBucketBoundaries = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     };

@@ -14,6 +14,7 @@ public sealed class ApplyContext
     private long _clusterTimeTicks;
     private long _utcTicks;
     private ulong _hash;
+    private ulong _seed;
     private ReplicatedRandom? _random;
 
     internal ApplyContext()
@@ -114,8 +115,14 @@ public sealed class ApplyContext
     }
 
     /// <summary>Enters a command that the leader decides, or whose decision is applied.</summary>
-    internal void EnterDecision(EntryId at, long clusterTimeTicks, long utcTicks, ulong seed) =>
+    internal void EnterDecision(EntryId at, long clusterTimeTicks, long utcTicks, ulong seed)
+    {
         (_phase, _at, _clusterTimeTicks, _utcTicks, _hash, _random) = (Phase.Command, at, clusterTimeTicks, utcTicks, seed, null);
+        _seed = seed;
+    }
+
+    /// <summary>Gives one of several commands in a decision its own random numbers, whatever the earlier ones have drawn.</summary>
+    internal void BeginStep(int step) => (_hash, _random) = (_seed + (((ulong)step + 1) * 0x9E3779B97F4A7C15), null);
 
     internal void EnterAsyncDecision(Term term, long clusterTimeTicks, long utcTicks, ulong seed)
     {

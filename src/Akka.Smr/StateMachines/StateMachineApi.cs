@@ -36,6 +36,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="MachineDefinition.Losses" />
     public LossPolicy Losses => _definition.Losses;
 
+    /// <summary>True once the group has switched to decisions.</summary>
+    public bool ReplicatesDecisions => ScheduledWork.Decisions.IsOn;
+
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.LastPublished;
 

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Protocol.Transactions;
 
 namespace Akka.Smr.Aggregates.Serialization;
 
@@ -57,6 +58,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEffectResult => EffectResultManifest,
         AggregateEvent => Event,
         EventSample => Sample,
+        TransactionMessage message => TransactionMessageCodec.ManifestOf(message),
+        TransactionReply => TransactionMessageCodec.ReplyManifest,
         ShardPart => Part,
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
@@ -73,6 +76,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             {
                 AggregateEnvelope envelope => AggregateEnvelopeCodec.Write(envelope, system.Serialization),
                 AggregateEvent aggregateEvent => EventCodec.Write(aggregateEvent, system.Serialization),
+                TransactionMessage message => TransactionMessageCodec.Write(message, system.Serialization),
+                TransactionReply reply => TransactionReplyCodec.Write(reply),
                 ShardPart part => PartCodec.Write(part),
                 ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
                 AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
@@ -96,6 +101,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Command or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
+                [TransactionMessageCodec.ManifestPrefix, ..]
+                    when TransactionMessageCodec.Read(bytes, manifest, system.Serialization) is { } message => message,
                 Part => PartCodec.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),

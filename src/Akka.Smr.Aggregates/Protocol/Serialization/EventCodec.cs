@@ -17,6 +17,8 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 ///   repeated string tags = 5;
 ///   bool is_last = 6;
 ///   repeated FeedPlace follows = 7;
+///   string transaction = 14;
+///   fixed64 stamp = 15;         // of the transaction
 /// }
 /// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
 /// </code>
@@ -37,20 +39,50 @@ internal static class EventCodec
         foreach (var tag in @event.Tags)
             writer.String(5, tag);
         writer.Bool(6, @event.IsLast);
-        foreach (var position in @event.Follows)
+        WriteFollows(ref writer, @event.Follows);
+        writer.String(14, @event.TransactionId);
+        writer.Fixed64(15, @event.Stamp);
+        return writer.ToArray();
+    }
+
+    /// <summary>Returns a published event with the id and stamp of its transaction, and with other positions in earlier feeds.</summary>
+    public static byte[] InTransaction(ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows)
+    {
+        var head = UserPayload.HeadOf(published.Span);
+        var writer = new ProtoWriter(ExpectedHeaderBytes + published.Length);
+        for (var reader = new ProtoReader(published[head.Length..]); reader.Next();)
         {
-            var start = writer.Begin(7);
-            writer.Int64(1, position.Shard);
-            writer.Int64(2, position.Offset);
-            writer.End(start);
+            if (reader.Field is 1 or 3 or 5)
+                writer.Bytes(reader.Field, reader.Bytes().Span);
+            else if (reader.Field is 2 or 6)
+                writer.UInt64(reader.Field, reader.UInt64());
+            else if (reader.Field == 4)
+                writer.Fixed64(4, reader.Fixed64());
         }
 
-        return writer.ToArray();
+        WriteFollows(ref writer, follows);
+        writer.String(14, transaction);
+        writer.Fixed64(15, stamp);
+        byte[] bytes = [.. head, .. writer.Written];
+        writer.ReleaseBuffer();
+        return bytes;
+    }
+
+    private static void WriteFollows(ref ProtoWriter writer, IReadOnlyList<ShardFeedOffset> follows)
+    {
+        for (var i = 0; i < follows.Count; i++)
+        {
+            var start = writer.Begin(7);
+            writer.Int64(1, follows[i].Shard);
+            writer.Int64(2, follows[i].Offset);
+            writer.End(start);
+        }
     }
 
     public static AggregateEvent Read(byte[] bytes, Akka.Serialization.Serialization serialization)
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
+        var (transaction, stamp) = ((string?)null, 0L);
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
         var reader = new ProtoReader(bytes);
@@ -79,6 +111,12 @@ internal static class EventCodec
                 case 7:
                     (follows ??= []).Add(ReadOffset(reader.Message()));
                     break;
+                case 14:
+                    transaction = reader.String();
+                    break;
+                case 15:
+                    stamp = (long)reader.Fixed64();
+                    break;
             }
         }
 
@@ -90,6 +128,8 @@ internal static class EventCodec
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
             Tags = tags ?? (IReadOnlyList<string>)[],
             IsLast = isLast,
+            TransactionId = transaction,
+            Stamp = stamp,
             Follows = follows?.ToArray() ?? [],
         };
     }

@@ -7,6 +7,7 @@ using Akka.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Transactions;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -55,6 +56,9 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["piece-1"] = typeof(TransferChunk),
         ["refuse-leg-1"] = typeof(RejectTransferBatch),
         ["receipt-1"] = typeof(TransferAck),
+        ["get-transactions-1"] = typeof(GetTransactions),
+        ["transactions-1"] = typeof(ShardTransactions),
+        ["confirm-transactions-1"] = typeof(ConfirmTransactions),
         ["inspect-1"] = typeof(InspectAggregate),
         ["inspected-1"] = typeof(AggregateReport),
         ["holdings-1"] = typeof(SliceOwnership),

@@ -13,8 +13,13 @@ internal sealed partial class DecisionPipeline
     private void Advance(EntityQueue queue)
     {
         while (queue.Waiting.First?.Value is { } command && TryDecide(queue, command))
+        {
             queue.Waiting.RemoveFirst();
-        if (queue is { InFlight: 0, Waiting.Count: 0 } && _queues.GetValueOrDefault(queue.Entity) == queue)
+            if (queue.IsUnlocked)
+                Unpark(queue);
+        }
+
+        if (queue is { InFlight: 0, Waiting.Count: 0, Parked: null } && _queues.GetValueOrDefault(queue.Entity) == queue)
             _queues.Remove(queue.Entity);
     }
 
@@ -42,7 +47,8 @@ internal sealed partial class DecisionPipeline
             return true;
         }
 
-        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared)
+        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared
+            || TryPark(queue, command, message, prepared))
             return true;
         if (command.Handler is null && Runner.Decider.IsAsync(message))
         {
@@ -114,7 +120,7 @@ internal sealed partial class DecisionPipeline
     {
         try
         {
-            return Runner.Decider.Prepare(message, queue.Speculation);
+            return Runner.Decider.Prepare(message, queue.Speculation, this);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
@@ -155,6 +161,9 @@ internal sealed partial class DecisionPipeline
             }
 
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
+            queue.IsUnlocked = draft is { Unlocks: true };
+            if (draft?.Others is { } others)
+                Join(command, others);
             Send(command, DecisionParts.Split(bytes, parts), draft?.Required ?? []);
             return;
         }

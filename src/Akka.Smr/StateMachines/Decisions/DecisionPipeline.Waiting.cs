@@ -79,17 +79,18 @@ internal sealed partial class DecisionPipeline
         + "request-timeout, or run long work with Effects.Run.";
 
     /// <summary>
-    /// Returns the waiters whose proxies must be notified that their commands wait for a handler. The notification is repeated, because a
-    /// proxy takes silence for a dead leader.
+    /// Returns the waiters whose proxies must be notified that their commands wait for a handler or a lock. The notification is repeated,
+    /// because a proxy takes silence for a dead leader.
     /// </summary>
     private List<long> TakeDeferred()
     {
         List<long> deferred = [];
-        if (_awaiting.Count == 0)
+        if (_awaiting.Count == 0 && _locked.Count == 0 && _newlyParked.Count == 0)
             return deferred;
         var repeats = Clock >= _notifyAgainAt;
         if (repeats)
             _notifyAgainAt = Clock + (_settings.RetryInterval / 3);
+        AddParkedWaiters(deferred, repeats);
         foreach (var queue in _awaiting)
         {
             for (var node = queue.Waiting.Last; node is { Value: var command } && (repeats || !command.IsDeferred); node = node.Previous)
@@ -121,7 +122,7 @@ internal sealed partial class DecisionPipeline
         {
             if (timer.DueTicks > now)
                 _nextTimerAt = Clock + new TimeSpan(Math.Min(timer.DueTicks - now, MaxSleep.Ticks));
-            if (timer.DueTicks > now || _firing.Count >= MaxFiringTimers)
+            if (timer.DueTicks > now || _firing.Count - _parkedTimers >= MaxFiringTimers)
                 return;
             if (_blocked.ContainsKey(timer.Id) || !_firing.Add(timer.Key))
                 continue;
@@ -162,6 +163,8 @@ internal sealed partial class DecisionPipeline
         var due = _isDraining ? TimeSpan.MaxValue : _nextTimerAt;
         if (_awaiting is [{ Handler.Deadline: var deadline }, ..])
             due = new[] { due, deadline, _notifyAgainAt }.Min();
+        if (_locked.Count > 0)
+            due = new[] { due, _isDraining ? TimeSpan.MaxValue : _unparkAt, _notifyAgainAt }.Min();
         if (due >= _wakeUpAt)
             return;
         _wakeUp?.Cancel();

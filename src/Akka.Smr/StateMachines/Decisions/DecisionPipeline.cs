@@ -130,6 +130,8 @@ internal sealed partial class DecisionPipeline
         if (!_isDraining)
         {
             SkipTo(_entries.Position.At.Index.Next);
+            if (_unparkAt != TimeSpan.MaxValue && Clock >= _unparkAt)
+                UnparkAll();
             while (_runnable.TryDequeue(out var queue))
                 Advance(queue);
             AddDueTimers();
@@ -169,6 +171,7 @@ internal sealed partial class DecisionPipeline
     private void Restart()
     {
         _isDraining = false;
+        UnparkAll();
         _voided.Sort(static (one, other) => one.Ticket.CompareTo(other.Ticket));
         for (var i = _voided.Count - 1; i >= 0; i--)
             _voided[i].Queue?.Waiting.AddFirst(_voided[i]);
@@ -199,8 +202,7 @@ internal sealed partial class DecisionPipeline
                 Advance(queue);
                 break;
             case { Partition: var partition }:
-                var earlier =
-                    _queues.Values.Where(other => other.Partition == partition).Sum(static one => one.InFlight + one.Waiting.Count);
+                var earlier = _queues.Values.Where(other => other.Partition == partition).Sum(static one => one.Count);
                 _barriers.Add((command, partition, earlier));
                 break;
             default:
@@ -282,7 +284,15 @@ internal sealed partial class DecisionPipeline
         if (command.SessionKey is { } key)
             _inFlightSessions.Remove(key);
         (command.SessionKey, command.Staged) = (null, null);
-        if (command.Queue is not { } queue || --queue.InFlight > 0)
+        if (command.OtherQueues is not null)
+            Leave(command);
+        if (command.Queue is { } queue)
+            EndFlight(queue);
+    }
+
+    private void EndFlight(EntityQueue queue)
+    {
+        if (--queue.InFlight > 0)
             return;
         queue.Speculation = null;
         _runnable.Enqueue(queue);

@@ -21,7 +21,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
     /// Decides a command. Every exception becomes a failure of the command: no other replica runs the handler, so none can disagree.
     /// </summary>
     /// <param name="command">The command.</param>
-    /// <param name="prepared">See <see cref="ICommandDecider.Prepare"/>.</param>
+    /// <param name="prepared">See <see cref="ICommandDecider.Prepare(object, object)"/>.</param>
     /// <param name="started">The command's asynchronous handler, which has completed; null for a synchronous one.</param>
     /// <param name="head">The position, times, seed and origin of the decision, and the change that a failure makes.</param>
     /// <param name="format">The format of the reply.</param>

@@ -24,6 +24,15 @@ internal interface ICommandDecider
     /// </summary>
     object Prepare(object command, object? speculation);
 
+    /// <summary>Like <see cref="Prepare(object, object)"/>, for a decider whose commands may read and change other entities.</summary>
+    object Prepare(object command, object? speculation, ISpeculations others) => Prepare(command, speculation);
+
+    /// <summary>
+    /// Returns how long after its arrival a command waits for its entity's lock; null if it need not wait. A command whose time is over is
+    /// decided in spite of the lock. With <see cref="TimeSpan.MaxValue"/> it waits as long as its sender does, and is then dropped.
+    /// </summary>
+    TimeSpan? WaitOf(object command, object prepared) => null;
+
     /// <summary>Returns true if a command's handler is asynchronous.</summary>
     bool IsAsync(object command);
 
@@ -48,6 +57,14 @@ internal interface ICommandDecider
     /// Applies the result of <see cref="Stage"/>, or the <see cref="DecisionDraft.Staged"/> of this replica's own decision.
     /// </summary>
     void Commit(object staged);
+}
+
+/// <summary>Gives a decision the speculations of other entities than that of its command.</summary>
+[ExtensionApi]
+internal interface ISpeculations
+{
+    /// <summary>Returns an entity's speculation, and whether it has undecided commands. Those rely on its state not being changed.</summary>
+    (object? Speculation, bool HasWaiting) Of(string entity);
 }
 
 /// <summary>The addressee of a command.</summary>
@@ -84,6 +101,12 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 
     /// <summary>The messages in the change that every member must be able to read and handle.</summary>
     public IReadOnlyList<RequiredMessage> Required { get; init; } = [];
+
+    /// <summary>The other entities that it changes, each with its speculation afterwards. It must not lock or unlock them.</summary>
+    public IReadOnlyList<(CommandTarget Target, object Speculation)>? Others { get; init; }
+
+    /// <summary>True if it ends the lock of its entity; see <see cref="ICommandDecider.WaitOf"/>.</summary>
+    public bool Unlocks { get; init; }
 }
 
 /// <summary>A message inside a decision, serialized so that a member can check it like a command.</summary>

@@ -30,10 +30,13 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
     /// <summary>The queue of its entity; null for a command that is logged as it is.</summary>
     public EntityQueue? Queue { get; set; }
 
+    /// <summary>The queues of the other entities that its result in flight changes; null for none.</summary>
+    public List<EntityQueue>? OtherQueues { get; set; }
+
     /// <summary>The command's asynchronous handler, once it has started.</summary>
     public RunningHandler? Handler { get; set; }
 
-    /// <summary>True once its caller was notified that it waits for an asynchronous handler.</summary>
+    /// <summary>True once its caller was notified that it waits for an asynchronous handler or a lock.</summary>
     public bool IsDeferred { get; set; }
 
     /// <summary>
@@ -78,6 +81,18 @@ internal sealed class EntityQueue(string entity, int partition)
 
     /// <summary>The number of commands with a result that is not applied yet.</summary>
     public int InFlight { get; set; }
+
+    /// <summary>The number of those commands that belong to another entity's queue.</summary>
+    public int Joined { get; set; }
+
+    /// <summary>The commands that wait for the entity's lock, in order; null for none. They precede <see cref="Waiting"/>.</summary>
+    public List<PendingCommand>? Parked { get; set; }
+
+    /// <summary>True if the last decision has ended the lock, and the parked commands have not been resumed yet.</summary>
+    public bool IsUnlocked { get; set; }
+
+    /// <summary>The number of the entity's own commands that are not applied yet.</summary>
+    public int Count => InFlight - Joined + Waiting.Count + (Parked?.Count ?? 0);
 
     /// <summary>The entity's state after those results; null for the applied state.</summary>
     public object? Speculation { get; set; }

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
+
+namespace Akka.Smr.Aggregates;
+
+/// <summary>
+/// A transaction that is being declared. Nothing is sent or locked until <see cref="Commit"/>. It is immutable and thread-safe: each method
+/// returns a new transaction with one more step.
+/// </summary>
+/// <remarks>
+/// The steps of one aggregate run in the order in which they were added, and each sees the changes of the earlier ones. A transaction has
+/// at most 64 steps.
+/// </remarks>
+public sealed class AggregateTransaction
+{
+    private readonly TransactionRequest _request;
+    private readonly Func<TransactionRequest, CancellationToken, Task<TransactionResult>> _commit;
+
+    internal AggregateTransaction(TransactionRequest request, Func<TransactionRequest, CancellationToken, Task<TransactionResult>> commit) =>
+        (_request, _commit) = (request, commit);
+
+    /// <summary>Adds a command. If its handler refuses it or throws, the transaction fails and no step has any effect.</summary>
+    /// <param name="region">The name of the aggregate's region.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="command">A command of the aggregate, without an envelope.</param>
+    public AggregateTransaction Execute(string region, string id, object command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return With(region, id, StepKind.Command, command);
+    }
+
+    /// <summary>Adds a query, whose reply is valid at the moment of the commit.</summary>
+    /// <param name="region">The name of the aggregate's region.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="query">A query of the aggregate, without an envelope.</param>
+    public AggregateTransaction Query(string region, string id, object query)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        return With(region, id, StepKind.Query, query);
+    }
+
+    /// <summary>
+    /// Adds a condition: the aggregate must have a version that was read earlier. Otherwise the transaction fails with
+    /// <see cref="TransactionResult.IsConflict"/>. The version is that from before the transaction, wherever this step is added.
+    /// </summary>
+    /// <param name="region">The name of the aggregate's region.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="version">The version; <see cref="AggregateVersion.None"/> for an aggregate that must have no events.</param>
+    public AggregateTransaction Expect(string region, string id, AggregateVersion version) =>
+        With(region, id, StepKind.Expect, message: null, version);
+
+    /// <summary>Replaces <see cref="TransactionSettings.LockTimeout"/> for this transaction.</summary>
+    /// <param name="timeout">From zero, for a transaction that waits for no lock, to one minute.</param>
+    public AggregateTransaction WithLockTimeout(TimeSpan timeout)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TransactionSettings.Limit);
+        return new AggregateTransaction(_request with { LockTimeout = timeout }, _commit);
+    }
+
+    /// <summary>
+    /// Runs all steps as if nothing else ran meanwhile, or none of them. In a session it may be called again after any result, on any node:
+    /// the transaction takes effect once.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, not the transaction. The outcome is then unknown.</param>
+    /// <exception cref="InvalidOperationException">There is no step, or a region was not started on this node.</exception>
+    public Task<TransactionResult> Commit(CancellationToken cancellationToken = default) =>
+        _request.Steps.Count == 0 ? throw new InvalidOperationException("The transaction has no steps. Add one with Execute first.")
+        : _request.Validate() is { } rejection ? Task.FromResult(rejection with { Id = _request.Id ?? "" })
+        : _commit(_request, cancellationToken);
+
+    /// <summary>Adds a step that reads only the version.</summary>
+    internal AggregateTransaction Version(string region, string id) => With(region, id, StepKind.Version, message: null);
+
+    private AggregateTransaction With(string region, string id, StepKind kind, object? message, AggregateVersion expected = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        var step = (new AggregateAddress(region, id), new Step(_request.Steps.Count, kind, message, expected));
+        return new AggregateTransaction(_request with { Steps = _request.Steps.ToImmutableList().Add(step) }, _commit);
+    }
+}

@@ -1,0 +1,16 @@
+namespace Akka.Smr.Aggregates;
+
+/// <summary>
+/// Identifies a state of an aggregate. It changes with every event, and survives splits, merges and moves. The default value stands for an
+/// aggregate without events.
+/// </summary>
+/// <param name="Incarnation">Distinguishes the aggregate from earlier ones that had the same id and have ended.</param>
+/// <param name="Sequence">The sequence number of the aggregate's last event.</param>
+public readonly record struct AggregateVersion(long Incarnation, long Sequence)
+{
+    /// <summary>The version of an aggregate that has no events yet, or that has ended.</summary>
+    public static AggregateVersion None => default;
+
+    /// <inheritdoc />
+    public override string ToString() => this == None ? "none" : FormattableString.Invariant($"{Incarnation}.{Sequence}");
+}

@@ -1,0 +1,268 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+
+namespace Akka.Smr.Aggregates.Protocol.Transactions;
+
+/// <summary>
+/// Encodes all kinds of <see cref="TransactionMessage"/> as protocol buffers; see also <see cref="TransactionFields"/>. The manifest names
+/// the kind. The id is the first field, as in an aggregate's envelope, so that a shard finds the slice in the same way.
+/// <code>
+/// message TransactionMessage {
+///   string id = 1; Attempt attempt = 2; fixed64 stamp = 3; repeated Dependency dependencies = 4;
+///   repeated Participant participants = 5; string transaction = 6; uint64 wait_ticks = 7;
+///   Ticket home = 8; uint64 resolve_after_ticks = 9; repeated Ticket tickets = 10; repeated StepResult results = 11;
+///   TransactionReply outcome = 12; fixed64 ticket = 13; bool is_committed_or_of_lock = 14; repeated Attempt commits = 15;
+///   bytes query = 16;
+/// }
+/// message Participant { string id = 1; repeated Step steps = 2; }
+/// message Step { uint32 index = 1; uint32 kind = 2; bytes message = 3; uint64 incarnation = 4; uint64 sequence = 5; }
+/// </code>
+/// </summary>
+internal sealed class TransactionMessageCodec
+{
+    /// <summary>The first character of all manifests of transactions.</summary>
+    public const char ManifestPrefix = 'T';
+
+    public const string ReplyManifest = "Ta1";
+
+    private const int ExpectedBytes = 512;
+
+    private readonly Akka.Serialization.Serialization _serialization;
+    private readonly List<Dependency> _dependencies = [];
+    private readonly List<Participant> _participants = [];
+    private readonly List<Ticket> _tickets = [];
+    private readonly List<StepResult> _results = [];
+    private readonly List<(string Home, AttemptId Attempt)> _commits = [];
+    private string _id = "";
+    private string _transaction = "";
+    private AttemptId _attempt;
+    private AggregateAddress _home = new("", "");
+    private TransactionReply? _outcome;
+    private object? _query;
+    private long _stamp;
+    private long _ticket;
+    private TimeSpan _wait;
+    private TimeSpan _resolveAfter;
+    private bool _flag;
+
+    private TransactionMessageCodec(Akka.Serialization.Serialization serialization) => _serialization = serialization;
+
+    // Manifests are stored in logs and timers. Never reuse one.
+    public static string ManifestOf(TransactionMessage message) => message switch
+    {
+        PrepareSteps => "Tp1",
+        CommitSteps => "Tc1",
+        ReadSteps => "Tr1",
+        RecordOutcome => "To1",
+        FinishLock => "Tf1",
+        ResolveAttempt => "Ts1",
+        ForgetCommits => "Tg1",
+        TransactionTimer => "Tt1",
+        QueryAfterLock => "Tq1",
+        QueryDespiteLock => "Td1",
+        _ => throw new ArgumentException($"{message.GetType()} has no manifest.", nameof(message)),
+    };
+
+    public static byte[] Write(TransactionMessage message, Akka.Serialization.Serialization serialization)
+    {
+        var writer = new ProtoWriter(ExpectedBytes);
+        writer.String(1, message.Id);
+        TransactionFields.Write(ref writer, 2, message.Attempt);
+        writer.Fixed64(3, message.Stamp);
+        TransactionFields.Write(ref writer, 4, message.Dependencies);
+        if (message is StepsMessage steps)
+        {
+            foreach (var participant in steps.Participants)
+                Write(ref writer, participant, serialization);
+            writer.String(6, steps.Transaction);
+            writer.Int64(7, steps.Wait.Ticks);
+        }
+
+        switch (message)
+        {
+            case PrepareSteps prepare:
+                TransactionFields.Write(ref writer, 8, new Ticket(prepare.Home, 0));
+                writer.Int64(9, prepare.ResolveAfter.Ticks);
+                break;
+            case CommitSteps commit:
+                TransactionFields.Write(ref writer, 10, commit.Tickets);
+                TransactionFields.Write(ref writer, 11, commit.Results);
+                break;
+            case RecordOutcome record:
+                writer.Bytes(12, TransactionReplyCodec.Write(record.Outcome));
+                break;
+            case FinishLock finish:
+                writer.Fixed64(13, finish.Ticket);
+                writer.Bool(14, finish.IsCommitted);
+                break;
+            case TransactionTimer timer:
+                writer.Bool(14, timer.IsOfLock);
+                break;
+            case ForgetCommits forget:
+                foreach (var (home, attempt) in forget.Commits)
+                    TransactionFields.Write(ref writer, 15, attempt, home);
+                break;
+            case QueryAfterLock or QueryDespiteLock:
+                writer.Bytes(16, Encode((message as QueryAfterLock)?.Query ?? ((QueryDespiteLock)message).Query, serialization));
+                break;
+        }
+
+        return writer.ToArray();
+    }
+
+    /// <summary>Decodes a message or a reply; null for an unknown manifest.</summary>
+    public static object? Read(byte[] bytes, string manifest, Akka.Serialization.Serialization serialization)
+    {
+        if (manifest == ReplyManifest)
+            return TransactionReplyCodec.Read(bytes);
+        var fields = new TransactionMessageCodec(serialization);
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+            fields.ReadField(ref reader);
+        if (fields.Create(manifest) is not { } message)
+            return null;
+        return message.Id.Length > 0 && message.Id == fields._id
+            ? message with { Attempt = fields._attempt, Stamp = fields._stamp, Dependencies = fields._dependencies }
+            : throw ProtoReader.Malformed("a transaction names no aggregate, or another one than its steps");
+    }
+
+    private static byte[] Encode(object message, Akka.Serialization.Serialization serialization) =>
+        UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+
+    private static void Write(ref ProtoWriter writer, Participant participant, Akka.Serialization.Serialization serialization)
+    {
+        var outer = writer.Begin(5);
+        writer.String(1, participant.Id);
+        foreach (var step in participant.Steps)
+        {
+            var message = step.Message is null ? [] : Encode(step.Message, serialization);
+            var inner = writer.Begin(2, message.Length);
+            writer.Int64(1, step.Index);
+            writer.Int64(2, (int)step.Kind);
+            writer.Bytes(3, message);
+            writer.Int64(4, step.Expected.Incarnation);
+            writer.Int64(5, step.Expected.Sequence);
+            writer.End(inner);
+        }
+
+        writer.End(outer);
+    }
+
+    private static T Required<T>(T? value)
+        where T : class => value ?? throw ProtoReader.Malformed("a part of a transaction's message is missing");
+
+    private TransactionMessage? Create(string manifest) => manifest switch
+    {
+        "Tp1" => new PrepareSteps(Participants(max: 1), _home, _resolveAfter) { Transaction = _transaction, Wait = _wait },
+        "Tc1" => new CommitSteps(Participants(int.MaxValue))
+        {
+            Transaction = _transaction,
+            Wait = _wait,
+            Tickets = _tickets,
+            Results = _results,
+        },
+        "Tr1" => new ReadSteps(Participants(max: 1)),
+        "To1" => new RecordOutcome(_id, Required(_outcome)),
+        "Tf1" => new FinishLock(_id, _ticket, _flag),
+        "Ts1" => new ResolveAttempt(_id),
+        "Tg1" => new ForgetCommits(Required(_commits.Count > 0 ? _commits : null)),
+        "Tt1" => new TransactionTimer(_id, _flag),
+        "Tq1" => new QueryAfterLock(_id, Required(_query)),
+        "Td1" => new QueryDespiteLock(_id, Required(_query)),
+        _ => null,
+    };
+
+    private List<Participant> Participants(int max) =>
+        _participants.Count > 0 && _participants.Count <= max
+        && (_participants.Count == 1 || _participants.DistinctBy(static one => one.Id).Count() == _participants.Count)
+            ? _participants
+            : throw ProtoReader.Malformed("a transaction has a wrong list of aggregates");
+
+    private void ReadField(ref ProtoReader reader)
+    {
+        switch (reader.Field)
+        {
+            case 1:
+                _id = reader.String();
+                break;
+            case 2:
+                _attempt = TransactionFields.ReadAttempt(reader.Message()).Attempt;
+                break;
+            case 3:
+                _stamp = TransactionFields.ReadStamp(ref reader);
+                break;
+            case 4:
+                _dependencies.Add(TransactionFields.ReadDependency(reader.Message()));
+                break;
+            case 5:
+                _participants.Add(ReadParticipant(reader.Message()));
+                break;
+            case 6:
+                _transaction = reader.String();
+                break;
+            case 7:
+                _wait = new TimeSpan(Math.Min(reader.Count(), TransactionSettings.Limit.Ticks));
+                break;
+            case 8:
+                _home = TransactionFields.ReadTicket(reader.Message()).Aggregate;
+                break;
+            case 9:
+                _resolveAfter = new TimeSpan(Math.Min(reader.Count(), 2 * TransactionSettings.Limit.Ticks));
+                break;
+            case 10:
+                _tickets.Add(TransactionFields.ReadTicket(reader.Message()));
+                break;
+            case 11:
+                _results.Add(TransactionFields.ReadResult(reader.Message()));
+                break;
+            case 12:
+                _outcome = TransactionReplyCodec.Read(reader.Bytes());
+                break;
+            case 13:
+                _ticket = TransactionFields.ReadStamp(ref reader);
+                break;
+            case 14:
+                _flag = reader.Bool();
+                break;
+            case 15:
+                _commits.Add(TransactionFields.ReadAttempt(reader.Message()));
+                break;
+            case 16:
+                _query = UserPayload.Decode(_serialization, reader.Bytes());
+                break;
+        }
+    }
+
+    private Participant ReadParticipant(ProtoReader reader)
+    {
+        var (id, steps) = ("", new List<Step>(1));
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                id = reader.String();
+            else if (reader.Field == 2)
+                steps.Add(ReadStep(reader.Message()));
+        }
+
+        return id.Length > 0 && steps.Count > 0 ? new Participant(id, steps) : throw ProtoReader.Malformed("an aggregate has no steps");
+    }
+
+    private Step ReadStep(ProtoReader reader)
+    {
+        var (index, kind, message, expected) = (0, StepKind.Command, (object?)null, default(AggregateVersion));
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                index = reader.Small(int.MaxValue);
+            else if (reader.Field == 2)
+                kind = (StepKind)reader.Small((int)StepKind.Version);
+            else if (reader.Field == 3)
+                message = UserPayload.Decode(_serialization, reader.Bytes());
+            else if (reader.Field == 4)
+                expected = expected with { Incarnation = reader.Int64() };
+            else if (reader.Field == 5)
+                expected = expected with { Sequence = reader.Int64() };
+        }
+
+        return new Step(index, kind, kind is StepKind.Command or StepKind.Query ? Required(message) : null, expected);
+    }
+}

@@ -1,0 +1,49 @@
+namespace Akka.Smr.Aggregates.Protocol.Transactions;
+
+/// <summary>Identifies one attempt to commit a transaction. Locks and commit records belong to an attempt.</summary>
+/// <param name="Begun">The caller's time in UTC ticks. See <see cref="TransactionClock.Fence"/>.</param>
+/// <param name="Nonce">A random number.</param>
+internal readonly record struct AttemptId(long Begun, long Nonce);
+
+/// <summary>Names an aggregate of any region.</summary>
+internal readonly record struct AggregateAddress(string Region, string Id)
+{
+    public override string ToString() => $"\"{Id}\" of the region \"{Region}\"";
+}
+
+/// <summary>The kinds of <see cref="Step"/>. The values are stored.</summary>
+internal enum StepKind
+{
+    Command = 0,
+    Query = 1,
+    Expect = 2,
+
+    /// <summary>Reads the version only.</summary>
+    Version = 3,
+}
+
+/// <summary>One step of a transaction.</summary>
+/// <param name="Index">Its position among all steps, as the caller has added them.</param>
+/// <param name="Kind">Its kind.</param>
+/// <param name="Message">The user's command or query; null for the other kinds.</param>
+/// <param name="Expected">The version that an expectation requires.</param>
+internal sealed record Step(int Index, StepKind Kind, object? Message = null, AggregateVersion Expected = default);
+
+/// <summary>All steps of a transaction for one aggregate, in order.</summary>
+internal sealed record Participant(string Id, IReadOnlyList<Step> Steps);
+
+/// <summary>The result of a step.</summary>
+/// <param name="Index">The step's position.</param>
+/// <param name="Reply">The reply as a <c>UserPayload</c>; empty for none.</param>
+/// <param name="Version">The aggregate's version after the step.</param>
+internal sealed record StepResult(int Index, byte[] Reply, AggregateVersion Version);
+
+/// <summary>Identifies a lock. No two locks of an aggregate have the same stamp.</summary>
+/// <param name="Aggregate">The locked aggregate.</param>
+/// <param name="Stamp">The stamp of the entry that took the lock.</param>
+internal readonly record struct Ticket(AggregateAddress Aggregate, long Stamp);
+
+/// <summary>States that an entry of one shard relies on the log of another shard, up to a stamp.</summary>
+/// <param name="Group">The name of the other shard's group.</param>
+/// <param name="Stamp">The stamp of its entry.</param>
+internal readonly record struct Dependency(string Group, long Stamp);

@@ -1,0 +1,58 @@
+namespace Akka.Smr.Aggregates.Protocol.Transactions;
+
+/// <summary>The kinds of <see cref="TransactionReply"/>. The values are stored in sessions.</summary>
+internal enum ReplyStatus
+{
+    /// <summary>The message has had its effect. For <see cref="CommitSteps"/> and <see cref="ResolveAttempt"/>: it has committed.</summary>
+    Done = 0,
+
+    /// <summary>A handler has refused its step, or has thrown.</summary>
+    Refused = 1,
+
+    /// <summary>An aggregate does not have the expected version.</summary>
+    Conflict = 2,
+
+    /// <summary>Another attempt holds the aggregate's lock.</summary>
+    Locked = 3,
+
+    /// <summary>The aggregates cannot be decided in one entry now. All but the home must be prepared first.</summary>
+    Separate = 4,
+
+    /// <summary>The attempt cannot commit any more. A new attempt must begin after <see cref="TransactionReply.Fence"/>.</summary>
+    Aborted = 5,
+
+    /// <summary>The shard cannot take part now, or the caller has given up. The detail has the reason.</summary>
+    Unavailable = 6,
+}
+
+/// <summary>A shard's reply to a <see cref="TransactionMessage"/>.</summary>
+internal sealed record TransactionReply(ReplyStatus Status)
+{
+    /// <summary>The attempt that is answered. A session may repeat the reply to an earlier attempt.</summary>
+    public AttemptId Attempt { get; init; }
+
+    /// <summary>The stamp of the lock, of the commit, or else of the message's entry.</summary>
+    public long Stamp { get; init; }
+
+    /// <summary>The number of the shard that replies.</summary>
+    public int Shard { get; init; }
+
+    public IReadOnlyList<StepResult> Results { get; init; } = [];
+
+    /// <summary>For <see cref="PrepareSteps"/>: true if the lock holds changes.</summary>
+    public bool HasChanges { get; init; }
+
+    /// <summary>For <see cref="ResolveAttempt"/>: the locks that the commit names.</summary>
+    public IReadOnlyList<Ticket> Tickets { get; init; } = [];
+
+    /// <summary>The step that could not run; null for none.</summary>
+    public int? Step { get; init; }
+
+    public string Detail { get; init; } = "";
+
+    /// <summary>See <see cref="TransactionClock.Fence"/>.</summary>
+    public long Fence { get; init; }
+
+    /// <summary>True if the reply is the outcome of the transaction, and not only of one attempt.</summary>
+    public bool IsFinal => Status is ReplyStatus.Done or ReplyStatus.Refused or ReplyStatus.Conflict;
+}

@@ -1,0 +1,34 @@
+using System.Text.Json.Serialization;
+using Akka.Smr.Aggregates.Model;
+
+namespace Akka.Smr.Aggregates.Protocol.Transactions;
+
+/// <summary>Queries a shard for its <see cref="ShardTransactions"/>.</summary>
+internal sealed record GetTransactions : IRegionMessage;
+
+/// <summary>The open transactions of a shard.</summary>
+/// <param name="Oldest">The oldest locks and records of commits.</param>
+/// <param name="Locks">The number of all locks.</param>
+/// <param name="Commits">The number of all records.</param>
+internal sealed record ShardTransactions(IReadOnlyList<OpenPart> Oldest, int Locks, int Commits) : IRegionMessage;
+
+/// <summary>A lock, or the record of a commit.</summary>
+/// <param name="Id">The aggregate that has it.</param>
+/// <param name="Transaction">The transaction's id.</param>
+/// <param name="Attempt">The attempt.</param>
+/// <param name="Stamp">The stamp of the lock or the commit.</param>
+/// <param name="Home">The home of a lock; null for a record, which is at its home.</param>
+/// <param name="Steps">See <see cref="OpenTransaction.Steps"/>.</param>
+internal sealed record OpenPart(string Id, string Transaction, AttemptId Attempt, long Stamp, AggregateAddress? Home, int Steps)
+{
+    /// <summary>The content of a record, within the node of its shard's leader; otherwise null.</summary>
+    [JsonIgnore]
+    public TransactionReply? Outcome { get; init; }
+}
+
+/// <summary>Tells a restored or recovered shard that it was compared with the other shards. The reply is true.</summary>
+/// <param name="Stamp">The greatest of its stamps on which another shard relies.</param>
+internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage;
+
+/// <summary>A local message from a shard's leader to its region: these transactions have been open for too long.</summary>
+internal sealed record OverdueTransactions(IReadOnlyList<OpenPart> Parts) : Runtime.ILocalMessage;

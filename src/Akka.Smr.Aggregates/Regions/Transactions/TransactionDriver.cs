@@ -1,0 +1,236 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Aggregates.Regions.Transactions;
+
+/// <summary>
+/// Drives the transactions that start on this node, and resolves the overdue ones of the shards that this node leads. A node creates it
+/// for its first transaction.
+/// </summary>
+internal sealed class TransactionDriver(RegionExtension regions, string node) : UntypedActor, ITransactionHost
+{
+    // One entry removes the records of all commits that a shard has finished in this time.
+    private const int MaxForgottenAtOnce = 64;
+    private static readonly TimeSpan ForgetDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+    private readonly ActorSystem _system = Context.System;
+    private readonly ActorTimers _timers = new(Context);
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly RandomSource _random = RandomSource.For(Context.System, "transactions");
+    private readonly TransactionMetrics _metrics = new(node);
+    private readonly Dictionary<(string Region, int Shard), ForgetBatch> _toForget = [];
+
+    // The overdue parts for which the home is being asked.
+    private readonly HashSet<(AggregateAddress Aggregate, AttemptId Attempt)> _resolving = [];
+    private long _lastBegun;
+    private TimeSpan _nextWarningAt;
+
+    public Akka.Serialization.Serialization Serialization => _system.Serialization;
+
+    public TimeSpan Now => _system.Scheduler.MonotonicClock;
+
+    public long LastStamp { get; private set; }
+
+    public AttemptId NewAttempt() => new(_lastBegun = Math.Max(_lastBegun + 1, _system.Scheduler.Now.UtcTicks), _random.NextLong());
+
+    public int ShardOf(AggregateAddress aggregate) =>
+        regions.Find(aggregate.Region)?.Metrics.Plan.Slices is { Count: > 0 } slices ? slices[Slices.Of(aggregate.Id)] : 0;
+
+    public void Send(string region, TransactionMessage message, (string Name, long Number)? session, Action<SmrResult<object?>> onResult)
+    {
+        var completion = new ActorCompletion(Self, new Callback(message.GetType(), onResult));
+        if (regions.Find(region) is not { } running)
+        {
+            completion.Answer(Results.Rejected(SmrRejection.Unavailable, RegionExtension.NotStarted(region)));
+            return;
+        }
+
+        var request = session is var (name, number) ? new SmrCommand(message, SessionNames.Of(message.Id, name), number)
+            : message is ReadSteps ? new SmrQuery(message, ReadConsistency.Linearizable)
+            : message is CommitSteps ? message
+            : ProxyApi.Idempotent(message);
+        running.Region.Tell(new RouteUnordered(Slices.Of(message.Id), request, completion));
+    }
+
+    public void Forget(AggregateAddress home, AttemptId attempt, IReadOnlyList<Dependency> receipts)
+    {
+        var shard = (home.Region, ShardOf(home));
+        if (!_toForget.TryGetValue(shard, out var batch))
+        {
+            _toForget.Add(shard, batch = new ForgetBatch());
+            _timers.StartSingleTimer(batch, new Delayed(() => SendForgotten(shard)), ForgetDelay);
+        }
+
+        batch.Commits.Add((home.Id, attempt));
+        foreach (var (group, stamp) in receipts)
+            batch.Receipts[group] = Math.Max(stamp, batch.Receipts.GetValueOrDefault(group));
+        if (batch.Commits.Count == MaxForgottenAtOnce)
+            SendForgotten(shard);
+    }
+
+    protected override void PreStart() => _metrics.StartReporting();
+
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        _metrics.StopReporting();
+    }
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case RequestCompleted { About: Callback callback, Result: var result }:
+                if (result.Value is TransactionReply reply)
+                    (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
+                callback.OnResult(ExplainOldVersion(result, callback.Message));
+                break;
+            case Run run:
+                Start(run);
+                break;
+            case Resolve resolve:
+                foreach (var part in resolve.Parts)
+                    StartResolution(new AggregateAddress(resolve.Region, part.Id), part);
+                break;
+            case Delayed delayed:
+                delayed.Action();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    /// <summary>A proxy rejects a type that the replica which has described the shard does not declare.</summary>
+    private static SmrResult<object?> ExplainOldVersion(in SmrResult<object?> result, Type message) =>
+        result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled, Detail: { } detail }
+        && detail.Contains(message.FullName!, StringComparison.Ordinal)
+            ? Results.Rejected(
+                SmrRejection.NotYetHandled, $"A member of a shard runs a version without transactions. Upgrade all nodes first. {detail}")
+            : result;
+
+    private void Start(Run run)
+    {
+        var (request, caller, isRead) = run;
+        var (lockTimeout, commitWait, requestTimeout, maxOpen) = (TimeSpan.MaxValue, TimeSpan.Zero, TimeSpan.MaxValue, int.MaxValue);
+        foreach (var (aggregate, _) in request.Steps)
+        {
+            var settings = regions.Find(aggregate.Region)!.Settings;
+            lockTimeout = Min(lockTimeout, request.LockTimeout ?? settings.Transactions.LockTimeout);
+            commitWait = -Min(-commitWait, request.IsReadOnly ? TimeSpan.Zero : -settings.Transactions.CommitWait);
+            requestTimeout = Min(requestTimeout, settings.Group.RequestTimeout);
+            maxOpen = Math.Min(maxOpen, settings.Group.MaxPendingRequests);
+        }
+
+        var startedAt = _system.Scheduler.HighResMonotonicClock;
+        TransactionRun? transaction = null;
+        if (_metrics.Running++ >= maxOpen)
+        {
+            Answer(TransactionResults.Rejected(
+                SmrRejection.Overloaded,
+                $"{maxOpen} transactions are running on this node, which is the limit. Retry later or raise group.max-pending-requests."));
+        }
+        else if (isRead)
+        {
+            new ConsistentRead(this, request, RunWithLocks, Answer).Start();
+        }
+        else
+        {
+            RunWithLocks();
+        }
+
+        void RunWithLocks() => (transaction = new TransactionRun(this, request, lockTimeout, requestTimeout, OnResult)).Start();
+
+        void OnResult(TransactionResult result)
+        {
+            if (isRead && result is { Outcome: SmrOutcome.Unknown, Unknown: not UnknownReason.UnreadableReply })
+                Answer(TransactionResults.OfHarmless(Results.Unknown(result.Unknown, result.Detail ?? ""), step: null));
+            else if (isRead)
+                Answer(result with { Id = "", Stamp = 0 });
+            else if (result.Stamp > 0 && commitWait > TimeSpan.Zero)
+                AnswerAt(_system.Scheduler.HighResMonotonicClock + commitWait, result);
+            else
+                Answer(result);
+        }
+
+        // A scheduler may fire slightly early.
+        void AnswerAt(TimeSpan due, TransactionResult result)
+        {
+            if (due - _system.Scheduler.HighResMonotonicClock is { Ticks: > 0 } left)
+                _timers.StartSingleTimer(transaction!, new Delayed(() => AnswerAt(due, result)), left);
+            else
+                Answer(result);
+        }
+
+        void Answer(TransactionResult result)
+        {
+            _metrics.Running--;
+            _metrics.Completed(result.Outcome, isRead, transaction?.HasLocked == true, _system.Scheduler.HighResMonotonicClock - startedAt);
+            caller.Answer(new SmrResult<object?> { Value = result });
+        }
+
+        static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+    }
+
+    private void StartResolution(AggregateAddress aggregate, OpenPart part)
+    {
+        if (part.Outcome is { } committed)
+            LockResolution.Complete(this, aggregate, committed, locks: []);
+        if (part.Outcome is not null || !_resolving.Add((aggregate, part.Attempt)))
+            return;
+        var home = part.Home ?? aggregate;
+        LockResolution.Resolve(this, home, part.Attempt, part.Home is null ? [] : [new Ticket(aggregate, part.Stamp)], result =>
+        {
+            _resolving.Remove((aggregate, part.Attempt));
+            var reply = result.Value as TransactionReply;
+            if (part.Home is not null)
+                _metrics.Resolved(reply?.Status);
+            if (reply is { Status: not ReplyStatus.Unavailable } || Now < _nextWarningAt)
+                return;
+            _nextWarningAt = Now + WarningInterval;
+            _log.Warning(
+                "The transaction {0} stays open at the aggregate {1}, because its home {2} has not given the outcome: {3}",
+                part.Transaction, aggregate, home, reply?.Detail ?? result.Detail);
+        });
+    }
+
+    private void SendForgotten((string Region, int Shard) shard)
+    {
+        _toForget.Remove(shard, out var batch);
+        _timers.Cancel(batch!);
+        var forget = new ForgetCommits(batch!.Commits)
+        {
+            Dependencies = [.. batch.Receipts.Select(static receipt => new Dependency(receipt.Key, receipt.Value))],
+        };
+        Send(shard.Region, forget, session: null, static _ => { });
+    }
+
+    /// <summary>Runs a transaction or a consistent read. All its regions have been started on this node.</summary>
+    /// <param name="Request">The steps.</param>
+    /// <param name="Caller">Receives a <see cref="TransactionResult"/> as the value.</param>
+    /// <param name="IsRead">True to take locks only if reading without them fails.</param>
+    internal sealed record Run(TransactionRequest Request, RequestCompletion Caller, bool IsRead) : ILocalMessage;
+
+    /// <summary>Resolves overdue locks and records of a region.</summary>
+    internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : ILocalMessage;
+
+    private sealed record Callback(Type Message, Action<SmrResult<object?>> OnResult);
+
+    private sealed record Delayed(Action Action) : ILocalMessage;
+
+    private sealed class ForgetBatch
+    {
+        public List<(string Home, AttemptId Attempt)> Commits { get; } = [];
+
+        public SortedDictionary<string, long> Receipts { get; } = new(StringComparer.Ordinal);
+    }
+}

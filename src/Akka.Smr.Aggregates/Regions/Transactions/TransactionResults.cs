@@ -1,0 +1,76 @@
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Regions.Transactions;
+
+/// <summary>Builds the results that callers get.</summary>
+internal static class TransactionResults
+{
+    public static TransactionResult Rejected(SmrRejection reason, string detail, int? step = null) =>
+        new() { Outcome = SmrOutcome.Rejected, Rejection = reason, Detail = detail, FailedStep = step };
+
+    /// <summary>Converts the result of a request that has no reply.</summary>
+    public static TransactionResult Of<T>(in SmrResult<T> result, int? step = null) => new()
+    {
+        Outcome = result.Outcome,
+        Rejection = result.Rejection,
+        Unknown = result.Unknown,
+        Detail = result.Detail,
+        FailedStep = result.Outcome == SmrOutcome.Unknown ? null : step,
+    };
+
+    /// <summary>Converts the result of a request that cannot have committed anything, so that its outcome is never unknown.</summary>
+    public static TransactionResult OfHarmless(in SmrResult<object?> result, int? step) => result.Outcome == SmrOutcome.Unknown
+        ? Rejected(
+            SmrRejection.Unavailable,
+            result.Unknown == UnknownReason.TimedOut
+                ? "A shard has not answered in time, so the transaction has had no effect. Check that the shard has a majority."
+                : $"The reply to a step is not available, so the transaction has had no effect. The step's result was: {result.Detail}",
+            step)
+        : Of(result, step);
+
+    /// <summary>Converts a reply that ends the transaction. A reply that is done must have the results of all steps.</summary>
+    public static TransactionResult Of(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization) =>
+        reply.Status switch
+        {
+            ReplyStatus.Done => Done(reply, steps, serialization),
+            ReplyStatus.Refused or ReplyStatus.Conflict => new TransactionResult
+            {
+                Outcome = SmrOutcome.Failed,
+                FailedStep = reply.Step,
+                IsConflict = reply.Status == ReplyStatus.Conflict,
+                Detail = reply.Detail,
+            },
+            _ => Rejected(reply.Status == ReplyStatus.Locked ? SmrRejection.Overloaded : SmrRejection.Unavailable, reply.Detail, reply.Step),
+        };
+
+    private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)
+    {
+        if (reply.Results.Count != steps)
+        {
+            return Rejected(
+                SmrRejection.InvalidSession,
+                $"The session and sequence number belong to a transaction with {reply.Results.Count} steps, and this one has {steps}. "
+                + "Use a new sequence number for each transaction.");
+        }
+
+        var (replies, versions) = (new object?[steps], new AggregateVersion[steps]);
+        try
+        {
+            foreach (var (index, bytes, version) in reply.Results)
+                (replies[index], versions[index]) = (bytes.Length == 0 ? null : UserPayload.Decode(serialization, bytes), version);
+        }
+        catch (Exception unreadable)
+        {
+            return new TransactionResult
+            {
+                Outcome = SmrOutcome.Unknown,
+                Unknown = UnknownReason.UnreadableReply,
+                Stamp = reply.Stamp,
+                Detail = $"It was done, but a reply can't be read on this node: {unreadable.Message}",
+            };
+        }
+
+        return new TransactionResult { Outcome = SmrOutcome.Done, Stamp = reply.Stamp, Replies = replies, Versions = versions };
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <content>Declares transactions, and answers their queries.</content>
+internal sealed partial class ShardActor
+{
+    private const int MaxListedTransactions = 100;
+
+    // Declared before the aggregate's handlers, because a proxy uses the first matching type and an aggregate may handle any object.
+    private void DeclareTransactions(ShardOptions options)
+    {
+        var system = ((IInternalActor)this).ActorContext.System;
+        var (steps, handlers) = (new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization), _definition.Handlers);
+        _api.DeclareDecider(new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system));
+        _api.Declare(new TransactionMessageHandler<ReadSteps>(handlers, read => Read(read, steps), isQuery: true));
+        _api.Declare(new TransactionMessageHandler<QueryDespiteLock>(
+            handlers, query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
+        _api.Declare(new TransactionMessageHandler<TransactionMessage>(handlers, RunUndecided, isQuery: false));
+        _api.Declare(new Handler<GetTransactions>(_ => ListTransactions(options.Number), isQuery: true));
+        DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
+        _api.DeclareSuccession(_slices.RequireVerification);
+    }
+
+    /// <summary>Runs only in a shard that still replicates commands.</summary>
+    private object RunUndecided(TransactionMessage message)
+    {
+        _pending.Clear();
+        return Enter(message.Id) ?? (object)new TransactionReply(ReplyStatus.Unavailable)
+        {
+            Attempt = message.Attempt,
+            Detail = "The region still replicates commands, as version 1.0.0 does, and transactions need decisions. Upgrade all nodes, "
+                + "and call RegionClient.ReplicateDecisions.",
+        };
+    }
+
+    private object Read(ReadSteps read, StepRunner steps)
+    {
+        if (Enter(read.Id) is { } redirect)
+            return redirect with { IsQuery = true };
+        var record = _store.Find(read.Id);
+        if (record is { HasPendingChanges: true })
+            return new TransactionReply(ReplyStatus.Locked);
+        var outcome = steps.Run(read.Participants[0], record?.WithoutTransactions(), started: null);
+        return outcome.Failure ?? new TransactionReply(ReplyStatus.Done) { Results = outcome.Results };
+    }
+
+    /// <summary>The reply to a query for an aggregate whose transaction may have committed.</summary>
+    private WrongShard Locked(string id) => new(_slices.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
+
+    /// <summary>The timers are the index of the aggregates with open transactions.</summary>
+    private IEnumerable<(string Id, bool IsOfLock)> TransactionTimers() => ReferenceEquals(_slices.Clock, TransactionClock.Zero)
+        ? []
+        : _api.Timers.Select(static timer => timer.Key).Where(static key => !char.IsAsciiDigit(key[0])).Select(
+            static key => (key[(key.IndexOf(':') + 1)..], key.StartsWith(OpenTransactions.LockTimerPrefix, StringComparison.Ordinal)));
+
+    private ShardTransactions ListTransactions(int shard)
+    {
+        var parts = TransactionTimers()
+            .SelectMany(timer => _store.Find(timer.Id)?.Transactions?.Describe(timer.Id, timer.IsOfLock, shard) ?? []).ToList();
+        var locks = parts.Count(static part => part.Home is not null);
+        return new ShardTransactions([.. parts.OrderBy(static part => part.Stamp).Take(MaxListedTransactions)], locks, parts.Count - locks);
+    }
+}

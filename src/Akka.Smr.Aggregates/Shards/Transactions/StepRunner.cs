@@ -1,0 +1,164 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.Aggregates.Shards.Transactions;
+
+/// <summary>Runs the steps of one aggregate, each like a single command or query. It changes nothing.</summary>
+internal sealed class StepRunner(
+    ShardDecider commands, AggregateBase aggregate, ApplyContext apply, HandoverParticipant slices,
+    Akka.Serialization.Serialization serialization)
+{
+    // The commit adds the transaction's id and stamp to each event, and the positions in the feeds of the slice's earlier shards.
+    private const int MaxEventBytes = EventBytes.MaxPayloadBytes - (16 * 1024);
+
+    public static AggregateVersion VersionOf(AggregateRecord? record) =>
+        record is { Sequence: > 0 } ? new AggregateVersion(record.Metadata.CreatedAtIndex, record.Sequence) : AggregateVersion.None;
+
+    /// <summary>Returns the aggregate's only command if its handler is asynchronous; otherwise null.</summary>
+    public AggregateCommand? AsyncCommandOf(Participant participant)
+    {
+        var (count, last) = (0, (object?)null);
+        foreach (var step in participant.Steps)
+            (count, last) = step.Kind == StepKind.Command ? (count + 1, step.Message) : (count, last);
+        return count == 1 && IsAsync(last!) ? new AggregateCommand(participant.Id, last!) : null;
+    }
+
+    /// <summary>Runs the steps until one fails.</summary>
+    /// <param name="participant">The steps.</param>
+    /// <param name="before">The aggregate's record, without transactions.</param>
+    /// <param name="started">The completed handler of <see cref="AsyncCommandOf"/>; null if there is none.</param>
+    public StepsOutcome Run(Participant participant, AggregateRecord? before, IAsyncDecision? started)
+    {
+        var outcome = new StepsOutcome(participant.Id) { After = before };
+        foreach (var step in participant.Steps)
+        {
+            var status = step.Kind == StepKind.Expect ? ReplyStatus.Conflict : ReplyStatus.Refused;
+            string? refusal;
+            try
+            {
+                refusal = Run(step, before, started, outcome);
+            }
+            catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+            {
+                refusal = (string?)thrown.Message ?? thrown.GetType().Name;
+            }
+
+            if (refusal is null)
+                continue;
+            outcome.Failure = new TransactionReply(status) { Step = step.Index, Detail = refusal.Length > 1024 ? refusal[..1024] : refusal };
+            break;
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Runs a query on a record. Returns its reply, or else the reason why it is refused.</summary>
+    public object? Query(string id, object query, AggregateRecord? record, out string? refusal)
+    {
+        var offsets = slices.OffsetsOf(Slices.Of(id));
+        apply.Shift = (offsets.Index, offsets.Ticks);
+        var turn = new RecordingTurn(id, record?.Metadata ?? default, apply);
+        aggregate.State = StateCopy.Of(record is null ? aggregate.Definition.Initial : record.State);
+        aggregate.AggregateContext.Enter(turn);
+        try
+        {
+            var reply = aggregate.Definition.Handlers.Find(query.GetType())!.Run(query);
+            refusal = reply switch
+            {
+                IDecision { Refusal: { } reason } => reason,
+                IDecision => $"The query {query.GetType().Name} returned a Decision. Return the reply itself, or Refuse.",
+                _ when turn is not { Timers: null, Effects: null, Tells: null } =>
+                    $"The query {query.GetType().Name} has changed a timer or started an effect, but a query is read-only. Use a command.",
+                _ => null,
+            };
+            return reply;
+        }
+        finally
+        {
+            aggregate.AggregateContext.Exit();
+        }
+    }
+
+    private bool IsAsync(object command) => aggregate.Definition.Handlers.Find(command.GetType()) is AsyncHandler;
+
+    /// <summary>Runs a step and adds its result. Returns null, or the reason why it is refused.</summary>
+    private string? Run(Step step, AggregateRecord? before, IAsyncDecision? started, StepsOutcome outcome)
+    {
+        var (reply, refusal) = ((object?)null, (string?)null);
+        if (step.Kind == StepKind.Command)
+            reply = Decide(step, started, outcome, out refusal);
+        else if (step.Kind == StepKind.Query)
+            reply = Query(outcome.Part.Id, step.Message!, outcome.After, out refusal);
+        else if (step.Kind == StepKind.Expect && VersionOf(before) != step.Expected)
+            refusal = $"The aggregate \"{outcome.Part.Id}\" has the version {VersionOf(before)}, and not {step.Expected}. Read it again.";
+        if (refusal is not null)
+            return refusal;
+        if (reply is Task)
+            return "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect.";
+        var bytes = reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
+        outcome.Results.Add(new StepResult(step.Index, bytes, VersionOf(outcome.After)));
+        return null;
+    }
+
+    private object? Decide(Step step, IAsyncDecision? started, StepsOutcome outcome, out string? refusal)
+    {
+        if (started is null && IsAsync(step.Message!))
+        {
+            refusal = $"The handler of {step.Message!.GetType().Name} is asynchronous, so it must be the only command for the aggregate "
+                + $"\"{outcome.Part.Id}\" in its transaction.";
+            return null;
+        }
+
+        apply.BeginStep(step.Index);
+        var command = new AggregateCommand(outcome.Part.Id, step.Message!);
+        if (commands.Decide(command, new ShardDecider.Prepared(outcome.After, outcome.After), started, out refusal) is not { } draft)
+            return null;
+        var staged = (ShardDecider.Staged)draft.Staged!;
+        refusal = staged.Change.Events.Exists(static published => published.Length > MaxEventBytes)
+            ? $"An event of {step.Message!.GetType().Name} exceeds the limit of {MaxEventBytes} bytes for an event in a transaction. "
+                + "Persist a reference to the data instead."
+            : null;
+        if (draft.Change.Length > 0)
+        {
+            outcome.Part.Steps.Add((step.Index, draft.Change));
+            outcome.Changes.Add(staged.Change);
+        }
+
+        outcome.After = staged.After;
+        outcome.Required.AddRange(draft.Required);
+        if (staged.Tells is { } tells)
+            (outcome.Tells ??= []).AddRange(tells);
+        return draft.Reply;
+    }
+}
+
+/// <summary>The result of the steps of one aggregate.</summary>
+internal sealed class StepsOutcome(string id)
+{
+    public PartChange Part { get; init; } = new(id);
+
+    /// <summary>The changes in <see cref="PartChange.Steps"/>, as objects.</summary>
+    public List<AggregateChange> Changes { get; } = [];
+
+    /// <summary>The aggregate's record after the steps, without transactions.</summary>
+    public AggregateRecord? After { get; set; }
+
+    public List<StepResult> Results { get; } = [];
+
+    public List<RequiredMessage> Required { get; } = [];
+
+    /// <summary>The messages to send after the commit. They exist only on the leader that has run the steps.</summary>
+    public List<PendingTell>? Tells { get; set; }
+
+    /// <summary>The reply for the step that has failed; null if none has.</summary>
+    public TransactionReply? Failure { get; set; }
+}

@@ -1,0 +1,108 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Transactions;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+
+namespace Akka.Smr.Aggregates;
+
+/// <summary>
+/// Transactions and consistent reads across aggregates. They are strictly serializable, also across shards and regions. Each region must
+/// have been started, at least as a proxy, on this node and on the nodes that host the other regions. Thread-safe.
+/// </summary>
+public static class SmrTransactionExtensions
+{
+    /// <summary>
+    /// Begins to declare a transaction without a session. It takes effect at most once, but if its outcome is unknown, a second call may
+    /// apply it again.
+    /// </summary>
+    /// <param name="smr">The plugin.</param>
+    public static AggregateTransaction Transaction(this Smr smr) => Begin(smr, new TransactionRequest([]), isRead: false);
+
+    /// <summary>
+    /// Begins to declare a transaction that takes effect once, however often and through whichever nodes it is committed. Every retry must
+    /// have the same steps, and gets the original result. The transaction occupies one of a shard's <c>sessions.max-sessions</c> for
+    /// <c>sessions.expire-after</c>.
+    /// </summary>
+    /// <param name="smr">The plugin.</param>
+    /// <param name="session">A name that the caller chooses.</param>
+    /// <param name="sequence">A number from 1 that no other transaction of the session has. The numbers may have gaps.</param>
+    public static AggregateTransaction Transaction(this Smr smr, string session, long sequence)
+    {
+        ArgumentNullException.ThrowIfNull(session);
+        return Begin(smr, new TransactionRequest([]) { Session = session, Sequence = sequence }, isRead: false);
+    }
+
+    /// <summary>
+    /// Queries up to 64 aggregates as of one moment during the call. The result has their replies and versions. It takes locks only if the
+    /// aggregates keep changing, are locked, or have no events.
+    /// </summary>
+    /// <param name="smr">The plugin.</param>
+    /// <param name="reads">The region, id and query of each read.</param>
+    /// <exception cref="InvalidOperationException">A region was not started on this node.</exception>
+    public static Task<TransactionResult> ReadTogether(this Smr smr, params (string Region, string Id, object Query)[] reads) =>
+        smr.ReadTogether(reads, CancellationToken.None);
+
+    /// <inheritdoc cref="ReadTogether(Smr, ValueTuple{string, string, object}[])" />
+    /// <param name="smr">The plugin.</param>
+    /// <param name="reads">The region, id and query of each read.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public static Task<TransactionResult> ReadTogether(
+        this Smr smr, IEnumerable<(string Region, string Id, object Query)> reads, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(reads);
+        var none = Begin(smr, new TransactionRequest([]), isRead: true);
+        var all = reads.Aggregate(none, static (before, read) => before.Query(read.Region, read.Id, read.Query));
+        return all == none ? Task.FromResult(new TransactionResult()) : all.Commit(cancellationToken);
+    }
+
+    /// <summary>
+    /// Reads the current version of an aggregate, for <see cref="AggregateTransaction.Expect"/>. To get it together with a reply, use
+    /// <c>ReadTogether</c>.
+    /// </summary>
+    /// <param name="smr">The plugin.</param>
+    /// <param name="region">The name of the aggregate's region.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public static Task<SmrResult<AggregateVersion>> ReadVersion(
+        this Smr smr, string region, string id, CancellationToken cancellationToken = default)
+    {
+        return Convert(Begin(smr, new TransactionRequest([]), isRead: true).Version(region, id).Commit(cancellationToken));
+
+        static async Task<SmrResult<AggregateVersion>> Convert(Task<TransactionResult> reading)
+        {
+            var read = await reading.ConfigureAwait(false);
+            var version = read.IsDone ? read.Versions[0] : default;
+            return new() { Outcome = read.Outcome, Value = version, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
+        }
+    }
+
+    private static AggregateTransaction Begin(Smr smr, TransactionRequest empty, bool isRead)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        return new AggregateTransaction(empty, (request, cancellationToken) => Run(smr, request, isRead, cancellationToken));
+    }
+
+    private static Task<TransactionResult> Run(Smr smr, TransactionRequest request, bool isRead, CancellationToken cancellationToken)
+    {
+        var regions = RegionExtension.Of(smr.System);
+        foreach (var (aggregate, _) in request.Steps)
+        {
+            if (regions.Find(aggregate.Region) is null)
+                throw new InvalidOperationException(RegionExtension.NotStarted(aggregate.Region));
+        }
+
+        var region = request.Steps[0].Aggregate.Region;
+        var (_, caller, result) = smr.Client(RegionGroups.NameOf(region, 0)).NewCall<TransactionResult>(cancellationToken);
+        if (!result.IsCompleted)
+            regions.TransactionDriverFor(region).Tell(new TransactionDriver.Run(request, caller, isRead), ActorRefs.NoSender);
+        return Unwrap();
+
+        async Task<TransactionResult> Unwrap()
+        {
+            var answer = await result.ConfigureAwait(false);
+            return answer.Value ?? TransactionResults.Of(answer) with { Id = request.Id ?? "" };
+        }
+    }
+}
