@@ -16,10 +16,18 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
-        var shared = new ShardOptions { MaxActive = settings.AwakeAggregates };
-        shared = shared with { Region = settings.Name, IsRegionStarted = static (system, name) => RegionExtension.Find(system, name) is not null };
+        var shared = new ShardOptions
+        {
+            Region = settings.Name,
+            IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
+        };
         return new ShardActors(
-            (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, InitialShards = plan.InitialShards }),
+            (number, plan) => ShardMachine.Props(aggregate, shared with
+            {
+                Number = number,
+                InitialShards = plan.InitialShards,
+                MaxActive = settings.AwakeAggregatesAmong(plan.Slices.Distinct().Count()),
+            }),
             effects is null ? null : ShardMachine.Effects(effects));
     }
 }
