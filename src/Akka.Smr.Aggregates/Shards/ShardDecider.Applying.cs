@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
@@ -26,17 +27,43 @@ internal sealed partial class ShardDecider
     public object Stage(ReadOnlyMemory<byte> change, bool verifies)
     {
         var decided = AggregateChange.Decode(change);
+        return Stage(decided, decided.IsEmpty ? null : Find(decided), verifies);
+    }
+
+    /// <summary>Returns the record to which a change applies. Reading it may run the user's serializer and upgrade.</summary>
+    public AggregateRecord? Find(AggregateChange decided)
+    {
+        shard.Watch.Enter(decided);
+        try
+        {
+            return store.Find(decided.Id);
+        }
+        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        {
+            throw new ResultMismatchException(
+                $"{Describe(decided, [])} succeeded on the leader, but throws here: {thrown.Message} {EventHandlerRemedy}", thrown);
+        }
+        finally
+        {
+            shard.Watch.Exit();
+        }
+    }
+
+    /// <summary>Computes the result of a change to a record.</summary>
+    public Staged Stage(AggregateChange decided, AggregateRecord? before, bool verifies)
+    {
         if (decided.IsEmpty)
             return new Staged(decided, null, 0);
 
-        var events = decided.Events.ConvertAll(ReadEvent);
+        var events = new object[decided.Events.Count];
+        for (var i = 0; i < events.Length; i++)
+            events[i] = ReadEvent(decided.Events[i]);
         var offsets = slices.OffsetsOf(Slices.Of(decided.Id));
         apply.Shift = (offsets.Index, offsets.Ticks);
         aggregate.AggregateContext.Enter(new AggregateTurn(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers });
-        shard.Watch.Enter(events.Count > 0 ? events[0] : decided);
+        shard.Watch.Enter(events.Length > 0 ? events[0] : decided);
         try
         {
-            var before = store.Find(decided.Id);
             var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
             if (verifies && decided.Fingerprint != default)
                 Verify(decided, events, state);
@@ -58,7 +85,7 @@ internal sealed partial class ShardDecider
     {
         var (change, after, lastImported) = (Staged)staged;
         Applied++;
-        foreach (var tell in ((Staged)staged).Tells ?? [])
+        foreach (var tell in CollectionsMarshal.AsSpan(((Staged)staged).Tells))
             shard.Tell(tell);
         if (change.IsEmpty)
             return;
@@ -84,7 +111,7 @@ internal sealed partial class ShardDecider
             store.EndedImports.Add(new EndedImport(change.Id, lastImported));
     }
 
-    private void Verify(AggregateChange change, List<object> events, object? state)
+    private void Verify(AggregateChange change, object[] events, object? state)
     {
         var own = FingerprintOf(state);
         if (own.Shape == change.Fingerprint.Shape)
@@ -103,7 +130,7 @@ internal sealed partial class ShardDecider
     }
 
     /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>
-    private void ThrowIfEventIsIncomplete(AggregateChange change, List<object> events)
+    private void ThrowIfEventIsIncomplete(AggregateChange change, object[] events)
     {
         foreach (var published in change.Events)
         {
@@ -121,7 +148,7 @@ internal sealed partial class ShardDecider
         }
     }
 
-    private static string Describe(AggregateChange change, List<object> events) =>
+    private static string Describe(AggregateChange change, object[] events) =>
         $"Applying {string.Join(", ", events.Select(static one => one.GetType().Name).Distinct().DefaultIfEmpty("a decision"))} "
         + $"to the aggregate \"{change.Id}\"";
 
@@ -142,7 +169,7 @@ internal sealed partial class ShardDecider
         }
     }
 
-    private object? RunEventHandlers(object? state, IEnumerable<object> events)
+    private object? RunEventHandlers(object? state, ReadOnlySpan<object> events)
     {
         apply.BeginEvents();
         aggregate.State = state;
@@ -152,7 +179,7 @@ internal sealed partial class ShardDecider
     }
 
     /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
-    private object ReadEvent(byte[] published)
+    private object ReadEvent(ReadOnlyMemory<byte> published)
     {
         object @event;
         try
@@ -174,7 +201,7 @@ internal sealed partial class ShardDecider
     /// <param name="Change">The change.</param>
     /// <param name="After">The aggregate's record afterwards; null if it does not exist.</param>
     /// <param name="LastImported">The last imported event of the aggregate before the change.</param>
-    private sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
+    internal sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
     {
         /// <summary>The messages to send. They exist only on the leader that made the decision.</summary>
         public List<PendingTell>? Tells { get; init; }

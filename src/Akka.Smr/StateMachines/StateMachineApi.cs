@@ -36,6 +36,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="MachineDefinition.Losses" />
     public LossPolicy Losses => _definition.Losses;
 
+    /// <summary>True once the group has switched to decisions.</summary>
+    public bool ReplicatesDecisions => ScheduledWork.Decisions.IsOn;
+
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.LastPublished;
 
@@ -114,7 +117,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 
     /// <summary>Publishes a serialized event.</summary>
-    public void ImportEvent(byte[] payload) => ScheduledWork.Feed.Publish(payload);
+    public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);
 
     /// <inheritdoc cref="MachineDefinition.OnSuccession" />
     public void DeclareSuccession(Action<Succession> adjust) => _definition.OnSuccession += adjust;

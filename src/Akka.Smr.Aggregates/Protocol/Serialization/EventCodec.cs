@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
@@ -17,6 +18,8 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 ///   repeated string tags = 5;
 ///   bool is_last = 6;
 ///   repeated FeedPlace follows = 7;
+///   string transaction = 14;
+///   fixed64 stamp = 15;         // of the transaction
 /// }
 /// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
 /// </code>
@@ -25,32 +28,70 @@ internal static class EventCodec
 {
     private const int ExpectedHeaderBytes = 96;
 
-    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization)
+    private static readonly byte[] PayloadHead = UserPayload.HeadFor(AggregateSerializer.Id, AggregateSerializer.Event);
+
+    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization) =>
+        Write(head: [], UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second), @event);
+
+    /// <summary>Returns the <see cref="UserPayload"/> of an event whose user's event is already serialized as the given body.</summary>
+    public static byte[] WritePayload(ReadOnlySpan<byte> body, AggregateEvent @event) => Write(PayloadHead, body, @event);
+
+    private static byte[] Write(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, AggregateEvent @event)
     {
-        var body = (@event.Event as SerializedEvent)?.Body
-            ?? UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second);
         var writer = new ProtoWriter(ExpectedHeaderBytes + body.Length);
         writer.String(1, @event.AggregateId);
         writer.Int64(2, @event.Sequence);
         writer.Bytes(3, body);
         writer.Fixed64(4, @event.At.UtcTicks);
-        foreach (var tag in @event.Tags)
-            writer.String(5, tag);
+        for (var i = 0; i < @event.Tags.Count; i++)
+            writer.String(5, @event.Tags[i]);
         writer.Bool(6, @event.IsLast);
-        foreach (var position in @event.Follows)
+        WriteFollows(ref writer, @event.Follows);
+        writer.String(14, @event.TransactionId);
+        writer.Fixed64(15, @event.Stamp);
+        byte[] bytes = [.. head, .. writer.Written];
+        writer.ReleaseBuffer();
+        return bytes;
+    }
+
+    /// <summary>Returns a published event with the id and stamp of its transaction, and with other positions in earlier feeds.</summary>
+    public static byte[] InTransaction(ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows)
+    {
+        var head = UserPayload.HeadOf(published.Span);
+        var writer = new ProtoWriter(ExpectedHeaderBytes + published.Length);
+        for (var reader = new ProtoReader(published[head.Length..]); reader.Next();)
         {
-            var start = writer.Begin(7);
-            writer.Int64(1, position.Shard);
-            writer.Int64(2, position.Offset);
-            writer.End(start);
+            if (reader.Field is 1 or 3 or 5)
+                writer.Bytes(reader.Field, reader.Bytes().Span);
+            else if (reader.Field is 2 or 6)
+                writer.UInt64(reader.Field, reader.UInt64());
+            else if (reader.Field == 4)
+                writer.Fixed64(4, reader.Fixed64());
         }
 
-        return writer.ToArray();
+        WriteFollows(ref writer, follows);
+        writer.String(14, transaction);
+        writer.Fixed64(15, stamp);
+        byte[] bytes = [.. head, .. writer.Written];
+        writer.ReleaseBuffer();
+        return bytes;
+    }
+
+    private static void WriteFollows(ref ProtoWriter writer, IReadOnlyList<ShardFeedOffset> follows)
+    {
+        for (var i = 0; i < follows.Count; i++)
+        {
+            var start = writer.Begin(7);
+            writer.Int64(1, follows[i].Shard);
+            writer.Int64(2, follows[i].Offset);
+            writer.End(start);
+        }
     }
 
     public static AggregateEvent Read(byte[] bytes, Akka.Serialization.Serialization serialization)
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
+        var (transaction, stamp) = ((string?)null, 0L);
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
         var reader = new ProtoReader(bytes);
@@ -79,6 +120,12 @@ internal static class EventCodec
                 case 7:
                     (follows ??= []).Add(ReadOffset(reader.Message()));
                     break;
+                case 14:
+                    transaction = reader.String();
+                    break;
+                case 15:
+                    stamp = (long)reader.Fixed64();
+                    break;
             }
         }
 
@@ -90,6 +137,8 @@ internal static class EventCodec
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
             Tags = tags ?? (IReadOnlyList<string>)[],
             IsLast = isLast,
+            TransactionId = transaction,
+            Stamp = stamp,
             Follows = follows?.ToArray() ?? [],
         };
     }
@@ -133,6 +182,3 @@ internal static class EventCodec
         return position;
     }
 }
-
-/// <summary>Stands for a user's event that is already serialized.</summary>
-internal sealed record SerializedEvent(byte[] Body);

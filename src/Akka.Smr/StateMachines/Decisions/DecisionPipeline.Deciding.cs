@@ -13,8 +13,13 @@ internal sealed partial class DecisionPipeline
     private void Advance(EntityQueue queue)
     {
         while (queue.Waiting.First?.Value is { } command && TryDecide(queue, command))
+        {
             queue.Waiting.RemoveFirst();
-        if (queue is { InFlight: 0, Waiting.Count: 0 } && _queues.GetValueOrDefault(queue.Entity) == queue)
+            if (queue.IsUnlocked)
+                Unpark(queue);
+        }
+
+        if (queue is { InFlight: 0, Waiting.Count: 0, Parked: null } && _queues.GetValueOrDefault(queue.Entity) == queue)
             _queues.Remove(queue.Entity);
     }
 
@@ -42,7 +47,8 @@ internal sealed partial class DecisionPipeline
             return true;
         }
 
-        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared)
+        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared
+            || TryPark(queue, command, message, prepared))
             return true;
         if (command.Handler is null && Runner.Decider.IsAsync(message))
         {
@@ -114,7 +120,7 @@ internal sealed partial class DecisionPipeline
     {
         try
         {
-            return Runner.Decider.Prepare(message, queue.Speculation);
+            return Runner.Decider.Prepare(message, queue.Speculation, this);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
@@ -143,9 +149,15 @@ internal sealed partial class DecisionPipeline
                 ? (command.Failure.Failed(TimeoutReason(message)), null)
                 : Runner.Decide(message, prepared, command.Handler?.Decision, command.Failure, UserPayload.FormatOf(command.Body));
             _versions.Current.Definition.Watch.Exit();
-            var bytes = decision.Encode();
+
+            // Most decisions fit in one entry, and are logged without another copy.
+            var single = decision.EncodeAfter([DecisionParts.First]);
+            var bytes = single.AsSpan(1);
             if (bytes.Length > Math.Max(MaxDecisionBytes, _settings.Raft.MaxCommandBytes))
-                (bytes, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).Encode(), null);
+            {
+                (single, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).EncodeAfter([DecisionParts.First]), null);
+                bytes = single.AsSpan(1);
+            }
 
             var needed = DecisionParts.CountFor(bytes.Length, _settings.Raft.MaxCommandBytes);
             if (needed > parts)
@@ -155,7 +167,10 @@ internal sealed partial class DecisionPipeline
             }
 
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
-            Send(command, DecisionParts.Split(bytes, parts), draft?.Required ?? []);
+            queue.IsUnlocked = draft is { Unlocks: true };
+            if (draft?.Others is { } others)
+                Join(command, others);
+            Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
             return;
         }
     }
