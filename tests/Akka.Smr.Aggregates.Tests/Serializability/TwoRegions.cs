@@ -1,0 +1,146 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Coordination.Tests.Nemesis;
+using Akka.Smr.Observability;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Serializability;
+
+/// <summary>Two regions on four simulated nodes, and the nemesis that splits, merges and moves their shards.</summary>
+internal sealed class TwoRegions
+{
+    public static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+
+    /// <summary>The regions' names. The first is that of <see cref="Nodes"/>.</summary>
+    public static readonly string[] Names = ["orders", "archive"];
+
+    private readonly SimulatedWorld _world;
+    private readonly SeededRandom _random;
+    private readonly NemesisFaultInjector _faults;
+    private readonly List<string> _replicaFaults = [];
+    private readonly HashSet<string> _layouts = [];
+
+    /// <summary>Starts the nodes, and waits until both regions have bootstrapped.</summary>
+    public TwoRegions(SimulatedWorld world, Props aggregate, string more)
+    {
+        (_world, _random) = (world, world.RandomOf("two regions"));
+        var settings = $$"""
+            shards = 2, beacon-interval = 1 s, away-after = 4 s, replace-after = 1 h, erase-after = 2 s
+            awake-aggregates = {{_random.Pick([1, 1000])}}
+            transactions.lock-timeout = {{_random.Pick([300, 1000, 3000])}} ms
+            group { max-command-bytes = 16000, digest-interval-entries = 100, raft { snapshot-after-entries = 100, trailing-entries = 20 } }
+            {{more}}
+            """;
+        var members = string.Join(", ", Enumerable.Range(1, 3).Select(static node => $"\"n{node}=akka.tcp://sim@n{node}:2552\""));
+        Nodes = new SimulatedRegion(world, nodes: 4, settings, $"akka.smr.regions.{Names[1]} {{\nmembers = [{members}]\n{settings}\n}}")
+        {
+            Aggregate = aggregate,
+            OnStart = system => Smr.Get(system).StartAggregates(Names[1], aggregate),
+            Observer = OnEvent,
+        };
+        _faults = new NemesisFaultInjector(world, node => Nodes.Start(node.Name), () => _random.Pick(Nodes.Nodes));
+        Nodes.StartAll();
+        Until("both regions have started", () => Names.All(name => PlanOf(name).IsFounded));
+    }
+
+    public SimulatedRegion Nodes { get; }
+
+    /// <summary>The number of different assignments of slices to shards that were seen, in both regions together.</summary>
+    public int Layouts => _layouts.Count;
+
+    /// <summary>Starts a split, a move or a merge in each region, and injects faults while they run. Then heals all faults.</summary>
+    public void RunNemesisRound(int round)
+    {
+        // The longer a commit takes, the more transactions overlap.
+        _world.Network.All.Delay(Latency.LongTail(TimeSpan.FromMilliseconds(_random.Pick([1, 3, 10])), TimeSpan.FromMilliseconds(3)));
+        foreach (var (offset, name) in Names.Index())
+            Reshape(name, round + (2 * offset));
+        for (var strike = 0; strike < 3; strike++)
+        {
+            _world.RunFor(_faults.NextInterval() / (strike == 0 ? 4 : 2));
+            _faults.InjectFault();
+            if (_random.Chance(0.25))
+                _random.Pick(_world.Nodes).Clock.Jump(_random.Next(TimeSpan.FromSeconds(-20), TimeSpan.FromSeconds(20)));
+        }
+
+        _world.RunFor(_faults.NextInterval());
+        if (_random.Chance(0.2))
+            _world.Nodes.Where(static node => node.State != NodeState.Down).ToList().ForEach(static node => node.Crash());
+        _faults.Heal();
+        _world.RunFor(_faults.NextInterval());
+        AssertNoReplicaFault();
+    }
+
+    /// <summary>Waits until nothing moves and no lock or commit record is left, and checks that all replicas are healthy.</summary>
+    public void Settle()
+    {
+        Until("no shard moves", () => Names.All(name => !PlanOf(name).IsMoving));
+        foreach (var name in Names)
+        {
+            TransactionReport? report = null;
+            Until(
+                $"{name} has no open transaction",
+                () => (report = Ask(name, static region => region.GetTransactions())) is
+                { Locks: 0, Commits: 0, StaleShards: [], UnreachableShards: [] },
+                () => $"{report} {string.Join(", ", report!.Open)}");
+        }
+
+        AssertNoReplicaFault();
+    }
+
+    /// <summary>Runs the simulation until a condition is true. Nodes that Akka.Remote has quarantined are restarted meanwhile.</summary>
+    public void Until(string expected, Func<bool> isTrue, Func<string>? describe = null)
+    {
+        for (var end = _world.Now + TimeSpan.FromMinutes(3); !isTrue(); _world.RunFor(TimeSpan.FromMilliseconds(500)))
+        {
+            AssertNoReplicaFault();
+            if (_world.Now > end)
+                Assert.Fail($"Seed {_world.Seed}: not so at {_world.Now}: {expected}. {describe?.Invoke()}");
+            Nodes.RunAdmin(static region => region.Plan());
+        }
+    }
+
+    /// <summary>Repeats a call on the first running node until it is done.</summary>
+    public TransactionResult Retry(Func<Smr, Task<TransactionResult>> call)
+    {
+        TransactionResult? result = null;
+        Until("a call is done", () => (result = _world.RunUntil(call(First), Long)).IsDone, () => $"{result}");
+        return result!;
+    }
+
+    private Smr First => Smr.Get(_world[Nodes.Refs[0].Node].System);
+
+    private T Ask<T>(string name, Func<RegionClient, Task<SmrResult<T>>> call) => Nodes.RunAdmin(_ => call(First.Region(name)));
+
+    private RegionPlan PlanOf(string name)
+    {
+        var plan = Ask(name, static region => region.Plan());
+        if (plan.IsFounded)
+            _layouts.Add($"{name} {string.Join(',', plan.Slices)}");
+        return plan;
+    }
+
+    private void Reshape(string name, int turn)
+    {
+        var plan = PlanOf(name);
+        var (shard, admin) = (plan.Find(_random.Pick(plan.Slices))!, First.Region(name));
+        var others = plan.Groups.Skip(1).Where(group => group != shard).ToList();
+        _ = (turn % 3) switch
+        {
+            1 => admin.Move(shard.Number, _random.Pick(shard.Members), Nodes.Nodes.Except(shard.Members).FirstOrDefault("n1")),
+            2 when others.Count > 0 => admin.Merge(shard.Number, _random.Pick(others).Number),
+            _ => admin.Split(shard.Number),
+        };
+    }
+
+    private void OnEvent(string node, SmrEvent published)
+    {
+        if (published is SmrDiverged
+            or SmrReplicaFaulted { Kind: not (ReplicaFault.DiskFault or ReplicaFault.Quarantined or ReplicaFault.NotAMember) })
+            _replicaFaults.Add($"{node} at {_world.Now}: {published}");
+    }
+
+    private void AssertNoReplicaFault() => Assert.True(_replicaFaults.Count == 0, string.Join('\n', _replicaFaults));
+}
