@@ -19,17 +19,18 @@ namespace Akka.Smr.Aggregates.Testing;
 /// All commands, states, events and replies are serialized and deserialized as in a cluster, so serialization problems show up in the test.
 /// Time advances only when the test advances it. Not thread-safe.
 /// </remarks>
-public sealed class AggregateTest
+public sealed partial class AggregateTest
 {
     private static readonly Lazy<ActorSystem> Shared = new(
         static () => ActorSystem.Create("aggregates", "akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
 
+    private readonly ActorSystem _system;
     private readonly InMemoryShard _shard;
     private readonly string _id;
 
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
-        _id = id;
+        (_system, _id) = (system, id);
         _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0 }) { Decides = true };
         if (_shard.Machine.DefinitionWarnings is [var first, ..])
             throw new InvalidOperationException(first);

@@ -16,6 +16,7 @@ public sealed class ManualTests(OneSystem one)
     [InlineData("Seat.cs")]
     [InlineData("SeatTests.cs")]
     [InlineData("Tills.cs")]
+    [InlineData("TransferTests.cs")]
     public void The_manual_shows_the_code_that_is_run(string file)
     {
         var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "aggregates.md"));
