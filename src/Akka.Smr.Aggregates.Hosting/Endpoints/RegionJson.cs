@@ -13,6 +13,7 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(RegionDecisions))]
 [JsonSerializable(typeof(ShardsView))]
 [JsonSerializable(typeof(AggregateView))]
+[JsonSerializable(typeof(TransactionsView))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>

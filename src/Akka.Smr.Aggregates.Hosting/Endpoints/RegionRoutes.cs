@@ -49,6 +49,8 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             "/admin/replicate-decisions",
             responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
         added.MapGet("/aggregate", responder.HandleProtected(Aggregate));
+        added.MapGet("/transactions", responder.HandleProtected(http =>
+            Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
         added.MapGet("/events", responder.HandleProtected(Events));
         added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
         added.MapGet("/survivors", responder.HandleProtected(http =>

@@ -20,6 +20,7 @@ internal static class RegionCommands
         Merge(verbs),
         Switch(verbs, "pause-rebalancing", "Pause automatic moves, splits and merges.", "admin/hold", "Rebalancing is paused."),
         Switch(verbs, "resume-rebalancing", "Resume automatic moves, splits and merges.", "admin/release", "Rebalancing is on."),
+        TransactionsCommand.Define(verbs),
         DecisionCommands.Show(verbs),
         DecisionCommands.Switch(verbs),
     };

@@ -1,4 +1,6 @@
-// Dialogs that read the application's data: the look-up of an aggregate, and backups.
+// Dialogs that read the application's data: the look-up of an aggregate, open transactions, and backups.
+
+const maxTransactions = 100;
 
 /** Opens a form with one field. The handler returns the content to show below it, or throws the message to show. */
 function openQuestion(title, label, properties, verb, answer) {
@@ -40,6 +42,42 @@ function askForAggregate(region) {
       element("pre", { tabIndex: 0, ariaLabel: "State" }, JSON.stringify(state, null, 2)),
     ];
   });
+}
+
+/** Lists a region's locks and unconfirmed commits, oldest first, and keeps the list current while the dialog is open. */
+async function showTransactions(region) {
+  const summary = element("p", { role: "status" }, "Asking the shards …"), warning = element("p", { className: "bad" }), rows = element("tbody");
+  const head = element("tr", {}, ...["Transaction", "Aggregate", "State", "Age"].map(title => element("th", { scope: "col" }, title)));
+  const table = element("div", { className: "transactions", tabIndex: 0, role: "group", ariaLabel: "Open transactions", hidden: true },
+    element("table", {}, element("thead", {}, head), rows));
+  const row = ({ id, phase, aggregate, shard, home_region, home_id, steps }) => {
+    const age = element("td"), state = phase === "locked" ? `Locked until ${home_id} of ${home_region} decides` : `Committed, waits for ${count(steps, "aggregate")}`;
+    return {
+      node: element("tr", {}, element("td", {}, id), element("td", {}, aggregate, element("small", {}, linkTo(`${region}.${shard}`, `Shard ${shard}`))), element("td", {}, state), age),
+      update: ({ age_ms }) => setText(age, age_ms < 1000 ? milliseconds(age_ms) : duration(age_ms)),
+    };
+  };
+  const shards = numbers => `${numbers.length === 1 ? "shard" : "shards"} ${list(numbers)}`;
+  openDialog(`Open transactions of ${region}`, summary, warning, table, element("div", { className: "buttons" }, button("Close", "", () => dialog.close())));
+  while (dialog.open && summary.isConnected) {
+    try {
+      // A shard without a majority delays the answer for longer than other requests may take.
+      const { open, locks, commits, stale_shards, unreachable_shards } = await jsonOf(await request(`regions/${region}/transactions`, { signal: AbortSignal.timeout(6 * requestTimeout) }));
+      const listed = Math.min(open.length, maxTransactions), rest = listed < locks + commits ? ` The oldest ${whole.format(listed)} are listed.` : "";
+      setText(summary, open.length ? `${count(locks, "lock")} and ${count(commits, "unconfirmed commit")}.${rest}` : "No open transaction was found.");
+      setText(warning, [unreachable_shards.length && `No answer from ${shards(unreachable_shards)}: the list may be incomplete.`,
+        stale_shards.length && `No majority in ${shards(stale_shards)}: the list may be out of date.`].filter(Boolean).join(" "));
+      table.hidden = !open.length;
+      keep(rows, open.slice(0, listed), ({ age_ms, ...part }) => JSON.stringify(part), row);
+    } catch (failure) {
+      setText(summary, "The open transactions are unknown.");
+      setText(warning, failure.message);
+      table.hidden = true;
+    }
+
+    // Each request wakes every idle shard.
+    do await new Promise(resume => setTimeout(resume, 2 * interval)); while (document.hidden);
+  }
 }
 
 function confirmBackup(name, path) {

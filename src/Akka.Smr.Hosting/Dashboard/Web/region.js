@@ -180,7 +180,7 @@ function regionSection({ region: name }) {
   const node = element("section", { className: "region", ariaLabel: `Region ${name}` },
     element("div", { className: "title" }, element("h2", {}, dot, name, element("span", {}, "region"), paused, frozen, suspended, recovering),
       button("Open a shard", "", () => chooseShard(current)), button("Look up an aggregate", "", () => askForAggregate(name)),
-      button("Back up", "", () => confirmBackup(name, `regions/${name}/backup`))),
+      button("Transactions", "", () => showTransactions(name)), button("Back up", "", () => confirmBackup(name, `regions/${name}/backup`))),
     element("div", { className: "card flush" },
       element("dl", {}, ...figures.map(([label, value]) => element("div", {}, element("dt", {}, label), value))),
       element("div", { className: "lists" }, problems.node, changes.node, busiest.node), map.node));
