@@ -2,6 +2,7 @@ using Akka.Smr.Benchmarks;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
+using Akka.Smr.Benchmarks.Transactions;
 
 // Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
@@ -25,6 +26,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
+    ["transactions"] = TransactionsBenchmark.Run,
     ["transports"] = TransportsBenchmark.Run,
 };
 

@@ -20,4 +20,7 @@ internal enum NodeKind
 
     /// <summary>A node of DotNext's log.</summary>
     DotNext,
+
+    /// <summary>A node of a region of accounts, or a silo if the build is the Orleans node.</summary>
+    Bank,
 }

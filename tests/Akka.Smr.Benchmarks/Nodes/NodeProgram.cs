@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Akka.Smr.Benchmarks.Aggregates;
 using Akka.Smr.Benchmarks.Comparisons;
+using Akka.Smr.Benchmarks.Transactions;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
@@ -29,6 +30,7 @@ internal static class NodeProgram
         NodeKind.Plain => new PlainNode(options),
         NodeKind.Region => new RegionNode(options),
         NodeKind.ClusterSharding => new ClusterShardingNode(options),
+        NodeKind.Bank => new BankNode(options),
         NodeKind.DotNext => await DotNextNode.Start(options),
         NodeKind.Kommander => await KommanderNode.Start(options),
         _ => throw new InvalidDataException($"There is no node of the kind {options.Kind}."),

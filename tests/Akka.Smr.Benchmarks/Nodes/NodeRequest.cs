@@ -1,4 +1,5 @@
 using Akka.Smr.Benchmarks.Load;
+using Akka.Smr.Benchmarks.Transactions;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
@@ -57,10 +58,14 @@ internal enum Verb
 
     /// <summary>Answered by true if this node of Kommander leads a partition.</summary>
     LeadsAny,
+
+    /// <summary>Run <see cref="NodeRequest.Bank"/>. Answered by a <see cref="BankSample"/> when all clients have stopped.</summary>
+    Bank,
 }
 
 /// <inheritdoc cref="Verb"/>
-internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0);
+internal sealed record NodeRequest(
+    Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0, BankLoad? Bank = null);
 
 /// <summary>The status of a node's replica, which the benchmarks poll.</summary>
 internal sealed record NodeStatus(string Role, string? Leader, long Term, long Commit, long Applied, long Snapshot, bool IsHealthy)

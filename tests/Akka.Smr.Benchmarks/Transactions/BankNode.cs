@@ -1,0 +1,50 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates;
+using Akka.Smr.Benchmarks.Nodes;
+
+namespace Akka.Smr.Benchmarks.Transactions;
+
+/// <summary>A node of a region of accounts, with its clients.</summary>
+internal sealed class BankNode : PlainNode, IBankClient
+{
+    private const string Region = NodeConfiguration.Region;
+
+    private static readonly Booking Withdrawal = new(-1);
+    private static readonly Booking Credit = new(1);
+
+    private readonly IActorRef _accounts;
+    private readonly Smr _smr;
+
+    public BankNode(NodeOptions options)
+        : base(options, static _ => ActorRefs.Nobody)
+    {
+        _smr = Smr.Get(System);
+        _accounts = _smr.StartAggregates(Region, Props.Create<Account>());
+    }
+
+    public override async Task<object> Answer(NodeRequest request) =>
+        request.Bank is { } load ? await new BankClients(load, this).Run() : await base.Answer(request);
+
+    public async Task<bool> Deposit(int account, int amount) => await Ask(account, new Booking(amount)) is not null;
+
+    public async Task<bool> Transfer(int from, int to) =>
+        (await _smr.Transaction().Execute(Region, IdOf(from), Withdrawal).Execute(Region, IdOf(to), Credit).Commit()).IsDone;
+
+    public async Task<long?> Balance(int account) => (await Ask(account, new GetFunds()))?.Amount;
+
+    private static string IdOf(int account) => account.ToString(CultureInfo.InvariantCulture);
+
+    private async Task<Funds?> Ask(int account, object message)
+    {
+        try
+        {
+            return await _accounts.Ask<Funds>(new ShardingEnvelope(IdOf(account), message));
+        }
+        catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            return null;
+        }
+    }
+}
