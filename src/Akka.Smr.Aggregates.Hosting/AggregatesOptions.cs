@@ -31,6 +31,12 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// <summary>The number of members of each shard, 1 to 7. The default is 3.</summary>
     public int? Replicas { get; set; }
 
+    /// <summary>
+    /// The place where the shards keep their aggregates. The default is memory. A region moves to disk when all its nodes have that option,
+    /// and cannot switch back.
+    /// </summary>
+    public AggregateStorage? State { get; set; }
+
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
@@ -74,6 +80,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
         section.Add("zone", Zone);
         section.Add("shards", Shards);
         section.Add("replicas", Replicas);
+        section.Add("state", State?.ToString().ToLowerInvariant());
         if (InMemory || DataFolder is not null)
         {
             section.Add("group.journal-plugin-id", InMemory ? "akka.persistence.journal.inmem" : "akka.persistence.journal.log");

@@ -11,6 +11,7 @@ namespace Akka.Smr.Aggregates.Handovers;
 /// <remarks>
 /// Slices move in batches of about one chunk, so commands wait for only a few writes however large the shard is. The first batch has no
 /// slices. It transfers the names of ended sessions, which may be many, and verifies that the target accepts the source's payloads.
+/// A source on disk sends a batch in pages. Each acknowledgement names the next page, so a new instance continues where the last stopped.
 /// </remarks>
 /// <param name="handover">The handover.</param>
 /// <param name="chunkBytes">The number of payload bytes that fit in one command.</param>
@@ -22,6 +23,9 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     private UInt128 _sessionMark;
     private int _slices;
     private bool _isClosing;
+
+    // The position of the open batch's current page; null for the first.
+    private string? _after;
 
     /// <summary>
     /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
@@ -56,15 +60,18 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
                 Outcome = new HandoverCompleted(handover.Number, finished.Slices);
                 break;
             case HandoverProgress open:
-                _open = open;
+                (_open, _after) = (open, null);
                 Read(0);
                 break;
             case TransferChunk chunk:
-                _slices = (int)Math.Clamp(
-                    (long)_open.Slices.Count * chunkBytes / chunk.Length, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
-                Next = (handover.To, chunk);
+                Forward(chunk, chunk.Length);
+                break;
+            case TransferPage page:
+                // A batch of several pages counts as at least twice the intended size.
+                Forward(page, page.Chunk.Length + (string.IsNullOrEmpty(_after) ? 0 : 2L * chunkBytes));
                 break;
             case TransferAck { Decision: null } missing:
+                _after = missing.After ?? _after;
                 Read(missing.Bytes);
                 break;
             case TransferAck { Decision: { } decision } when decision.Batch == _open.Open:
@@ -83,8 +90,16 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// </summary>
     public void Fail(string reason)
     {
-        if (Next.Request is ReadTransferChunk or TransferChunk)
+        if (Next.Request is ReadTransferChunk or TransferChunk or TransferPage)
             Next = (handover.To, new RejectTransferBatch(_open.Open!.Value, reason));
+    }
+
+    /// <summary>Passes a chunk on to the target, and sizes the next batch from the size of this one.</summary>
+    private void Forward(object chunk, long batchBytes)
+    {
+        _slices = (int)Math.Clamp(
+            (long)_open.Slices.Count * chunkBytes / batchBytes, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
+        Next = (handover.To, chunk);
     }
 
     private void OnReply(TransferDecision decision)
@@ -103,5 +118,6 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     private void AdvanceSource(TransferDecision? decision) =>
         Next = (handover.From, new AdvanceHandover(handover, decision, _isClosing ? null : _slices));
 
-    private void Read(int offset) => Next = (handover.From, new ReadTransferChunk(_open.Open!.Value, _sessionMark, offset, chunkBytes));
+    private void Read(int offset) =>
+        Next = (handover.From, new ReadTransferChunk(_open.Open!.Value, _sessionMark, offset, chunkBytes) { After = _after });
 }

@@ -63,6 +63,11 @@ public sealed record RegionSettings
     /// <summary>The maximum number of active aggregates, which are kept as objects, per shard and node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
 
+    /// <summary>
+    /// The place where the shards keep their aggregates. The region moves to disk when all its nodes have that setting, and stays there.
+    /// </summary>
+    public AggregateStorage State { get; init; }
+
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
     internal bool BootstrapsWithCommands { get; init; }
 

@@ -44,6 +44,7 @@ internal static class RegionSettingsParser
             ReplaceAfter = reader.Time("replace-after"),
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
+            State = reader.Choice<AggregateStorage>("state"),
             Growth = Growth(reader.Section("growth")),
             Group = OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"))),
         };

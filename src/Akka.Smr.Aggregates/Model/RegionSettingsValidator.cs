@@ -73,6 +73,7 @@ internal static class RegionSettingsValidator
             $"it must exceed away-after, {ValidationErrors.Show(settings.AwayAfter)}, and be at most 30 d");
         errors.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         errors.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
+        errors.Require(Enum.IsDefined(settings.State), "state", settings.State, "it must be memory or disk");
         errors.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         errors.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
         errors.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);

@@ -47,7 +47,12 @@ internal sealed record ReadTransferChunk(
     [property: JsonPropertyName("Leg")] TransferBatchId Batch,
     [property: JsonPropertyName("Mark")] UInt128 SessionMark,
     int Offset,
-    [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage;
+    [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage
+{
+    /// <summary>The <see cref="TransferAck.After"/> of the last page. A source on disk replies with a <see cref="TransferPage"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? After { get; init; }
+}
 
 /// <summary>
 /// A chunk of a <see cref="TransferPayload"/>. It is sent to the target shard as a command, whose reply is a <see cref="TransferAck"/>.
@@ -63,6 +68,12 @@ internal sealed record ReadTransferChunk(
 internal sealed record TransferChunk([property: JsonPropertyName("Leg")] TransferBatchId Batch, string Hash, int Length, int Offset,
     ReadOnlyMemory<byte> Bytes) : IRegionMessage;
 
+/// <summary>
+/// A chunk of one page of a batch from disk. It has a type of its own, so that a version that would take the page for the whole batch
+/// refuses it.
+/// </summary>
+internal sealed record TransferPage(TransferChunk Chunk) : IRegionMessage;
+
 /// <summary>Tells the target shard to reject a batch unless it is already decided. The reply is a <see cref="TransferAck"/>.</summary>
 internal sealed record RejectTransferBatch(
     [property: JsonPropertyName("Leg")] TransferBatchId Batch, [property: JsonPropertyName("Why")] string Reason) : IRegionMessage;
@@ -70,4 +81,9 @@ internal sealed record RejectTransferBatch(
 /// <summary>The target shard's progress on a batch.</summary>
 /// <param name="Bytes">The number of payload bytes received.</param>
 /// <param name="Decision">The decision on this batch or a later one; null while bytes are missing.</param>
-internal sealed record TransferAck(int Bytes, [property: JsonPropertyName("Verdict")] TransferDecision? Decision) : IRegionMessage;
+internal sealed record TransferAck(int Bytes, [property: JsonPropertyName("Verdict")] TransferDecision? Decision) : IRegionMessage
+{
+    /// <summary>The source's position after the pages that the target has staged; null unless a page was just completed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? After { get; init; }
+}

@@ -14,6 +14,8 @@ namespace Akka.Smr.Aggregates.Protocol;
 ///   ShardPart aggregates = 3;
 ///   bytes sessions = 4;       // an export of the session table
 ///   bool is_checked = 5;      // the source's states have always been checked for serialization loss
+///   string after = 6;         // of a page from disk: the source's position before it; present but empty for the first
+///   string next = 7;          // the position after it; absent for the last page
 /// }
 /// </code>
 /// </summary>
@@ -21,13 +23,19 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
 {
     public bool IsChecked { get; init; }
 
+    /// <summary>The source's position before this page; null if the payload is a whole batch from memory.</summary>
+    public string? After { get; init; }
+
+    /// <summary>The source's position after this page; null if the batch is complete with it.</summary>
+    public string? Next { get; init; }
+
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
 
     /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
     public static TransferPayload Read(byte[] bytes)
     {
         var (version, batch, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
-        var isChecked = false;
+        var (isChecked, after, next) = (false, (string?)null, (string?)null);
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -41,12 +49,18 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
                 sessions = reader.Bytes();
             else if (reader.Field == 5)
                 isChecked = reader.Bool();
+            else if (reader.Field == 6)
+                after = reader.String();
+            else if (reader.Field == 7)
+                next = reader.String();
         }
 
         return new TransferPayload(
             version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions)
         {
             IsChecked = isChecked,
+            After = after,
+            Next = next,
         };
     }
 
@@ -59,6 +73,9 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
         writer.Bytes(3, aggregates);
         writer.Bytes(4, Sessions.Span);
         writer.Bool(5, IsChecked);
+        if (After is not null)
+            writer.String(6, After, keepEmpty: true);
+        writer.String(7, Next);
         return writer.ToArray();
     }
 

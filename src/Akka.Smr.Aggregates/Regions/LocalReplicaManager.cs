@@ -18,6 +18,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
     private readonly RestoreSource _restore = new(settings, smr.System.Log);
     private bool _isRegistered;
+    private IActorRef? _diskUpkeep;
 
     // The shards whose load had been measured when this node got its first plan; null until group 0 has answered. They exist, so they are
     // never bootstrapped again. Otherwise a shard whose members have all lost their storage would silently start empty.
@@ -73,6 +74,14 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         if (_orphans.StartNext(Now) is { } shard)
             region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard));
+    }
+
+    /// <summary>Lets <see cref="DiskUpkeep"/> look for work. A region in memory does not start that actor.</summary>
+    public void TendDisk(IActorContext region, RegionPlan plan)
+    {
+        if (settings.State == AggregateStorage.Disk || !actors.Signals.IsEmpty)
+            _diskUpkeep ??= DiskUpkeep.Start(region, groups, actors.Signals);
+        _diskUpkeep?.Tell(new DiskUpkeep.Tick(plan));
     }
 
     /// <summary>Called when the cleaner has stopped. Its shard may be waiting to start on this node again.</summary>

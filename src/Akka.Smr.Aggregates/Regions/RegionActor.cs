@@ -112,6 +112,7 @@ internal sealed class RegionActor : UntypedActor
                 _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
                 _replicas?.StartNextCleanup(Context, Plan);
+                _replicas?.TendDisk(Context, Plan);
                 break;
             case ShardDataCleaner.CleanupCompleted cleanup:
                 _replicas!.OnCleanupCompleted(cleanup.IsClean, Plan);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Shards.Disk;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -13,12 +14,18 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <param name="Effects">Creates the effect actor; null for none.</param>
 internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? Effects)
 {
+    /// <summary>The reports of the shards on disk.</summary>
+    public DiskSignals Signals { get; private init; } = new();
+
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
-        var shared = new ShardOptions { MaxActive = settings.AwakeAggregates };
+        var shared = new ShardOptions { MaxActive = settings.AwakeAggregates, Signals = new DiskSignals() };
         return new ShardActors(
             (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, InitialShards = plan.InitialShards }),
-            effects is null ? null : ShardMachine.Effects(effects));
+            effects is null ? null : ShardMachine.Effects(effects))
+        {
+            Signals = shared.Signals,
+        };
     }
 }

@@ -72,9 +72,12 @@ internal sealed class AggregateRecordCodec
     /// <summary>Marks a serialized record as written by the previous version.</summary>
     public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];
 
+    /// <summary>Returns false for a serialized record that certainly needs no upgrade.</summary>
+    public static bool MayBeOfPreviousVersion(ReadOnlySpan<byte> record) => record.EndsWith(PreviousVersionMarker);
+
     /// <summary>Returns a serialized record with its state upgraded to this version.</summary>
     public byte[] Upgrade(byte[] record) =>
-        record.AsSpan().EndsWith(PreviousVersionMarker) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
+        MayBeOfPreviousVersion(record) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
 
     /// <summary>
     /// Deserializes a record. Throws <see cref="UnreadableStateException"/> if this node cannot, although other nodes may. Exceptions from

@@ -11,17 +11,16 @@ namespace Akka.Smr.Aggregates.Shards;
 /// replicas may differ in which ones are active.
 /// </summary>
 /// <remarks>
-/// All aggregates must fit in the node's memory. To hold more, the bytes would have to be stored elsewhere: they are written in
-/// <see cref="Passivate"/>, read in <see cref="Find"/> and exposed by <see cref="View()"/>.
+/// After <see cref="MoveToDisk"/>, the passivated aggregates are in <see cref="Rows"/> and cost no memory.
 /// </remarks>
-internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, Action<string, Exception> onPassivationFailed)
+internal sealed partial class AggregateStore(AggregateRecordCodec codec, int maxActive, Action<string, Exception> onPassivationFailed)
 {
     private const int OverheadBytes = 100;
 
     // Limits the serializations per size estimate, because the group is blocked meanwhile.
     private const int MaxMeasured = 32;
 
-    // By slice and id: an ActiveAggregate, or a serialized AggregateRecord.
+    // By slice and id: an ActiveAggregate, or a serialized AggregateRecord. On disk it has only the former.
     private readonly Dictionary<int, Dictionary<string, object>> _slices = [];
 
     // Invariant: the total length of the serialized records in _slices.
@@ -34,7 +33,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public EndedImports EndedImports { get; } = new();
 
     /// <summary>The number of aggregates.</summary>
-    public int Count => _slices.Values.Sum(static slice => slice.Count);
+    public long Count => Rows?.Count ?? _slices.Values.Sum(static slice => slice.Count);
 
     /// <summary>The number of active aggregates.</summary>
     public int ActiveCount { get; private set; }
@@ -43,7 +42,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public AggregateRecord? Find(string id)
     {
         if (!SliceOf(id).TryGetValue(id, out var stored))
-            return null;
+            return Rows is { } rows ? Load(rows, id) : null;
         if (stored is ActiveAggregate active)
         {
             Unlink(active);
@@ -61,6 +60,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     {
         if (record.IsEmpty)
             Remove(id);
+        else if (Rows is { } rows)
+            PutOnDisk(rows, id, record);
         else if (SliceOf(id).GetValueOrDefault(id) is ActiveAggregate active)
             active.Record = record;
         else
@@ -70,6 +71,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// <summary>Removes an aggregate.</summary>
     public void Remove(string id)
     {
+        if (Rows is { } rows)
+            RemoveFromDisk(rows, id);
         if (SliceOf(id).Remove(id, out var stored))
             Forget(stored);
     }
@@ -78,6 +81,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public void Drop(int slice)
     {
         EndedImports.Drop(slice);
+        if (Rows is { } rows)
+            DropFromDisk(rows, slice);
         if (!_slices.Remove(slice, out var aggregates))
             return;
         foreach (var stored in aggregates.Values)
@@ -87,20 +92,25 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// <summary>Adds a serialized aggregate.</summary>
     public void Add(string id, byte[] record)
     {
+        if (Rows is { } rows)
+        {
+            rows.Add(id, record);
+            return;
+        }
+
         SliceOf(id).Add(id, record);
         _passivatedBytes += record.Length;
     }
 
     public void Clear()
     {
-        _slices.Clear();
+        ClearAggregates();
         EndedImports.Clear();
-        (_newest, _oldest, ActiveCount, _passivatedBytes) = (null, null, 0, 0);
     }
 
     /// <summary>
-    /// Returns the id and the <see cref="AggregateRecord"/> or bytes of every aggregate, in no particular order. Later commands do not
-    /// change the result. It costs 16 bytes per aggregate.
+    /// Returns the id and the <see cref="AggregateRecord"/> or bytes of every aggregate in memory, in no particular order. Later commands
+    /// do not change the result. It costs 16 bytes per aggregate.
     /// </summary>
     public KeyValuePair<string, object>[] View() => View(_slices.Keys);
 
@@ -125,6 +135,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// </summary>
     public long EstimateBytes()
     {
+        if (Rows is { } rows)
+            return EstimateBytesOnDisk(rows);
         var (bytes, unknown) = (_passivatedBytes + ((long)(Count + EndedImports.Count) * OverheadBytes), 0L);
         var measured = new List<int>();
         for (var active = _oldest; active is not null; active = active.Newer)
@@ -150,6 +162,12 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         {
             return true;
         }
+    }
+
+    private void ClearAggregates()
+    {
+        _slices.Clear();
+        (_newest, _oldest, ActiveCount, _passivatedBytes, Rows) = (null, null, 0, 0, null);
     }
 
     private Dictionary<string, object> SliceOf(string id) =>
@@ -179,6 +197,13 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         Unlink(active);
         try
         {
+            if (Rows is not null)
+            {
+                WriteBack(active);
+                SliceOf(active.Id).Remove(active.Id);
+                return;
+            }
+
             var bytes = codec.Write(active.Record);
             SliceOf(active.Id)[active.Id] = bytes;
             _passivatedBytes += bytes.Length;
@@ -220,8 +245,11 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
 
         public AggregateRecord Record { get; set; } = record;
 
-        /// <summary>The last known serialized size; zero if it was never known.</summary>
+        /// <summary>The last known serialized size; zero if it was never known. On disk, the size of its row.</summary>
         public int Bytes { get; set; }
+
+        /// <summary>On disk, the index of the entry that last changed it; zero if its row is up to date.</summary>
+        public long ChangedAt { get; set; }
 
         public ActiveAggregate? Newer { get; set; }
 

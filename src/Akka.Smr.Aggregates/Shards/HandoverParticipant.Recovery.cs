@@ -30,7 +30,11 @@ internal sealed partial class HandoverParticipant
     public Holdings Stop(StopHandovers command)
     {
         if (command.UpTo > Ownership.Stopped)
+        {
             Ownership = Ownership with { Stopped = command.UpTo, IncomingChunks = [] };
+            store.Rows?.DiscardStaged();
+        }
+
         return Describe();
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class HandoverParticipant(
     StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
 {
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
-    private (TransferChunk Whole, UInt128 Mark)? _packed;
+    private (TransferChunk Whole, UInt128 Mark, string? After)? _packed;
 
     public SliceOwnership Ownership { get; private set; } = SliceOwnership.Untouched;
 
@@ -61,15 +61,18 @@ internal sealed partial class HandoverParticipant(
             : new HandoverProgress(null, [.. slices.Where(slice => ShardOf(slice) == to)]);
     }
 
-    public TransferChunk? Read(ReadTransferChunk query)
+    /// <summary>Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open.</summary>
+    public object? Read(ReadTransferChunk query)
     {
         if (Ownership.OutgoingBatch is not { } batch || batch.Id != query.Batch)
             return null;
-        if (_packed?.Mark != query.SessionMark)
-            _packed = (Pack(batch, query.SessionMark), query.SessionMark);
+        var after = store.Rows is null ? null : query.After ?? "";
+        if (_packed?.Mark != query.SessionMark || _packed.Value.After != after)
+            _packed = (after is null ? Pack(batch, query.SessionMark) : PackPage(batch, query), query.SessionMark, after);
         var whole = _packed.Value.Whole;
         var offset = Math.Min(query.Offset, whole.Length);
-        return whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
+        var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
+        return after is null ? chunk : new TransferPage(chunk);
     }
 
     public TransferAck Receive(TransferChunk chunk)
@@ -83,7 +86,7 @@ internal sealed partial class HandoverParticipant(
         if (chunk.Offset != received)
             return new TransferAck(received, null);
         if (received + chunk.Bytes.Length >= chunk.Length)
-            return Decide(Unpack(chunks.Add(chunk)));
+            return Unpack(chunks.Add(chunk));
         Ownership = Ownership with { IncomingChunks = chunks.Add(chunk) };
         return new TransferAck(received + chunk.Bytes.Length, null);
     }
@@ -96,6 +99,7 @@ internal sealed partial class HandoverParticipant(
     private TransferAck Decide(TransferDecision decision)
     {
         Ownership = Ownership with { IncomingChunks = [], Decided = decision };
+        store.Rows?.DiscardStaged();
         return new TransferAck(0, decision);
     }
 
@@ -169,41 +173,57 @@ internal sealed partial class HandoverParticipant(
 
     private TransferChunk Pack(TransferBatch batch, UInt128 mark)
     {
-        var sessions = new ArrayBufferWriter<byte>();
-        var isMoving = batch.Slices.ContainsKey;
-        Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
         var aggregates = new ShardPart([.. ShardParts.Of(store.View(batch.Slices.Keys), codec).SelectMany(static part => part.Aggregates)])
         {
             EndedImports = store.EndedImports.View(batch.Slices.Keys),
         };
-        var bytes = new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.Losses.IsChecked }
-            .Write();
-        return new TransferChunk(batch.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
+        return ChunkOf(PayloadOf(batch, aggregates, mark));
+    }
+
+    private TransferPayload PayloadOf(TransferBatch batch, ShardPart aggregates, UInt128 mark)
+    {
+        var sessions = new ArrayBufferWriter<byte>();
+        var isMoving = batch.Slices.ContainsKey;
+        Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
+        return new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.Losses.IsChecked };
+    }
+
+    private static TransferChunk ChunkOf(TransferPayload payload)
+    {
+        var bytes = payload.Write();
+        return new TransferChunk(payload.Batch.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
     }
 
     /// <summary>Applies a complete payload. Any defect in it is detected before the state changes.</summary>
-    private TransferDecision Unpack(ImmutableList<TransferChunk> chunks)
+    private TransferAck Unpack(ImmutableList<TransferChunk> chunks)
     {
         var (id, bytes) = (chunks[0].Batch, new byte[chunks.Sum(static chunk => chunk.Bytes.Length)]);
         foreach (var chunk in chunks)
             chunk.Bytes.CopyTo(bytes.AsMemory(chunk.Offset));
         if (TransferPayload.HashOf(bytes) != chunks[0].Hash)
-            return new TransferDecision(id, "The aggregates were damaged on their way.", 0);
+            return Decide(new TransferDecision(id, "The aggregates were damaged on their way.", 0));
         var payload = TransferPayload.Read(bytes);
         if (payload.Version != apply.Version)
-            return new TransferDecision(
+            return Decide(new TransferDecision(
                 id,
                 $"The aggregates are of version {payload.Version}, and shard {options.Number} runs version {apply.Version}: update all "
-                + $"nodes first.", 0);
+                + $"nodes first.", 0));
+        if (payload.After is not null)
+            return ReceivePage(payload);
 
         var mark = Sessions.Import(payload.Sessions.Span, apply.ClusterTime.Ticks);
         foreach (var (aggregate, record) in payload.Aggregates.Aggregates)
             store.Add(aggregate, record.ToArray());
         foreach (var ended in payload.Aggregates.EndedImports)
             store.EndedImports.Add(ended);
+        return Decide(Accept(payload, mark));
+    }
+
+    private TransferDecision Accept(TransferPayload payload, UInt128 mark)
+    {
         if (payload.IsChecked && !IsSourceChecked)
             Ownership = Ownership with { HasCheckedSource = true };
         Serve(payload.Batch);
-        return new TransferDecision(id, null, mark);
+        return new TransferDecision(payload.Batch.Id, null, mark);
     }
 }

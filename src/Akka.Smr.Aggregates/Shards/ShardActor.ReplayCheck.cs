@@ -6,8 +6,7 @@ internal sealed partial class ShardActor
     /// <summary>Decodes the state of every aggregate and returns their number. A restore alone leaves all of them serialized.</summary>
     public long DecodeAll()
     {
-        var aggregates = _store.View();
-        foreach (var (id, _) in aggregates)
+        foreach (var (id, _) in _store.InOrder())
         {
             try
             {
@@ -19,6 +18,6 @@ internal sealed partial class ShardActor
             }
         }
 
-        return aggregates.Length;
+        return _store.Count;
     }
 }

@@ -29,6 +29,7 @@ internal sealed partial class ShardActor
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
         DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Advance);
         DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
+        DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
         DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
         DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));

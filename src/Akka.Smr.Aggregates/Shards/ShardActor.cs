@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -35,24 +36,30 @@ internal sealed partial class ShardActor : StateMachineBase
         : base(pending.Accept)
     {
         (_aggregate, _definition, _pending) = (aggregate, aggregate.Definition, pending);
+        _options = options = options with { Upgrades = options.Upgrades ?? [] };
         _api = new StateMachineApi(this);
         _api.DeclareHostedType(aggregate.GetType());
         var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition, _api.Losses);
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
-        pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed);
+        pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
+        {
+            Table = options.Table ?? new ShardTable(_api),
+            RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
+        };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
         _api.DeclareDecider(_decider);
         _api.Losses.IsSourceChecked = () => _slices.IsSourceChecked;
         DeclareHandovers();
+        DeclareDisk();
         DeclareHandlers();
         DeclareState(codec, options);
     }
 
     /// <summary>The total number of aggregates and the number of active ones.</summary>
-    public (int All, int Awake) Count => (_store.Count, _store.ActiveCount);
+    public (long All, int Awake) Count => (_store.Count, _store.ActiveCount);
 
     /// <summary>See <see cref="Definitions.DefinitionChecks"/>.</summary>
     public IReadOnlyList<string> DefinitionWarnings { get; }
@@ -110,14 +117,16 @@ internal sealed partial class ShardActor : StateMachineBase
         command =>
         {
             _pending.Clear();
-            return run(command);
+            var reply = run(command);
+            ReportDisk();
+            return reply;
         },
         isQuery: false));
 
     private void DeclareState(AggregateRecordCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
-            () => OwnershipParts.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)).Concat(ShardParts.Of(_store.EndedImports.View())),
+            () => OwnershipParts.Concat<IShardPart>(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View())),
             () =>
             {
                 _store.Clear();
@@ -126,7 +135,8 @@ internal sealed partial class ShardActor : StateMachineBase
             part => RestorePart(part, static record => record.ToArray()));
         _api.DeclareDigest(destination =>
         {
-            ShardParts.Digest(_store.View(), codec, _definition, destination);
+            ShardParts.Digest(_store.InOrder(), codec, _definition, destination);
+            DigestLayout(destination);
             foreach (var ownership in OwnershipParts)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership));
         });
@@ -256,10 +266,17 @@ internal sealed partial class ShardActor : StateMachineBase
             return;
         }
 
+        if (part is DiskLayout layout)
+        {
+            _store.Restore(layout);
+            ReportDisk();
+            return;
+        }
+
         foreach (var (id, record) in ((ShardPart)part).Aggregates)
             _store.Add(id, keep(record.Span));
         foreach (var ended in ((ShardPart)part).EndedImports)
-            _store.EndedImports.Add(ended);
+            _store.EndedImports.Restore(ended);
     }
 
     /// <summary>Round-trips the initial state, so that a state that cannot be deserialized is detected at start-up.</summary>

@@ -38,13 +38,15 @@ internal static class ShardParts
         tombstones.Chunk(MaxAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
     /// <summary>
-    /// Writes the data that is equal on every replica: all aggregates in id order, with their states if the user has declared a digest.
+    /// Writes the data that is equal on every replica: all aggregates in order, with their states if the user has declared a digest.
     /// </summary>
     public static void Digest(
-        KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
+        IEnumerable<KeyValuePair<string, object>> ordered,
+        AggregateRecordCodec codec,
+        AggregateDefinition definition,
+        IBufferWriter<byte> destination)
     {
-        Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
-        foreach (var (id, stored) in view)
+        foreach (var (id, stored) in ordered)
         {
             var record = stored as AggregateRecord ?? codec.Read((byte[])stored, isStateWanted: definition.Digest is not null);
             Write(destination, id);
@@ -60,7 +62,8 @@ internal static class ShardParts
         }
     }
 
-    private static byte[] Upgraded(string id, byte[] record, AggregateRecordCodec codec)
+    /// <summary>Returns a serialized record in this version. If the user's upgrade throws, the exception names the aggregate.</summary>
+    public static byte[] Upgraded(string id, byte[] record, AggregateRecordCodec codec)
     {
         try
         {
@@ -68,11 +71,12 @@ internal static class ShardParts
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
         {
-            throw new InvalidOperationException(
-                $"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.",
-                thrown);
+            throw UpgradeFailed(id, thrown);
         }
     }
+
+    public static InvalidOperationException UpgradeFailed(string id, Exception thrown) => new(
+        $"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.", thrown);
 
     private static void Write(IBufferWriter<byte> destination, string text)
     {

@@ -67,6 +67,12 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),
         ["assign-slices-1"] = typeof(AssignSlices),
+        ["transfer-page-1"] = typeof(TransferPage),
+        ["move-to-disk-1"] = typeof(MoveToDisk),
+        ["get-disk-status-1"] = typeof(GetDiskStatus),
+        ["disk-status-1"] = typeof(DiskStatus),
+        ["sweep-rows-1"] = typeof(SweepRows),
+        ["disk-layout-1"] = typeof(DiskLayout),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
