@@ -55,6 +55,7 @@ internal sealed class CommandRunner(
         try
         {
             var reply = handler.Run(command);
+            definition.Rows?.ThrowIfFaulted();
             if (reply is CommandFailure refused)
                 return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
 
@@ -63,6 +64,7 @@ internal sealed class CommandRunner(
             if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
                 _reply = (bytes, TryEncodeInThirdFormat(reply));
             definition.Accept?.Invoke();
+            definition.Rows?.Accept();
             ScheduledWork.Accept();
             IsDone = true;
             Unbuilt = streamed is null ? null : new UnbuiltReply(bytes, streamed);
@@ -70,12 +72,14 @@ internal sealed class CommandRunner(
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
+            definition.Rows?.ThrowIfFaulted();
             NeedsRollback = definition.Accept is null;
             return TextOutcome(ReplyKind.Failed, entry.Id, MessageOf(thrown));
         }
         finally
         {
             CanonicalOrder.IsEnabled = false;
+            definition.Rows?.Discard();
             definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();
@@ -128,9 +132,12 @@ internal sealed class CommandRunner(
         context.EnterQuery(position);
         ScheduledWork.EnterQuery();
         definition.Watch.EnterAs(HandlerKind.Query, query);
+        definition.Rows?.IsReadOnly = true;
         try
         {
-            return handler.Run(query) switch
+            var answer = handler.Run(query);
+            definition.Rows?.ThrowIfFaulted();
+            return answer switch
             {
                 CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),
                 var reply => new Outcome(
@@ -140,10 +147,12 @@ internal sealed class CommandRunner(
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
+            definition.Rows?.ThrowIfFaulted();
             return TextOutcome(ReplyKind.Failed, position.At, MessageOf(thrown));
         }
         finally
         {
+            definition.Rows?.IsReadOnly = false;
             definition.Watch.Exit();
             ScheduledWork.Leave();
             context.Leave();

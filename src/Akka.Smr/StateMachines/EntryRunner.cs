@@ -76,6 +76,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         versions.CurrentOrNull?.Commands.ClearLastCommand();
         ScheduledWork.ClearLastCommand();
         Body = default;
+        versions.Rows?.Index = entry.Index.Value;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         var outcome = Dispatch(entry, read);
 

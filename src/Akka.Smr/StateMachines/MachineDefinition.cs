@@ -3,6 +3,7 @@ using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
@@ -63,6 +64,23 @@ internal sealed class MachineDefinition
     /// <summary>Adjusts the state when a group is founded from it; null if it needs no adjustment.</summary>
     public Action<Succession>? OnSuccession { get; set; }
 
+    /// <summary>The rows on disk; null if the whole state is in memory. All versions in one actor share them.</summary>
+    public TableRows? Rows { get; set; }
+
+    /// <summary>Tells whether the state is in <see cref="Rows"/> yet; null if it always is.</summary>
+    public Func<bool>? UsesRows { get; set; }
+
+    /// <summary>The typed tables over <see cref="Rows"/>.</summary>
+    public List<IDeclaredTable> Tables { get; } = [];
+
+    public void DeclareRows()
+    {
+        ThrowIfClosed();
+        if (Accept is null)
+            throw new InvalidOperationException("A state machine that is rolled back by replay cannot have tables.");
+        Rows = new TableRows();
+    }
+
     public void Add(Handler handler)
     {
         ThrowIfClosed();
@@ -115,7 +133,7 @@ internal sealed class MachineDefinition
 
     public void Close() => _isClosed = true;
 
-    private void ThrowIfClosed()
+    public void ThrowIfClosed()
     {
         if (_isClosed)
             throw new InvalidOperationException("Commands, queries, snapshot and digest must be declared in the constructor.");

@@ -33,6 +33,7 @@ internal sealed partial class MachineHost
         var (succession, work) = (request.Succession, _entries.ScheduledWork);
         succession.SuspendsScheduledWork |= work.HasPendingWork;
         _versions.CurrentOrNull?.Definition.OnSuccession?.Invoke(succession);
+        _versions.Rows?.Accept();
         work.SetSuspended(succession.SuspendsScheduledWork);
         work.Feed.Load(work.Feed.State.ContinueAfterRestore(request.IsAvailable, succession.UtcMicroseconds, out var closed));
         if (request.Configuration.Sessions is { } agreed)

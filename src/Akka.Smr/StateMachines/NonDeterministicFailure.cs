@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.StateMachines.Tables;
 
 namespace Akka.Smr.StateMachines;
 
@@ -16,8 +17,8 @@ internal sealed class NonDeterministicFailure(Assembly machine)
     private HashSet<string>? _needed;
 
     /// <summary>Returns true if an exception from a handler may be local to this replica.</summary>
-    public static bool InHandler(Exception thrown) =>
-        Any(thrown, static one => IsResourceException(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException);
+    public static bool InHandler(Exception thrown) => Any(thrown, static one =>
+        IsResourceException(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException or TableFileException);
 
     /// <summary>Returns true if the exception reports a lack of memory or stack, which may be temporary.</summary>
     public static bool IsResourceExhaustion(Exception thrown) => Any(thrown, IsResourceException);

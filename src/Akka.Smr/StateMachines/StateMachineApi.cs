@@ -8,6 +8,7 @@ using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
@@ -47,6 +48,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
         ScheduledWork.Effects.Select(static effect => (effect.Id, effect.Message));
 
+    /// <summary>The rows on disk; see <see cref="DeclareRows"/>. Do not cache it in the constructor: all versions share one instance.</summary>
+    public TableRows Rows => _definition.Rows ?? throw new InvalidOperationException("The state machine has not declared rows.");
+
     // Not cached: the definition's scheduled work is replaced by the instance that all versions of the state machine share.
     private ScheduledWork ScheduledWork => _definition.ScheduledWork;
 
@@ -79,6 +83,21 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Declares a snapshot that consists of parts. A restore calls <paramref name="clear"/> first.</summary>
     public void DeclareSnapshot<TPart>(Func<IEnumerable<TPart>> take, Action clear, Action<TPart> restore) =>
         _definition.Declare(new SnapshotInParts<TPart>(take, clear, restore));
+
+    /// <summary>
+    /// Declares that the state machine has <see cref="Rows"/> on disk. Its declared snapshot is stored with each checkpoint, so it should be
+    /// small. Commands, the commit of a decision, upgrades, successions and the restore of a snapshot may write rows.
+    /// </summary>
+    /// <param name="recordsIndexes">
+    /// False if replicas may write the same row at different entries, as when each converts its own snapshot. Only the keys are then
+    /// compared between replicas.
+    /// </param>
+    /// <param name="isInUse">Returns false while there are no rows and snapshots are to be ordinary ones; null for never.</param>
+    public void DeclareRows(bool recordsIndexes = true, Func<bool>? isInUse = null)
+    {
+        _definition.DeclareRows();
+        (_definition.Rows!.RecordsIndexes, _definition.UsesRows) = (recordsIndexes, isInUse);
+    }
 
     /// <summary>Declares how to write the state in a form that is the same on every replica.</summary>
     public void DeclareDigest(Action<IBufferWriter<byte>> write) => _definition.Declare(write);

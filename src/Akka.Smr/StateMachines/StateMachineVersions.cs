@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Tables;
 
 namespace Akka.Smr.StateMachines;
 
@@ -16,6 +17,7 @@ internal sealed class StateMachineVersions
     public StateMachineVersions(StateMachineBase newest, Akka.Serialization.Serialization serialization, Func<Props, ActorBase> make)
     {
         ScheduledWork = newest.Definition.ScheduledWork;
+        Rows = newest.Definition.Rows;
         var failureClassifier = new NonDeterministicFailure((newest.Definition.HostedType ?? newest.GetType()).Assembly);
         for (var machine = newest; machine is not null;)
         {
@@ -26,6 +28,13 @@ internal sealed class StateMachineVersions
                 throw new InvalidOperationException(
                     $"{machine.GetType()} names {upgrade.Previous.Type} as its previous version, but that must be a state machine with a "
                     + $"version below {machine.Definition.Since}.");
+            if (before.Definition.Rows is not null)
+            {
+                before.Definition.Rows = machine.Definition.Rows ?? throw new InvalidOperationException(
+                    $"{machine.GetType()} has no tables, but its previous version {upgrade.Previous.Type} does, and their rows would be "
+                    + "lost. Derive it from TableStateMachine.");
+            }
+
             before.Definition.Close();
             before.Definition.ScheduledWork = ScheduledWork;
             before.Definition.Watch = newest.Definition.Watch;
@@ -34,7 +43,11 @@ internal sealed class StateMachineVersions
         }
 
         Restore(1);
+        Rows?.IsReadOnly = false;
     }
+
+    /// <summary>The rows on disk, shared by all versions; null if no version has any.</summary>
+    public TableRows? Rows { get; }
 
     /// <summary>The pending timers and effects, shared by all versions.</summary>
     public ScheduledWork ScheduledWork { get; }
@@ -97,15 +110,18 @@ internal sealed class StateMachineVersions
             return;
         }
 
+        Rows?.Version = version;
         for (var index = from - 1; index >= target; index--)
             _instances[index.Value].UpgradeFrom(_instances[index.Value + 1]);
         if (from is null)
             _instances[target].ResetToInitial(default);
+        Rows?.Accept();
         Use(target);
     }
 
     private void Use(int? index)
     {
+        Rows?.Version = ActiveVersion;
         CurrentOrNull = index is { } known ? _instances[known] : null;
         if (CurrentOrNull is not { } current)
             return;

@@ -31,10 +31,12 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
     {
         string refusal;
         context.EnterDecision(head.At, head.ClusterTimeTicks, head.UtcTicks, head.Seed);
+        definition.Rows?.IsReadOnly = true;
         try
         {
             if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
             {
+                definition.Rows?.ThrowIfFaulted();
                 var reply = UserPayload.EncodeByName(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
                 return (head with { Reply = reply, Change = draft.Change }, draft);
             }
@@ -45,9 +47,11 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
         }
         finally
         {
+            definition.Rows?.IsReadOnly = false;
             context.Leave();
         }
 
+        definition.Rows?.ThrowIfFaulted();
         return (head.Failed(refusal), null);
     }
 
@@ -55,12 +59,20 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
     public object Stage(in LoggedDecision decision, bool verifies)
     {
         context.EnterDecision(decision.At, decision.ClusterTimeTicks, decision.UtcTicks, decision.Seed);
+        definition.Rows?.IsReadOnly = true;
         try
         {
             return Decider.Stage(decision.Change, verifies);
         }
+        catch (Exception)
+        {
+            // A failed read is not a contradicted result.
+            definition.Rows?.ThrowIfFaulted();
+            throw;
+        }
         finally
         {
+            definition.Rows?.IsReadOnly = false;
             context.Leave();
         }
     }
@@ -73,6 +85,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
         try
         {
             Decider.Commit(staged);
+            definition.Rows?.Accept();
             work.Accept();
         }
         finally

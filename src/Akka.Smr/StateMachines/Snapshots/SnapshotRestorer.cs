@@ -54,6 +54,7 @@ internal sealed class SnapshotRestorer(
         if (_frame < (Header is { HasScheduledWork: true } ? 3 : 2))
             throw new InvalidDataException("The snapshot ends too early.");
         versions.Current.Declared.EndRestore();
+        versions.Rows?.Accept();
         return true;
     }
 

@@ -1,0 +1,52 @@
+using System.Buffers.Binary;
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.StateMachines.Tables;
+
+/// <summary>
+/// Converts the values of a table to bytes. A byte array, a <c>long</c> and an <c>int</c> follow a tag, which no <see cref="UserPayload"/>
+/// starts with. Any other value is such a payload.
+/// </summary>
+internal sealed class ValueCodec(Akka.Serialization.Serialization serialization, Type type)
+{
+    private const byte OfBytes = 255;
+    private const byte OfInt64 = 254;
+    private const byte OfInt32 = 253;
+
+    private readonly StateCodec _codec = new(serialization, type);
+
+    /// <summary>Serializes a value. The bytes are the only copy, so this throws unless they are deserialized to an equal value.</summary>
+    public byte[] Encode(object? value)
+    {
+        switch (value)
+        {
+            case byte[] raw when raw.GetType() == typeof(byte[]):
+                return [OfBytes, .. raw];
+            case long or int:
+                var number = new byte[1 + sizeof(long)];
+                number[0] = value is long ? OfInt64 : OfInt32;
+                BinaryPrimitives.WriteInt64LittleEndian(number.AsSpan(1), value is int small ? small : (long)value);
+                return number;
+            default:
+                var bytes = _codec.Encode(value, PayloadFormatVersion.Second);
+                return _codec.FindLoss(value, bytes) is { } loss
+                    ? throw new InvalidOperationException($"The value cannot be stored in a table. {loss.Message}")
+                    : bytes;
+        }
+    }
+
+    /// <summary>Deserializes a value. Throws <see cref="UnreadablePartException"/> if that fails or yields another type.</summary>
+    public object? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        object? plain = bytes.Span switch
+        {
+            [OfBytes, .. var raw] => raw.ToArray(),
+            [OfInt64, .. var number] => BinaryPrimitives.ReadInt64LittleEndian(number),
+            [OfInt32, .. var number] => BinaryPrimitives.ReadInt32LittleEndian(number),
+            _ => null,
+        };
+        return plain is null ? _codec.Decode(bytes)
+            : type.IsInstanceOfType(plain) ? plain
+            : throw new UnreadablePartException(type, $"it is deserialized as {plain.GetType()}");
+    }
+}
