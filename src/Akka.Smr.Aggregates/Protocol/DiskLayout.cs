@@ -6,23 +6,16 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <param name="NextSegment">The number of the next new segment. Numbers are never reused.</param>
 /// <param name="Segments">The segments of the slices that are stored here.</param>
 /// <param name="Incoming">The pages of a batch that is not decided yet; null for none.</param>
-/// <param name="Dropped">The numbers of the segments whose rows are still to be deleted, oldest first.</param>
-/// <param name="DeletedUpTo">The last deleted key of the first dropped segment; empty for none.</param>
 /// <param name="Upgrades">The versions whose <c>Upgrade</c> has run since the shard moved to disk, in ascending order.</param>
 /// <param name="Upgrading">The progress of rewriting the rows after an upgrade; null if all rows are current.</param>
 internal sealed record DiskLayout(
-    uint NextSegment,
-    SegmentInfo[] Segments,
-    IncomingPages? Incoming,
-    uint[] Dropped,
-    byte[] DeletedUpTo,
-    int[] Upgrades,
-    UpgradeProgress? Upgrading) : IShardPart, IRegionMessage
+    uint NextSegment, SegmentInfo[] Segments, IncomingPages? Incoming, int[] Upgrades, UpgradeProgress? Upgrading)
+    : IShardPart, IRegionMessage
 {
-    public static DiskLayout Empty { get; } = new(1, [], null, [], [], [], null);
+    public static DiskLayout Empty { get; } = new(1, [], null, [], null);
 }
 
-/// <summary>The rows of one slice. A slice that leaves and returns gets a new segment, so its old rows can be deleted gradually.</summary>
+/// <summary>The rows of one slice. The pages of an incoming slice go to a new segment, so they never mix with stored rows.</summary>
 /// <param name="Slice">The slice.</param>
 /// <param name="Number">The number with which the keys of its rows begin.</param>
 /// <param name="Aggregates">The number of aggregates.</param>

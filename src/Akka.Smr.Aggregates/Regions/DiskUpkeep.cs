@@ -10,7 +10,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Moves this node's shards to disk once all nodes of the region have <c>state = disk</c>, and sends them the commands that delete and
+/// Moves this node's shards to disk once all nodes of the region have <c>state = disk</c>, and sends them the commands that
 /// upgrade rows. It has one request in flight at a time. All commands are idempotent, so the members of a shard need not coordinate.
 /// </summary>
 /// <remarks>
@@ -45,8 +45,8 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     private IEnumerable<RegionGroup> Hosted => _plan.Groups.Where(group => group.Number > 0 && group.Members.Contains(_settings.NodeName));
 
     /// <summary>Starts the actor as a child of the region's actor.</summary>
-    public static IActorRef Start(IActorContext region, RegionGroups groups, DiskSignals signals) => region.ActorOf(
-        Props.Create(() => new DiskUpkeep(groups, signals)).WithDispatcher(region.Props.Dispatcher),
+    public static IActorRef Start(IActorContext region, RegionGroups groups, DiskSignals signals) => region.ActorOnSameDispatcher(
+        Props.Create(() => new DiskUpkeep(groups, signals)),
         groups.Settings.State == AggregateStorage.Disk ? NameOnDisk : "state-memory");
 
     protected override void OnReceive(object message)
@@ -75,10 +75,10 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     private void OnTick(RegionPlan plan)
     {
         _plan = plan;
-        foreach (var (shard, needsSweep) in signals.Take())
+        foreach (var (shard, isUpgrading) in signals.Take())
         {
             _onDisk.Add(shard);
-            if (needsSweep && plan.Find(shard) is { } group)
+            if (isUpgrading && plan.Find(shard) is { } group)
                 Schedule(group);
         }
 
@@ -161,8 +161,8 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
             _onDisk.Add(shard);
         if (status.Obstacle is { } obstacle)
             OnObstacle(shard, obstacle);
-        else if (status.Next is { } sweep)
-            Send(shard, ProxyApi.Idempotent(sweep));
+        else if (status.Next is { } step)
+            Send(shard, ProxyApi.Idempotent(step));
         else if (!status.IsOnDisk && Now <= _confirmedUntil)
             Send(shard, ProxyApi.Idempotent(new MoveToDisk()));
         else
@@ -173,7 +173,7 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     {
         _due[shard] = Now + _settings.AwayAfter;
         if (_obstacles.GetValueOrDefault(shard) != obstacle)
-            _log.Error("Region {0}: the upgrade of the aggregates of shard {1} has stopped. {2}", _settings.Name, shard, obstacle);
+            _log.Error("Region {0}: shard {1} cannot write all its aggregates to disk. {2}", _settings.Name, shard, obstacle);
         _obstacles[shard] = obstacle;
     }
 
@@ -186,7 +186,7 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     private void Notify(LogLevel level, string notice)
     {
         if (notice != _lastNotice)
-            _log.Log(level, "Region {0}: {1}", _settings.Name, notice);
+            _log.Write(level, "Region {0}: {1}", _settings.Name, notice);
         _lastNotice = notice;
     }
 

@@ -14,7 +14,7 @@ internal sealed partial class AggregateStore
     public AggregateRows? Rows { get; private set => EndedImports.Rows = field = value; }
 
     /// <summary>The replica's table. It is not used while the shard keeps its aggregates in memory.</summary>
-    public required IShardTable Table { get; init; }
+    public required ShardTable Table { get; init; }
 
     public required RowCodec RowCodec { get; init; }
 
@@ -23,7 +23,6 @@ internal sealed partial class AggregateStore
     {
         if (Rows is not null)
             return Rows;
-        Table.Attach();
         var rows = new AggregateRows(Table, RowCodec, DiskLayout.Empty);
 
         // Segments are numbered in the order of their creation, which must be the same on every replica.
@@ -32,12 +31,15 @@ internal sealed partial class AggregateStore
             var active = new Dictionary<string, object>(StringComparer.Ordinal);
             foreach (var (id, stored) in _slices[slice])
             {
-                if (stored is not ActiveAggregate aggregate)
+                if (stored is byte[] { Length: <= ShardTable.MaxRecordBytes } record)
                 {
-                    rows.Import(id, (byte[])stored);
+                    rows.Import(id, record);
                     continue;
                 }
 
+                // A record that is too large for a row stays active, like one that cannot be serialized.
+                if (stored is not ActiveAggregate aggregate)
+                    Link(aggregate = new ActiveAggregate(id, codec.Read((byte[])stored)));
                 rows.Reserve(id);
                 (aggregate.Bytes, aggregate.ChangedAt, active[id]) = (0, rows.Index, aggregate);
             }
@@ -69,7 +71,7 @@ internal sealed partial class AggregateStore
     public IEnumerable<KeyValuePair<string, object>> InOrder()
     {
         if (Rows is { } rows)
-            return rows.All().Select(row => KeyValuePair.Create(row.Id, (object?)ActiveOf(row.Id)?.Record ?? rows.RecordIn(row.Row)));
+            return rows.All().Select(row => KeyValuePair.Create(row.Id, (object?)ActiveOf(row.Id)?.Record ?? rows.RecordIn(row.Value)));
         var view = View();
         Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
         return view;
@@ -83,16 +85,10 @@ internal sealed partial class AggregateStore
         return Rows!.ReadPage(slices, after, maxBytes);
     }
 
-    public DiskStatus DescribeSweep() => Rows?.Describe(id => ActiveOf(id) is not null) ?? new DiskStatus(false, null, null);
+    public DiskStatus DescribeDisk() => Rows?.Describe() ?? new DiskStatus(false, null, FindOversized());
 
-    /// <summary>Runs a logged sweep.</summary>
-    public void Sweep(SweepRows sweep)
-    {
-        if (sweep.UpgradeStep is { } step)
-            Rows?.UpgradeNext(step, TryMarkChanged);
-        else
-            Rows?.DeleteNext();
-    }
+    /// <inheritdoc cref="AggregateRows.UpgradeNext" />
+    public void UpgradeRows(long step) => Rows?.UpgradeNext(step, TryMarkChanged);
 
     /// <summary>Takes over the rows of the previous version's store, which is not used afterwards.</summary>
     /// <param name="previous">The store, which is on disk.</param>
@@ -149,13 +145,10 @@ internal sealed partial class AggregateStore
             rows.Remove(id, bytes);
     }
 
-    private void DropFromDisk(AggregateRows rows, int slice)
-    {
-        // Another replica may have written these rows already. Their content no longer matters, but their indexes must be equal.
-        foreach (var active in ActiveIn(slice).Where(static active => active.ChangedAt != 0))
-            rows.Replace(active.Id, [], active.ChangedAt, active.Bytes);
-        rows.Drop(slice);
-    }
+    private string? FindOversized() => _slices.Values.SelectMany(static slice => slice)
+        .Where(static pair => (pair.Value is ActiveAggregate active ? active.Bytes : ((byte[])pair.Value).Length) > ShardTable.MaxRecordBytes)
+        .Select(static pair => $"The aggregate {pair.Key} exceeds the limit of {ShardTable.MaxRecordBytes} bytes on disk. Shrink or end it.")
+        .FirstOrDefault();
 
     private long EstimateBytesOnDisk(AggregateRows rows)
     {

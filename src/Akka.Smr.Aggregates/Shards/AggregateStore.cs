@@ -81,8 +81,7 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
     public void Drop(int slice)
     {
         EndedImports.Drop(slice);
-        if (Rows is { } rows)
-            DropFromDisk(rows, slice);
+        Rows?.Drop(slice);
         if (!_slices.Remove(slice, out var aggregates))
             return;
         foreach (var stored in aggregates.Values)

@@ -6,32 +6,34 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>Moves the aggregates to disk, and runs the sweeps of their rows.</content>
+/// <content>Moves the aggregates to disk, and upgrades their rows.</content>
 internal sealed partial class ShardActor
 {
     private readonly ShardOptions _options;
 
     private void DeclareDisk()
     {
+        _api.DeclareRows(isInUse: () => _store.Rows is not null);
         DeclareShardCommand<MoveToDisk>(_ => _store.MoveToDisk() is not null);
-        DeclareShardCommand<SweepRows>(sweep =>
-        {
-            var wasUpgrading = _store.Rows?.IsUpgrading;
-            _store.Sweep(sweep);
-            if (wasUpgrading == true && !_store.Rows!.IsUpgrading)
-                LogUpgraded();
-            return null;
-        });
-        _api.Declare(new Handler<GetDiskStatus>(_ => _store.DescribeSweep(), isQuery: true));
+        DeclareShardCommand<UpgradeRows>(UpgradeRows);
+        _api.Declare(new Handler<GetDiskStatus>(_ => _store.DescribeDisk(), isQuery: true));
     }
 
-    private void LogUpgraded() => Log.Info(
-        "{0}: all aggregates of shard {1} are upgraded to version {2}.", _aggregate.GetType().Name, _options.Number, _api.ActiveVersion);
+    private object? UpgradeRows(UpgradeRows command)
+    {
+        if (_store.Rows is not { IsUpgrading: true } rows)
+            return null;
+        _store.UpgradeRows(command.Step);
+        if (!rows.IsUpgrading)
+            Log.Info(
+                "{0}: all aggregates of shard {1} are upgraded to version {2}.", _aggregate.GetType().Name, _options.Number, Apply.Version);
+        return null;
+    }
 
     private void ReportDisk()
     {
         if (_store.Rows is { } rows)
-            _options.Signals?.Report(_options.Number, rows.NeedsSweep);
+            _options.Signals?.Report(_options.Number, rows.IsUpgrading);
     }
 
     /// <summary>Writes the layout without its sizes, which may differ between replicas.</summary>

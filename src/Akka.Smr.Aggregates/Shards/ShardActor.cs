@@ -45,7 +45,7 @@ internal sealed partial class ShardActor : StateMachineBase
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
         pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
         {
-            Table = options.Table ?? new ShardTable(_api),
+            Table = new ShardTable(_api),
             RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);

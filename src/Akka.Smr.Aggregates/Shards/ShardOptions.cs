@@ -28,9 +28,6 @@ internal sealed record ShardOptions
     /// <summary>Receives the shard's reports once it is on disk; null for a shard outside a region.</summary>
     public DiskSignals? Signals { get; init; }
 
-    /// <summary>For tests without a replica: the table to use instead of the replica's.</summary>
-    public IShardTable? Table { get; init; }
-
     /// <summary>The codecs that the versions of one state machine share. The newest version creates it and passes it on.</summary>
     public Dictionary<int, AggregateRecordCodec>? Upgrades { get; init; }
 }

@@ -31,6 +31,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The active version of the state machine.</summary>
     public int ActiveVersion => _definition.Runner?.ActiveVersion ?? machine.Apply.ActiveVersion;
 
+    /// <summary>The oldest version that the class implements.</summary>
+    public int OldestVersion => _definition.Since;
+
     /// <summary>Observes how long the user's code runs.</summary>
     public HandlerWatch Watch => _definition.Watch;
 

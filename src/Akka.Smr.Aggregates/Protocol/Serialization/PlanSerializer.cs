@@ -71,7 +71,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["move-to-disk-1"] = typeof(MoveToDisk),
         ["get-disk-status-1"] = typeof(GetDiskStatus),
         ["disk-status-1"] = typeof(DiskStatus),
-        ["sweep-rows-1"] = typeof(SweepRows),
+        ["upgrade-rows-1"] = typeof(UpgradeRows),
         ["disk-layout-1"] = typeof(DiskLayout),
     };
 

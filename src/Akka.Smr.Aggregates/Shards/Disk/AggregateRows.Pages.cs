@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards.Disk;
@@ -23,17 +24,17 @@ internal sealed partial class AggregateRows
         List<(string, ReadOnlyMemory<byte>)> aggregates = [];
         List<EndedImport> ended = [];
         var (rows, bytes, last) = (new ShardPart(aggregates) { EndedImports = ended }, 0L, Convert.FromBase64String(after));
-        foreach (var (key, row) in Scan(slices.Where(_segments.ContainsKey).Select(slice => _segments[slice].Number), last))
+        var segments = slices.Where(_segments.ContainsKey).Select(slice => _segments[slice].Number);
+        foreach (var (key, kind, id, row) in _table.Scan(segments, last))
         {
-            var id = RowKey.IdOf(key);
-            var record = RowKey.IsAggregate(key) ? ShardParts.Upgraded(id, RecordIn(row), _codec.Records) : row;
-            bytes += key.Length + record.Length + BytesPerRow;
+            var record = kind == RowKind.Aggregate ? ShardParts.Upgraded(id, RecordIn(row), _codec.Records) : row;
+            bytes += Encoding.UTF8.GetByteCount(id) + record.Length + BytesPerRow;
             if (bytes > maxBytes && aggregates.Count + ended.Count > 0)
                 return (rows, Convert.ToBase64String(last));
-            if (RowKey.IsAggregate(key))
+            if (kind == RowKind.Aggregate)
                 aggregates.Add((id, record));
             else
-                ended.Add(new EndedImport(id, BinaryPrimitives.ReadInt64LittleEndian(row)));
+                ended.Add(new EndedImport(id, BinaryPrimitives.ReadInt64LittleEndian(row.Span)));
             last = key;
         }
 
@@ -64,11 +65,11 @@ internal sealed partial class AggregateRows
         (_incoming, _missing) = (null, null);
     }
 
-    /// <summary>Gives up the staged rows. Later sweeps delete them.</summary>
+    /// <summary>Deletes the staged rows.</summary>
     public void DiscardStaged()
     {
-        foreach (var number in _staged.Values.Select(static segment => segment.Number).Order())
-            _dropped.Enqueue(number);
+        foreach (var segment in _staged.Values)
+            _table.RemoveSegment(segment.Number);
         _staged.Clear();
         _incoming = null;
     }

@@ -15,9 +15,7 @@ namespace Akka.Smr.Aggregates.Shards.Disk;
 /// </remarks>
 internal sealed partial class AggregateRows : IEndedImportRows
 {
-    private const int RowsPerScan = 64;
-
-    private readonly IShardTable _table;
+    private readonly ShardTable _table;
     private readonly RowCodec _codec;
     private readonly Dictionary<int, Segment> _segments;
     private uint _nextSegment;
@@ -26,11 +24,11 @@ internal sealed partial class AggregateRows : IEndedImportRows
     private string? _missing;
 
     /// <exception cref="UnreadableStateException">Some rows need an upgrade that this code does not declare.</exception>
-    public AggregateRows(IShardTable table, RowCodec codec, DiskLayout layout)
+    public AggregateRows(ShardTable table, RowCodec codec, DiskLayout layout)
     {
         (_table, _codec, _nextSegment, _segments) = (table, codec, layout.NextSegment, SegmentsOf(layout.Segments));
         (_incoming, _staged) = (layout.Incoming, SegmentsOf(layout.Incoming?.Segments ?? []));
-        (_dropped, _deletedUpTo, _upgrades, _upgrading) = (new(layout.Dropped), layout.DeletedUpTo, layout.Upgrades, layout.Upgrading);
+        (_upgrades, _upgrading) = (layout.Upgrades, layout.Upgrading);
         foreach (var upgrade in _upgrades.Where(upgrade => upgrade >= _upgrading?.Oldest))
             codec.CodecOf(upgrade);
     }
@@ -45,27 +43,21 @@ internal sealed partial class AggregateRows : IEndedImportRows
     public long Index => _table.Index;
 
     public DiskLayout Layout => new(
-        _nextSegment,
-        InfoOf(_segments),
-        _incoming is null ? null : _incoming with { Segments = InfoOf(_staged) },
-        [.. _dropped],
-        _deletedUpTo,
-        _upgrades,
-        _upgrading);
+        _nextSegment, InfoOf(_segments), _incoming is null ? null : _incoming with { Segments = InfoOf(_staged) }, _upgrades, _upgrading);
 
     /// <summary>Returns the row of an aggregate; null if it does not exist.</summary>
-    public byte[]? Find(string id)
+    public ReadOnlyMemory<byte>? Find(string id)
     {
         if (id == _missing || !_segments.TryGetValue(Slices.Of(id), out var segment))
             return null;
-        var row = _table.Get(RowKey.OfAggregate(segment.Number, id));
+        var row = _table.Find(segment.Number, RowKind.Aggregate, id);
         if (row is null)
             _missing = id;
         return row;
     }
 
     /// <inheritdoc cref="RowCodec.Read" />
-    public byte[] RecordIn(byte[] row) => _codec.Read(row, _upgrades);
+    public byte[] RecordIn(ReadOnlyMemory<byte> row) => _codec.Read(row.Span, _upgrades);
 
     /// <summary>Creates the empty row of a new aggregate. The caller must write the record before the next checkpoint.</summary>
     public void Reserve(string id) => Insert(_segments, id, []);
@@ -81,7 +73,7 @@ internal sealed partial class AggregateRows : IEndedImportRows
     public int Replace(string id, ReadOnlySpan<byte> record, long changedAt, int oldBytes)
     {
         var (segment, row) = (_segments[Slices.Of(id)], _codec.Write(record));
-        _table.Put(RowKey.OfAggregate(segment.Number, id), row, changedAt);
+        _table.Replace(segment.Number, RowKind.Aggregate, id, row, changedAt);
         segment.Bytes += row.Length - oldBytes;
         _notUpgraded.Remove(id);
         return row.Length;
@@ -91,30 +83,28 @@ internal sealed partial class AggregateRows : IEndedImportRows
     public void Remove(string id, int oldBytes)
     {
         var segment = _segments[Slices.Of(id)];
-        _table.Delete(RowKey.OfAggregate(segment.Number, id));
+        _table.Remove(segment.Number, RowKind.Aggregate, id);
         (segment.Aggregates, segment.Bytes) = (segment.Aggregates - 1, segment.Bytes - oldBytes);
         _notUpgraded.Remove(id);
     }
 
-    /// <summary>Makes the rows of a slice invisible. Later sweeps delete them.</summary>
+    /// <summary>Deletes the rows of a slice.</summary>
     public void Drop(int slice)
     {
         if (!_segments.Remove(slice, out var segment))
             return;
-        _dropped.Enqueue(segment.Number);
+        _table.RemoveSegment(segment.Number);
         foreach (var id in _notUpgraded.Keys.Where(id => Slices.Of(id) == slice).ToList())
             _notUpgraded.Remove(id);
     }
 
-    /// <summary>Reads the id and row of every aggregate lazily, in the same order on every replica.</summary>
-    public IEnumerable<(string Id, byte[] Row)> All() =>
-        from row in Scan(_segments.Values.Select(static segment => segment.Number), after: [])
-        where RowKey.IsAggregate(row.Key)
-        select (RowKey.IdOf(row.Key), row.Value);
+    /// <summary>Reads the row of every aggregate lazily, in the same order on every replica.</summary>
+    public IEnumerable<ShardRow> All() =>
+        _table.Scan(_segments.Values.Select(static segment => segment.Number), []).Where(static row => row.Kind == RowKind.Aggregate);
 
     public long FindEndedImport(string id) =>
-        _segments.TryGetValue(Slices.Of(id), out var segment) && _table.Get(RowKey.OfEndedImport(segment.Number, id)) is { } row
-            ? BinaryPrimitives.ReadInt64LittleEndian(row)
+        _segments.TryGetValue(Slices.Of(id), out var segment) && _table.Find(segment.Number, RowKind.EndedImport, id) is { } row
+            ? BinaryPrimitives.ReadInt64LittleEndian(row.Span)
             : 0;
 
     public void AddEndedImport(EndedImport ended) => Insert(_segments, ended);
@@ -135,7 +125,7 @@ internal sealed partial class AggregateRows : IEndedImportRows
     private void Insert(Dictionary<int, Segment> segments, string id, byte[] row)
     {
         var segment = SegmentFor(segments, Slices.Of(id));
-        _table.Put(RowKey.OfAggregate(segment.Number, id), row, Index);
+        _table.Insert(segment.Number, RowKind.Aggregate, id, row);
         (segment.Aggregates, segment.Bytes, _missing) = (segment.Aggregates + 1, segment.Bytes + row.Length, null);
     }
 
@@ -143,22 +133,7 @@ internal sealed partial class AggregateRows : IEndedImportRows
     {
         var row = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(row, ended.Sequence);
-        _table.Put(RowKey.OfEndedImport(SegmentFor(segments, Slices.Of(ended.Id)).Number, ended.Id), row, Index);
-    }
-
-    /// <summary>Reads the rows of some segments lazily, in key order. The table may be written between two rows.</summary>
-    private IEnumerable<KeyValuePair<byte[], byte[]>> Scan(IEnumerable<uint> segments, byte[] after)
-    {
-        var first = RowKey.SegmentOf(after);
-        foreach (var segment in segments.Where(segment => segment >= first).Order().ToList())
-        {
-            while (_table.Scan(RowKey.First(segment, after), RowKey.End(segment), RowsPerScan) is [.., var last] rows)
-            {
-                foreach (var row in rows)
-                    yield return row;
-                after = last.Key;
-            }
-        }
+        _table.Insert(SegmentFor(segments, Slices.Of(ended.Id)).Number, RowKind.EndedImport, ended.Id, row);
     }
 
     private sealed class Segment(uint number)

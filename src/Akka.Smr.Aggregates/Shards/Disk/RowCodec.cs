@@ -42,11 +42,11 @@ internal sealed class RowCodec
     /// Returns the record in a row, upgraded through all of <paramref name="upgrades"/> that it needs except the last. That one runs when
     /// the record is read, as for an aggregate in memory. Exceptions from the user's upgrades propagate.
     /// </summary>
-    public byte[] Read(byte[] row, int[] upgrades)
+    public byte[] Read(ReadOnlySpan<byte> row, int[] upgrades)
     {
         if (row.Length < HeaderBytes)
             throw Unreadable("its row holds no record");
-        var (version, record) = (BinaryPrimitives.ReadInt32LittleEndian(row), row[HeaderBytes..]);
+        var (version, record) = (BinaryPrimitives.ReadInt32LittleEndian(row), row[HeaderBytes..].ToArray());
         foreach (var upgrade in upgrades)
         {
             if (upgrade <= version)

@@ -121,6 +121,23 @@ internal sealed class TableRows
         _buffer.Remove(new KeyRange(from, toExclusive ?? KeyRange.End));
     }
 
+    /// <summary>
+    /// Writes a row past the command's buffer, for a state machine with a write-back cache. It is allowed at any time and is never
+    /// discarded. The caller must make the rows equal on all replicas when its snapshot is taken.
+    /// </summary>
+    /// <param name="key">The key, of at most <see cref="MaxKeyBytes"/>.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="index">The index of the entry that changed the row.</param>
+    public void PutUnbuffered(byte[] key, ReadOnlySpan<byte> value, long index) => _overlay.Apply(value.Length <= MaxValueBytes
+        ? TableRow.Create(KeySpace.Rows, key, value, index, Version)
+        : throw new ArgumentException($"The value has {value.Length} bytes, and the limit on disk is {MaxValueBytes}."));
+
+    /// <summary>Removes a row past the command's buffer; see <see cref="PutUnbuffered"/>.</summary>
+    public void RemoveUnbuffered(byte[] key) => _overlay.Apply(TableRow.Removal(key));
+
+    /// <summary>Removes a range past the command's buffer; see <see cref="PutUnbuffered"/>.</summary>
+    public void RemoveRangeUnbuffered(byte[] from, byte[] toExclusive) => _overlay.Remove(new KeyRange(from, toExclusive));
+
     /// <summary>Writes the number of rows and the sum of their hashes. It reads only the rows that changed since the checkpoint.</summary>
     public void WriteDigest(IBufferWriter<byte> destination)
     {

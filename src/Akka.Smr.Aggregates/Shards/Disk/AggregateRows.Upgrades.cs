@@ -5,25 +5,19 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards.Disk;
 
-/// <content>Deletes the rows of dropped slices and rewrites those of earlier versions, a bounded number per logged command.</content>
+/// <content>Rewrites the rows of earlier versions, a bounded number per logged command. Until then a row is upgraded when read.</content>
 internal sealed partial class AggregateRows
 {
-    // Both numbers determine the results of logged commands, so they must never change.
-    private const int RowsPerDeletion = 256;
+    // It determines the results of logged commands, so it must never change.
     private const int RowsPerUpgrade = 64;
-
-    private readonly Queue<uint> _dropped;
 
     // The aggregates whose upgrade failed on this replica although the log counts it as done. They block checkpoints, so that corrected
     // code repeats the upgrade after a restart.
     private readonly SortedDictionary<string, Exception> _notUpgraded = new(StringComparer.Ordinal);
-    private byte[] _deletedUpTo;
     private int[] _upgrades;
     private UpgradeProgress? _upgrading;
 
-    /// <summary>True if rows remain to be deleted or upgraded.</summary>
-    public bool NeedsSweep => _dropped.Count > 0 || _upgrading is not null;
-
+    /// <summary>True while some rows may be of an earlier version.</summary>
     public bool IsUpgrading => _upgrading is not null;
 
     /// <summary>Records that all rows need the upgrade to this version.</summary>
@@ -35,38 +29,18 @@ internal sealed partial class AggregateRows
         _upgrading = new UpgradeProgress(_upgrading?.Oldest ?? _codec.Version, [], _nextSegment, Index);
     }
 
-    /// <summary>Returns the next sweep. An upgrade is tried first, so that a row on which the user's code throws blocks nothing else.</summary>
-    public DiskStatus Describe(Func<string, bool> isActive)
+    /// <summary>Returns the next step, after trying it. A step in which the user's code throws is not logged, and so blocks nothing.</summary>
+    public DiskStatus Describe()
     {
-        if (_dropped.Count > 0)
-            return new DiskStatus(true, new SweepRows(null), null);
         if (_upgrading is null)
             return new DiskStatus(true, null, null);
-        foreach (var (key, row) in NextToUpgrade(_upgrading))
+        foreach (var (_, kind, id, row) in NextToUpgrade(_upgrading))
         {
-            if (RowKey.IsAggregate(key) && RowKey.IdOf(key) is var id && !isActive(id) && TryUpgrade(id, row, out var failure) is null)
+            if (kind == RowKind.Aggregate && !row.IsEmpty && TryUpgrade(id, row, out var failure) is null)
                 return new DiskStatus(true, null, failure!.Message);
         }
 
-        return new DiskStatus(true, new SweepRows(_upgrading.Step), null);
-    }
-
-    /// <summary>Deletes some rows of the oldest dropped segments.</summary>
-    public void DeleteNext()
-    {
-        for (var left = RowsPerDeletion; left > 0 && _dropped.TryPeek(out var segment);)
-        {
-            foreach (var (key, _) in Scan([segment], _deletedUpTo).Take(left))
-            {
-                _table.Delete(key);
-                (_deletedUpTo, left) = (key, left - 1);
-            }
-
-            if (left-- <= 0)
-                return;
-            _dropped.Dequeue();
-            _deletedUpTo = [];
-        }
+        return new DiskStatus(true, new UpgradeRows(_upgrading.Step), null);
     }
 
     /// <summary>Rewrites the next rows in this version. Rows that are current already are rewritten too, as only keys are exact.</summary>
@@ -77,10 +51,10 @@ internal sealed partial class AggregateRows
         if (_upgrading is not { } progress || progress.Step != step)
             return;
         var (count, last) = (0, progress.After);
-        foreach (var (key, row) in NextToUpgrade(progress))
+        foreach (var (key, kind, id, row) in NextToUpgrade(progress))
         {
             (count, last) = (count + 1, key);
-            if (RowKey.IsAggregate(key) && RowKey.IdOf(key) is var id && !tryMarkActive(id))
+            if (kind == RowKind.Aggregate && !tryMarkActive(id))
                 Rewrite(id, row);
         }
 
@@ -103,11 +77,11 @@ internal sealed partial class AggregateRows
             ExceptionDispatchInfo.Throw(failure);
     }
 
-    private IEnumerable<KeyValuePair<byte[], byte[]>> NextToUpgrade(UpgradeProgress progress) =>
-        Scan(_segments.Values.Select(static segment => segment.Number).Where(number => number < progress.EndSegment), progress.After)
-            .Take(RowsPerUpgrade);
+    private IEnumerable<ShardRow> NextToUpgrade(UpgradeProgress progress) => _table
+        .Scan(_segments.Values.Select(static segment => segment.Number).Where(number => number < progress.EndSegment), progress.After)
+        .Take(RowsPerUpgrade);
 
-    private void Rewrite(string id, byte[] row)
+    private void Rewrite(string id, ReadOnlyMemory<byte> row)
     {
         if (TryUpgrade(id, row, out var failure) is { } record)
         {
@@ -115,11 +89,11 @@ internal sealed partial class AggregateRows
             return;
         }
 
-        _table.Put(RowKey.OfAggregate(_segments[Slices.Of(id)].Number, id), row, Index);
+        _table.Replace(_segments[Slices.Of(id)].Number, RowKind.Aggregate, id, row.Span, Index);
         _notUpgraded[id] = failure!;
     }
 
-    private byte[]? TryUpgrade(string id, byte[] row, out Exception? failure)
+    private byte[]? TryUpgrade(string id, ReadOnlyMemory<byte> row, out Exception? failure)
     {
         failure = null;
         try
