@@ -26,6 +26,8 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
 
     private readonly RegionSettings _settings = groups.Settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    // The shards whose replica on this node has reported that it is on disk.
     private readonly HashSet<int> _onDisk = [];
 
     // The shards that may need a command, each with the earliest time of its next request.
@@ -36,6 +38,7 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     private SortedDictionary<string, string> _unconfirmed = [];
     private RegionPlan _plan = new();
     private TimeSpan _confirmedUntil = TimeSpan.MinValue;
+    private TimeSpan _nextSurvey;
     private long _surveys;
     private string? _lastNotice;
     private bool _isBusy;
@@ -105,6 +108,10 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     /// <summary>Asks every node anew, because one that has confirmed the setting may have been rolled back since.</summary>
     private void Survey()
     {
+        // Ticks come faster while the plan changes, and the answers need time.
+        if (Now < _nextSurvey)
+            return;
+        _nextSurvey = Now + (_settings.BeaconInterval / 2);
         if (_unconfirmed.Count > 0)
             Notify(
                 LogLevel.WarningLevel,
@@ -157,8 +164,6 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
         _due[shard] = result.IsDone ? Now : Now + _settings.BeaconInterval;
         if (result.Value is not DiskStatus status)
             return;
-        if (status.IsOnDisk)
-            _onDisk.Add(shard);
         if (status.Obstacle is { } obstacle)
             OnObstacle(shard, obstacle);
         else if (status.Next is { } step)

@@ -13,6 +13,7 @@ using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Storage.Tables;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;
@@ -27,10 +28,10 @@ internal sealed class LoggedShard
     private readonly Func<InMemoryShard> _make;
     private EntryRunner _runner;
 
-    public LoggedShard(ActorSystem system, Props aggregate, int number)
+    public LoggedShard(ActorSystem system, Props aggregate, int number, int maxActive = 3)
     {
         (_system, Number) = (system, number);
-        _make = () => new InMemoryShard(system, aggregate, new ShardOptions { Number = number, MaxActive = 3 });
+        _make = () => new InMemoryShard(system, aggregate, new ShardOptions { Number = number, MaxActive = maxActive });
         (Inner, _runner) = Start();
     }
 
@@ -50,10 +51,15 @@ internal sealed class LoggedShard
            select (open.Id, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Id)),
     ];
 
+    /// <summary>The rows that have been written to the table.</summary>
+    public List<TableRow> Rows => Inner.Versions.Rows!.Scan([], null, int.MaxValue);
+
+    public static bool IsQuery(object message) => message is ReadTransferChunk or GetShardStats or GetDiskStatus or AggregateQuery;
+
     /// <summary>
     /// Returns the reply. For a failure, returns an exception with its message. For any other outcome, returns the reply kind.
     /// </summary>
-    public object? Tell(object message) => message is ReadTransferChunk or GetShardStats or AggregateQuery
+    public object? Tell(object message) => IsQuery(message)
         ? Read(Inner.Copy.Commands.Query(Inner.Encode(message), _runner.Position))
         : Apply(EntryKind.VettedCommand, Inner.Encode(message));
 
@@ -101,13 +107,19 @@ internal sealed class LoggedShard
             EffectResult.Encode(open.Origin, Inner.Encode(new AggregateEffectResult(open.Call.Id, answer, open.Call.CreatedAtIndex))));
 
     /// <summary>Restarts from a snapshot, like another replica that has no other data.</summary>
-    public void Restart()
+    public void Restart() => RestartFrom(this);
+
+    /// <summary>Restarts from another replica's snapshot and rows.</summary>
+    public void RestartFrom(LoggedShard other)
     {
         var (sessions, agenda) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
-        var (parts, digest, before) = (Inner.Save(), Inner.Digest(), _runner);
+        var (parts, digest, before) = (other.Inner.Save(), other.Inner.Digest(), other._runner);
+        var (rows, version) = (other.Rows, other.Inner.Versions.ActiveVersion);
         before.Sessions.Save(sessions);
         before.ScheduledWork.Save(agenda);
         (Inner, _runner) = Start();
+        Inner.Restore(version);
+        rows.ForEach(Inner.Versions.Rows!.Load);
         Inner.Load(parts);
         _runner.Restore(
             before.Position, SessionTable.Load(sessions.WrittenSpan, new SessionOptions()), before.Chain.Saved, agenda.WrittenMemory);

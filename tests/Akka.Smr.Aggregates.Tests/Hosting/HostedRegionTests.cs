@@ -37,6 +37,22 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task State_option_moves_an_existing_region_to_table_files_in_its_data_folder()
+    {
+        var first = await StartNode();
+        Assert.Equal(1, await Tell(first, 1));
+        await first.StopAsync();
+
+        var second = await StartNode("akka.smr.region { beacon-interval = 100 ms, group.raft.snapshot-after-entries = 10 }", onDisk: true);
+        var (tables, sent) = (Path.Combine(_folder, "tables"), 1);
+        while (!Directory.Exists(tables) || Directory.GetFiles(tables, "*", SearchOption.AllDirectories).Length == 0)
+            Assert.InRange(await Tell(second, ++sent), sent, Math.Min(sent, 5000));
+        await second.StopAsync();
+
+        Assert.Equal(sent + 1, await Tell(await StartNode(onDisk: true), 0));
+    }
+
+    [Fact]
     public async Task Data_folder_is_used_with_a_custom_storage_name()
     {
         var first = await StartNode();
@@ -103,8 +119,10 @@ public sealed class HostedRegionTests : IAsyncLifetime
         host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(
             new ShardingEnvelope("order-1", new Add(number)), RegionNodes.DefaultTimeout);
 
-    private Task<IHost> StartNode(string hocon = "") => Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
+    private Task<IHost> StartNode(string hocon = "", bool onDisk = false) =>
+        Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
     {
+        options.State = onDisk ? AggregateStorage.Disk : null;
         options.Members = Members;
         options.DataFolder = _folder;
         options.Shards = 2;

@@ -22,12 +22,16 @@ public sealed class GrowthWorldTests
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
     [Hazard(75)]
     public void Each_aggregate_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) =>
+        RunUnderNemesis(seed, "", static (_, _) => { });
+
+    internal static void RunUnderNemesis(ulong seed, string settings, Action<SimulatedWorld, RegionPlan> verify) =>
         SimulatedWorld.Run(seed, world =>
     {
         var region = StartRegion(
             world,
             nodes: 4,
-            "replace-after = 1 h, group { max-command-bytes = 8000, raft.snapshot-after-entries = 100, raft.trailing-entries = 20 }");
+            "replace-after = 1 h, group { max-command-bytes = 8000, raft.snapshot-after-entries = 100, raft.trailing-entries = 20 }\n"
+            + settings);
         region.Start("n4");
         string[] waiting = [.. Enumerable.Range(1, 40).Select(number => $"waits-{number}")];
         foreach (var (place, id) in waiting.Index())
@@ -58,6 +62,7 @@ public sealed class GrowthWorldTests
         Assert.Equal(waiting.Length + writers.Count + senders.Count, events.Count);
         Assert.All(events, own =>
             Assert.Equal(region.Ask<History>(own.Key, new GetHistory()).Numbers, own.OfType<Added>().Select(added => added.Number)));
+        verify(world, region.RunAdmin(region => region.Plan()));
     });
 
     [Fact]
