@@ -14,6 +14,7 @@ namespace Akka.Smr.Aggregates.Tests.Disk;
 internal sealed class ShardReplicas(ActorSystem system, Props aggregate, int number)
 {
     private int _queries;
+    private int _steps;
 
     public LoggedShard[] All { get; } = [.. new[] { 0, 3, 1000 }.Select(active => new LoggedShard(system, aggregate, number, active))];
 
@@ -46,6 +47,7 @@ internal sealed class ShardReplicas(ActorSystem system, Props aggregate, int num
     /// <summary>Sends the protocol's next request to this shard or to the target, as the driver does, and returns the request.</summary>
     public object Step(HandoverProtocol protocol, ShardReplicas target)
     {
+        Assert.InRange(_steps++, 0, 20_000);
         var (shard, request) = protocol.Next;
         var reply = (shard == number ? this : target).Tell(request);
         if (reply is Exception failed)
@@ -60,11 +62,7 @@ internal sealed class ShardReplicas(ActorSystem system, Props aggregate, int num
     {
         var requests = new List<object>();
         while (protocol.Outcome is null)
-        {
-            Assert.InRange(requests.Count, 0, 2000);
             requests.Add(Step(protocol, target));
-        }
-
         return requests;
     }
 
