@@ -131,7 +131,7 @@ public sealed class DiskShardTests(OneSystem one)
         var shard = Counters(movesInVersion: 1);
         var later = new LoggedShard(one.System, Props.Create<CounterWithoutUpgrade>(), 1);
 
-        var refusal = Assert.Throws<UnreadableStateException>(() => later.RestartFrom(shard.All[0]));
+        var refusal = Assert.Throws<UnreadableStateException>(() => later.Inner.Load(shard.All[0].Inner.Save()));
         Assert.Contains("no longer declares that Upgrade", refusal.Message, StringComparison.Ordinal);
 
         UpgradeRows(shard);
