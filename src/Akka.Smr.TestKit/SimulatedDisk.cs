@@ -1,3 +1,4 @@
+using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Storage;
 
@@ -21,6 +22,7 @@ public sealed class SimulatedDisk
         _random = new SeededRandom(loop.Seed, $"disk {node.Name}");
         Journal = new DiskFile(this, loop, "journal", new SeededRandom(loop.Seed, $"disk {node.Name} journal"));
         Snapshots = new DiskFile(this, loop, "snapshots", new SeededRandom(loop.Seed, $"disk {node.Name} snapshots"));
+        Tables = new MemoryTableStorage { BeforeChange = BeforeTableChange };
     }
 
     /// <summary>The duration of a flush. Writes that arrive in the meantime join the next flush.</summary>
@@ -61,6 +63,9 @@ public sealed class SimulatedDisk
     internal DiskFile Journal { get; }
 
     internal DiskFile Snapshots { get; }
+
+    /// <summary>The table files. Each of their transactions is one event of the loop, and is durable at once.</summary>
+    internal MemoryTableStorage Tables { get; }
 
     internal int PowerCycles { get; private set; }
 
@@ -199,6 +204,7 @@ public sealed class SimulatedDisk
         PowerCycles++;
         Journal.Wipe();
         Snapshots.Wipe();
+        Tables.Clear();
         IsDamaged = false;
         _loop.CountFault("disk wiped");
         Record("wipe");
@@ -208,6 +214,15 @@ public sealed class SimulatedDisk
     {
         IsDamaged = true;
         _loop.CountFault(how);
+    }
+
+    private void BeforeTableChange()
+    {
+        Record("change tables");
+        if (!IsFull)
+            return;
+        _loop.CountFault("disk full");
+        throw new IOException("no space left on the disk");
     }
 
     private WriteFault? NextFault() => _writeFaults.TryDequeue(out var fault) ? fault : null;

@@ -24,6 +24,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
+    ["tables"] = TablesBenchmark.Run,
     ["transports"] = TransportsBenchmark.Run,
 };
 

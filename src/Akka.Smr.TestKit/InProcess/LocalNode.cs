@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.TestKit.InProcess;
 
@@ -10,6 +11,7 @@ internal sealed class LocalNode : IDisposable
 
     private readonly ReplicatedSystemsSettings _settings;
     private readonly string _disk = KeptStorage.NewDisk();
+    private readonly MemoryTableStorage _tables = new();
     private ActorSystem? _system;
     private IActorRef? _group;
     private int _port;
@@ -85,7 +87,10 @@ internal sealed class LocalNode : IDisposable
     private InvalidOperationException NotRunning() => new($"{Name} is not running: call Restart first.");
 
     private ActorSystem Create(int port) =>
-        ActorSystem.Create(SystemName, (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
+        ActorSystem.Create(SystemName, BootstrapSetup.Create().WithConfig(ConfigFor(port)).And(new TableStorageSetup(_tables)));
+
+    private Config ConfigFor(int port) =>
+        (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = OFF
           stdout-loglevel = OFF
@@ -101,5 +106,5 @@ internal sealed class LocalNode : IDisposable
             snapshot-store { plugin = akka.persistence.snapshot-store.kept, kept { class = "{{KeptSnapshotStore.TypeName}}", disk = "{{_disk}}" } }
           }
         }
-        """)).WithFallback(SmrDefaults.Config));
+        """)).WithFallback(SmrDefaults.Config);
 }

@@ -10,6 +10,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.TestKit.StateMachines;
 
@@ -148,11 +149,19 @@ internal sealed class InMemoryStateMachine
             // Enumerating requests each part in turn, as when a snapshot is written.
         }
 
+        foreach (var table in Versions.Current.Definition.Tables)
+            parts.AddRange(table.All().Select(row => new TableEntry(table.Name, row.Key, row.Value)));
         return parts;
     }
 
-    /// <summary>The whole state, part by part, as a replica would save it.</summary>
-    public IReadOnlyList<byte[]> Save() => [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Second))];
+    /// <summary>The whole state, part by part, as a replica would save it. The rows of tables are the last part.</summary>
+    public IReadOnlyList<byte[]> Save()
+    {
+        List<byte[]> parts = [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Second))];
+        if (Versions.Rows?.Scan([], null, int.MaxValue) is { } rows)
+            parts.Add(new TablePage(PageStatus.Partial, CopyPosition.Start, [.. rows.Select(static row => new TableChange(row))]).Encode());
+        return parts;
+    }
 
     /// <summary>
     /// Returns the message with which a replica would report that the state, or a timer message, effect or event so far, loses content in
@@ -188,8 +197,15 @@ internal sealed class InMemoryStateMachine
 
     private void Restore(IReadOnlyList<byte[]> parts)
     {
+        if (Versions.Rows is { } rows)
+        {
+            rows.Reset(null);
+            foreach (var change in TablePage.Decode(parts[^1]).Changes)
+                rows.Load(change.Row);
+        }
+
         Snapshot.BeginRestore();
-        foreach (var part in parts)
+        foreach (var part in parts.SkipLast(Versions.Rows is null ? 0 : 1))
             Snapshot.Restore(Versions.Current.Codec.Decode(part));
         Snapshot.EndRestore();
     }
@@ -241,6 +257,9 @@ internal sealed class InMemoryStateMachine
         ReplyKind.Done => Answer.Reply(UserPayload.Decode(System.Serialization, outcome.Payload)),
         _ => Answer.Failure(global::System.Text.Encoding.UTF8.GetString(outcome.Payload.Span)),
     };
+
+    /// <summary>A row of a table, as a part of the state.</summary>
+    private sealed record TableEntry(string Table, object Key, object? Value);
 
     /// <summary>Constructs the state machine, which is possible only inside an actor. Replies with the instance and stops.</summary>
     private sealed class InstanceFactory(Props props) : UntypedActor

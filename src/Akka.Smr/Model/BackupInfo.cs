@@ -28,7 +28,7 @@ public sealed record GroupBackupInfo
     /// <summary>The group's name; empty in format 1. Shard 7 of the region "orders" is the group "orders.7".</summary>
     public required string Group { get; init; }
 
-    /// <summary>The index of the snapshot. It is the lowest value for <see cref="GroupSettings.RestoreAt"/>.</summary>
+    /// <summary>The index of the snapshot. <see cref="GroupSettings.RestoreAt"/> is never lower.</summary>
     public long SnapshotIndex { get; init; }
 
     /// <summary>The last log index in the backup.</summary>
@@ -43,7 +43,7 @@ public sealed record GroupBackupInfo
     /// </summary>
     public bool IsConfirmed { get; init; }
 
-    /// <summary>The size of the snapshot.</summary>
+    /// <summary>The size of the snapshot, including the tables of a state on disk.</summary>
     public long SnapshotBytes { get; init; }
 
     /// <summary>The size of the log entries after the snapshot.</summary>

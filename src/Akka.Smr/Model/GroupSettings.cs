@@ -145,6 +145,9 @@ public sealed record GroupSettings
     /// <summary>The schedule and the limits of backups.</summary>
     public BackupSettings Backup { get; init; } = new();
 
+    /// <summary>The storage of a state that is on disk.</summary>
+    public TableSettings Tables { get; init; } = new();
+
     /// <summary>The retention of published events. The leader's settings apply.</summary>
     public FeedOptions Feed { get; init; } = new();
 

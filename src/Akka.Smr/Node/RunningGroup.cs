@@ -4,7 +4,9 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Node;
 
@@ -121,6 +123,8 @@ internal sealed class RunningGroup
     {
         JitWarmup.Start(system);
         settings = PluginInstances.DeclareAndValidate(system, settings);
+        if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)))
+            TableStorages.For(system, settings);
         effectExecutor = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
             ? system.SystemActorOf(
                 EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))

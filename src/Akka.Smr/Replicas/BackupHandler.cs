@@ -11,6 +11,7 @@ using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas;
 
@@ -20,7 +21,7 @@ namespace Akka.Smr.Replicas;
 /// </summary>
 internal sealed class BackupHandler(
     IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, CommandHandler requests, ReplicaFeed feed,
-    ConfirmationGate confirmations)
+    ConfirmationGate confirmations, ReplicaTables tables)
 {
     private const string NoLeader =
         "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
@@ -28,7 +29,7 @@ internal sealed class BackupHandler(
     private const string LeaderChanged = "The leader changed while the backup was started.";
 
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly BackupPins _pins = new(incarnation, snapshots, feed);
+    private readonly BackupPins _pins = new(incarnation, snapshots, feed, tables);
     private readonly BackupPauses _pauses = new(incarnation, requests.Admission);
 
     private BackupPart EmptyPart => new(default, default, _host.Address, 0);
@@ -175,6 +176,12 @@ internal sealed class BackupHandler(
             return;
         }
 
+        if (TableMarker.Is(pin.Header.Snapshot) && !request.WithTables)
+        {
+            requester.Tell(Refusal("The group keeps its state on disk, which the caller's version cannot back up. Upgrade it."), _host.Me);
+            return;
+        }
+
         _pins.Renew(pin);
         var (address, maxBytes) = (_host.Address, _host.Settings.SnapshotChunkBytes);
         if (cursor.Stage == BackupStage.Log)
@@ -189,6 +196,15 @@ internal sealed class BackupHandler(
                 SnapshotRead read => pin.Part(read.Bytes, cursor with { Item = cursor.Item + 1 }, address),
                 SnapshotUnreadable unreadable => Refusal($"The replica cannot read its snapshot: {unreadable.Failure.Reason}"),
                 _ => throw new InvalidOperationException($"The snapshot store sent the unexpected reply {reply}."),
+            });
+        }
+        else if (cursor.Stage == BackupStage.Tables)
+        {
+            Fetch(tables.Actor, new ReadPinnedTables(pin.Number, cursor.Item), requester, reply => reply switch
+            {
+                PinnedTablesRead { IsLast: true } read => new BackupPart(read.Bytes, default, address, pin.Header.Last.Value),
+                PinnedTablesRead { Bytes.IsEmpty: false } read => pin.Part(read.Bytes, cursor with { Item = cursor.Item + 1 }, address),
+                _ => Refusal("The replica has replaced its tables. Start the backup again."),
             });
         }
         else

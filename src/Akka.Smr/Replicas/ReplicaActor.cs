@@ -34,6 +34,9 @@ internal sealed partial class ReplicaActor : UntypedActor
     /// <inheritdoc cref="JournalName" />
     public const string FeedName = "feed";
 
+    /// <inheritdoc cref="JournalName" />
+    public const string TablesName = "tables";
+
     private const int MaxFaultsInARow = 6;
 
     private readonly Props _stateMachine;
@@ -343,6 +346,8 @@ internal sealed partial class ReplicaActor : UntypedActor
             EndIncarnation(ReplicaFault.MachineFailed, $"The state machine's actor ended: {cause}.");
         else if (name.StartsWith(FeedName, StringComparison.Ordinal))
             EndIncarnation(ReplicaFault.DiskFault, $"The event feed's actor ended: {cause}.");
+        else if (name.StartsWith(TablesName, StringComparison.Ordinal))
+            EndIncarnation(ReplicaFault.DiskFault, $"The actor of the tables ended: {cause}.");
         else if (name.StartsWith(StoreName, StringComparison.Ordinal))
             EndIncarnation(ReplicaFault.DiskFault, $"The snapshot store's actor ended: {cause}.");
         else

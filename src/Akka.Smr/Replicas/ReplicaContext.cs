@@ -71,6 +71,9 @@ internal sealed class ReplicaContext
     /// <summary>Whether the state machine may rely on checkpoints. Cleared once its code has thrown while restoring one.</summary>
     public bool TrustsCheckpoints { get; set; } = true;
 
+    /// <summary>The corruption that an earlier incarnation found in the table file; null once the file has been replaced.</summary>
+    public string? TableDamage { get; set; }
+
     /// <inheritdoc cref="GroupSettings.WantsDecisions" />
     public bool WantsDecisions { get; set; }
 

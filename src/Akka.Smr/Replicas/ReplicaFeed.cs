@@ -54,6 +54,9 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     public IActorRef Actor =>
         _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
 
+    /// <summary>False if there have been no events and no readers.</summary>
+    public bool IsStarted => _actor is not null;
+
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 

@@ -126,7 +126,7 @@ internal sealed partial class ReplicaIncarnation
                 Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                if (!TryHandleReceiptMessage(message))
+                if (!TryHandleReceiptMessage(message) && !Tables.Receive(message))
                     _unhandled(message);
                 break;
         }

@@ -7,6 +7,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
@@ -127,6 +128,9 @@ internal sealed partial class ReplicaIncarnation
             case CommandsDecided decided when IsFrom(Machine):
                 Requests.Decisions.OnDecided(decided);
                 break;
+            case QueryBatch batch when Tables.AreUnusable:
+                Host.Replies.RefuseAll(batch.Requests);
+                break;
             case QueryBatch batch:
                 Requests.Queries.OnBatch(batch);
                 break;
@@ -164,7 +168,8 @@ internal sealed partial class ReplicaIncarnation
                 Confirmations.OnSnapshotStored(stored.Snapshot);
                 break;
             case ChunksStored stored when Feed.IsFrom(Host.Sender):
-                Feed.ChunksStored(stored);
+                if (!Tables.OnChunksStored(stored))
+                    Feed.ChunksStored(stored);
                 break;
             case EventsMissing missing when Feed.IsFrom(Host.Sender):
                 Host.Health.MissingEvents = missing.Count;
@@ -182,7 +187,7 @@ internal sealed partial class ReplicaIncarnation
                 Snapshots.OnSent(sent);
                 break;
             case SnapshotStagedHere staged when IsFrom(Store):
-                Step(Input.SnapshotStaged(staged.Transfer));
+                Tables.OnStaged(staged.Transfer);
                 break;
             case JournalGrown when IsFrom(Journal):
                 Step(Input.SnapshotWanted());
@@ -202,6 +207,7 @@ internal sealed partial class ReplicaIncarnation
                 if (!started.AwaitsBackup)
                     Restoring.Finish();
                 Feed.OnMachineStarted(started);
+                Tables.OnMachineStarted(started);
                 Versions.OnVersionReport(started);
                 Requests.Admission.SetReader(started.Reader);
                 if (hasChanged)
@@ -232,7 +238,8 @@ internal sealed partial class ReplicaIncarnation
                 Digests.OnDigestReached(reached);
                 break;
             default:
-                // A message from an incarnation that has ended.
+                // Any other message is from an incarnation that has ended.
+                Tables.Receive(message);
                 break;
         }
     }
@@ -306,6 +313,9 @@ internal sealed partial class ReplicaIncarnation
         {
             case ResultMismatchException:
                 Divergence.OnMismatch(failed);
+                break;
+            case TableFileException unreadable:
+                Tables.Fail(unreadable.Message, unreadable.IsCorrupt);
                 break;
             case CorruptSnapshotException corruption:
                 End(ReplicaFault.StorageDamaged, corruption.Message);

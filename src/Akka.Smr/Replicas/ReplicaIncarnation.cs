@@ -29,7 +29,7 @@ namespace Akka.Smr.Replicas;
 /// <item><see cref="Membership"/>: membership. <see cref="MemberChanges"/> and <see cref="AdminRequests"/>: admin requests.</item>
 /// <item><see cref="LeaderFailureDetector"/> and <see cref="Quiescence"/>: failure detection and quiescence.</item>
 /// <item><see cref="Digests"/>: divergence detection. <see cref="Versions"/>: the active state machine version.</item>
-/// <item><see cref="ScheduledWork"/>: timers and effects. <see cref="Feed"/>: published events.</item>
+/// <item><see cref="ScheduledWork"/>: timers and effects. <see cref="Feed"/>: published events. <see cref="Tables"/>: state on disk.</item>
 /// <item><see cref="StuckHandlers"/>: handlers that do not return.</item>
 /// </list>
 /// <c>ReplicaIncarnation.Roles.cs</c> dispatches messages to them. A component sees this object only as an
@@ -90,16 +90,17 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         ScheduledWork = new ScheduledWorkDriver(this, Machine, Requests.Switch);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
-        HistoricalQueries = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries);
         Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);
+        Tables = new ReplicaTables(this, $"{ReplicaActor.TablesName}-{number}", Machine, Feed);
+        HistoricalQueries = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries, Tables);
         ReceiptWriter = new ReceiptWriter(this);
         ReceiptScanner = new ReceiptScanner(this, Machine);
-        Confirmations = new ConfirmationGate(this, Feed, Snapshots);
+        Confirmations = new ConfirmationGate(this, Feed, Snapshots, Tables);
         Divergence = new DivergenceHandler(this, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
-        Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations);
+        Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations, Tables);
     }
 
     public ReplicaContext Host { get; }
@@ -152,6 +153,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private HistoricalQueryHandler HistoricalQueries { get; }
 
     private ReplicaFeed Feed { get; }
+
+    private ReplicaTables Tables { get; }
 
     public RoleKind Role { get; private set; }
 

@@ -122,6 +122,12 @@ internal sealed partial class MachineHost
             return;
         }
 
+        if (TableMarker.Is(snapshot) && backup.File is { } file)
+        {
+            LoadBackupTables(file);
+            return;
+        }
+
         var restorer = new SnapshotRestorer(snapshot, ActorRefs.Nobody, _versions, _settings);
         restorer.Apply(new SnapshotRead(snapshot.Id, 0, backup.State, IsLast: true));
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);

@@ -19,7 +19,7 @@ internal sealed partial class MachineHost
             LoadBackupSnapshot(backup);
             if (snapshot.Length == 0)
                 return 0;
-            return decodeStates?.Invoke(_versions.Current.Machine) ?? 1;
+            return decodeStates?.Invoke(_versions.Current.Machine) ?? DecodeRows() ?? 1;
         });
 
         var (commands, decisions) = (0L, 0L);
@@ -30,7 +30,7 @@ internal sealed partial class MachineHost
                 BeginRollbackLog(_versions.CurrentOrNull is null ? null : TakeRollbackBase(snapshot.Id.Index));
                 return 0;
             });
-            foreach (var entry in backup.Entries)
+            foreach (var entry in backup.Entries.Where(entry => !IsCovered(entry)))
             {
                 CheckEntry(entry);
                 decisions += entry.Kind == EntryKind.Decision ? 1 : 0;
@@ -50,10 +50,13 @@ internal sealed partial class MachineHost
         CheckState("The state after the last entry cannot be saved and decoded", () =>
         {
             Checkpoint.Take(_versions.Current.Declared, _versions.Current.Codec, backup.Header.Last, long.MaxValue);
-            return decodeStates?.Invoke(_versions.Current.Machine) ?? 0;
+            return decodeStates?.Invoke(_versions.Current.Machine) ?? DecodeRows() ?? 0;
         });
         return new ReplayReport(compared + decisions, commands - compared, states);
     }
+
+    private long? DecodeRows() =>
+        _versions.Current.Definition.Tables is { Count: > 0 } tables ? tables.Sum(static table => table.All().LongCount()) : null;
 
     private static long CheckState(string failure, Func<long> check)
     {

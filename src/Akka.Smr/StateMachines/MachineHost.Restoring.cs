@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
@@ -19,6 +21,13 @@ internal sealed partial class MachineHost
         DropQueuedEntries();
         _interrupted = null;
         _rollback?.Reset();
+        ResetTables();
+        if (TableMarker.Is(request.Snapshot))
+        {
+            BeginOpening(request.Snapshot);
+            return;
+        }
+
         if (request.Snapshot.Length > 0)
         {
             BeginReading(request.Snapshot, request.Store, isRollback: false);
@@ -31,7 +40,7 @@ internal sealed partial class MachineHost
         _entries.Reset(new Position(initialSnapshot.Id, initialSnapshot.ClusterTimeTicks, 0), initialSnapshot.Configuration.Sessions);
         BeginRollbackLog(_versions.CurrentOrNull?.ResetToInitial(initialSnapshot.Id.Index));
         AwaitBackup(initialSnapshot);
-        ReportRestored();
+        ReportRestored(initialSnapshot.Id.Index);
     }
 
     /// <summary>
@@ -60,13 +69,17 @@ internal sealed partial class MachineHost
     {
         if (_mode is not MachineMode.Restoring { Restorer: var restorer } || !restorer.IsExpected(read))
             return;
+        if (Apply(restorer, read))
+            OnSnapshotRestored(restorer);
+        else
+            restorer.Store.Tell(restorer.Request, _self);
+    }
+
+    private static bool Apply(SnapshotRestorer restorer, SnapshotRead read)
+    {
         try
         {
-            if (!restorer.Apply(read))
-            {
-                restorer.Store.Tell(restorer.Request, _self);
-                return;
-            }
+            return restorer.Apply(read);
         }
         catch (UnreadablePartException unreadable)
         {
@@ -79,7 +92,10 @@ internal sealed partial class MachineHost
             // The state is now partly old and partly new, and therefore unusable.
             throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {thrown.Message}", thrown);
         }
+    }
 
+    private void OnSnapshotRestored(SnapshotRestorer restorer)
+    {
         _mode = new MachineMode.Running();
         if (restorer.IsRollback)
         {
@@ -88,9 +104,7 @@ internal sealed partial class MachineHost
             return;
         }
 
-        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
-        _entries.Results.Reset(restorer.Header.ExpectsReceipts);
-        _indexGap = restorer.Header.IndexGap;
+        Adopt(restorer);
         BeginRollbackLog(restorer.Checkpoint);
         if (restorer.Checkpoint is null)
         {
@@ -98,7 +112,14 @@ internal sealed partial class MachineHost
             _rollback?.Advance(restorer.Snapshot, restorer.Store);
         }
 
-        ReportRestored();
+        ReportRestored(restorer.Snapshot.Id.Index);
+    }
+
+    private void Adopt(SnapshotRestorer restorer)
+    {
+        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
+        _entries.Results.Reset(restorer.Header.ExpectsReceipts);
+        _indexGap = restorer.Header.IndexGap;
     }
 
     private void OnSnapshotUnreadable(SnapshotUnreadable unreadable)
@@ -112,13 +133,12 @@ internal sealed partial class MachineHost
             : new InvalidDataException($"The {restorer.Snapshot} can't be read: {unreadable.Failure.Reason}");
     }
 
-    private void ReportRestored()
+    private void ReportRestored(LogIndex at)
     {
         ReportVersion();
-        var at = _entries.Position.At.Index;
         var feed = _entries.ScheduledWork.Feed.TakeUpdate();
         var restored = new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress, IsRestored = true };
-        _replica.Tell(WithResults(restored), _self);
+        _replica.Tell(WithResults(restored) with { Position = _entries.Position }, _self);
         RunWaiting();
     }
 
@@ -131,7 +151,7 @@ internal sealed partial class MachineHost
             Continue(batch);
         }
 
-        while (_mode is not MachineMode.Restoring && _waiting.TryDequeue(out var message))
+        while (!_mode.QueuesMessages && _waiting.TryDequeue(out var message))
             Handle(message);
     }
 }

@@ -21,6 +21,7 @@ internal sealed partial class MachineHost
     {
         _mode = new MachineMode.Diverged();
         _interrupted = null;
+        _versions.Rows?.Release();
         StopPipeline();
         _replica.Tell(new MachineFailed(mismatch.Index ?? _entries.Position.At.Index.Next, mismatch), _self);
         AbandonTaking(DivergedReason);

@@ -15,6 +15,12 @@ internal sealed partial class MachineHost
     private void OnTakeSnapshot(TakeSnapshot request)
     {
         AbandonTaking("Another snapshot was requested.");
+        if (UsesTables)
+        {
+            TakeMarker(request);
+            return;
+        }
+
         if (request.Snapshot.Id != _entries.Position.At)
         {
             Abandon(request.Store, request.Snapshot.Id, $"The state has already advanced to {_entries.Position.At}.");
@@ -84,6 +90,7 @@ internal sealed partial class MachineHost
 
     private void AbandonTaking(string reason)
     {
+        AbandonMarker(reason);
         if (_taker is { IsComplete: false } taker)
             Abandon(taker.Store, taker.Id, reason);
         if (_taker is not null)

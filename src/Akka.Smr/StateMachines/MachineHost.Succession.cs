@@ -46,6 +46,7 @@ internal sealed partial class MachineHost
             ? _indexGap with { UpTo = request.At.Index.Value - 1 }
             : new RestoreIndexGap(last.Index.Value, request.At.Index.Value - 1) { AfterTerm = last.Term.Value };
         _entries.SkipTo(request.At);
+        _foundsGroup = true;
 
         // The receipts for the last commands may be lost with the earlier group. The snapshot makes their results final.
         _entries.Results.Reset(expectsReceipts: false);

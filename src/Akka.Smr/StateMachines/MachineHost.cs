@@ -12,6 +12,7 @@ using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.StateMachines;
 
@@ -29,7 +30,7 @@ internal sealed partial class MachineHost
     private readonly ILoggingAdapter _log;
     private readonly UserJson _json;
     private readonly EntryRunner _entries;
-    private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap) _reported;
+    private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap, bool UsesTables) _reported;
     private MachineMode _mode = new MachineMode.Running();
 
     public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
@@ -56,7 +57,7 @@ internal sealed partial class MachineHost
     public void ReportVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
-        var current = (_versions.ActiveVersion, awaitsBackup, _indexGap);
+        var current = (_versions.ActiveVersion, awaitsBackup, _indexGap, UsesTables);
         if (_reported == current)
             return;
         _reported = current;
@@ -68,6 +69,8 @@ internal sealed partial class MachineHost
                 Version = _versions.ActiveVersion,
                 Newest = _versions.Newest.Definition.Version,
                 CanDecide = _versions.Newest.Decisions is not null,
+                HasTables = _versions.Rows is not null,
+                UsesTables = current.UsesTables,
                 AwaitsBackup = awaitsBackup,
                 IndexGap = _indexGap,
             },
@@ -84,7 +87,10 @@ internal sealed partial class MachineHost
 
         try
         {
-            return (_mode is MachineMode.Diverged && RefuseAsDiverged(message)) || Handle(message);
+            var isHandled = (_mode is MachineMode.Diverged && RefuseAsDiverged(message)) || Handle(message);
+            _versions.Rows?.ThrowIfFaulted();
+            _versions.Rows?.Release();
+            return isHandled;
         }
         catch (ResultMismatchException mismatch)
         {
@@ -102,7 +108,7 @@ internal sealed partial class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork when _mode is MachineMode.Restoring:
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork when _mode.QueuesMessages:
                 // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
                 return true;
@@ -149,18 +155,32 @@ internal sealed partial class MachineHost
             case SnapshotUnreadable unreadable:
                 OnSnapshotUnreadable(unreadable);
                 return true;
+            case TablesOpened opened:
+                OnTablesOpened(opened);
+                return true;
+            case CheckpointWritten written:
+                OnCheckpointWritten(written);
+                return true;
             default:
                 return false;
         }
     }
 
-    /// <summary>Applies the rest of a batch. A rollback that must read from the store interrupts it.</summary>
+    /// <summary>Applies the rest of a batch. A rollback that must read from the store interrupts it, as may a checkpoint.</summary>
     private void Continue(Batch batch)
     {
         var entries = batch.Entries.Span;
         while (batch.Next < entries.Length)
         {
             var entry = entries[batch.Next];
+            if (IsCovered(entry))
+            {
+                batch.Complete(new Outcome(ReplyKind.Refused, entry.Id, default));
+                continue;
+            }
+
+            if (IsOverlayFull && WaitsForCheckpoint(batch))
+                return;
             var outcome = _entries.Run(entry, entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand);
             _pipeline?.OnApplied(entry, batch.Waiter, outcome);
             var isOwnTimer = batch.Waiter < 0;
@@ -187,15 +207,25 @@ internal sealed partial class MachineHost
             }
         }
 
+        Report(batch);
+        if (_writing is null && IsOverlayFull)
+            BeginCheckpoint();
+        _pipeline?.Run();
+    }
+
+    /// <summary>Reports the entries of a batch that were applied since its last report.</summary>
+    private void Report(Batch batch)
+    {
+        if (_versions.Rows is not null)
+            ReportVersion();
         _replica.Tell(
-            WithResults(batch.Applied(_entries.Position.At.Index)) with
+            WithResults(batch.TakeApplied()) with
             {
                 ScheduledWork = _entries.ScheduledWork.TakeUpdate(),
                 Feed = _entries.ScheduledWork.Feed.TakeUpdate(),
                 Decisions = _entries.DecisionProgress,
             },
             _self);
-        _pipeline?.Run();
     }
 
     /// <summary>
@@ -273,6 +303,9 @@ internal sealed partial class MachineHost
     private sealed class Batch(ApplyEntries request)
     {
         private readonly Outcome[] _outcomes = request.WantReplies ? new Outcome[request.Entries.Length] : [];
+        private int _reported;
+
+        public bool HasUnreported => Next > _reported;
 
         public ReadOnlyMemory<Entry> Entries => request.Entries;
 
@@ -291,6 +324,13 @@ internal sealed partial class MachineHost
             Next++;
         }
 
-        public EntriesApplied Applied(LogIndex upTo) => new(upTo, request.Waiters, _outcomes);
+        public EntriesApplied TakeApplied()
+        {
+            var applied = new EntriesApplied(Entries.Span[Next - 1].Index, Unreported(request.Waiters), Unreported<Outcome>(_outcomes));
+            _reported = Next;
+            return applied;
+        }
+
+        private ReadOnlyMemory<T> Unreported<T>(ReadOnlyMemory<T> all) => all[Math.Min(_reported, all.Length)..Math.Min(Next, all.Length)];
     }
 }

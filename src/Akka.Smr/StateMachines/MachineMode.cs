@@ -1,3 +1,4 @@
+using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
@@ -6,7 +7,7 @@ namespace Akka.Smr.StateMachines;
 /// <remarks>
 /// A host starts <see cref="Running"/>. A snapshot to install leads from any mode but <see cref="Failed"/> to <see cref="Restoring"/>, or,
 /// if it is the empty snapshot of a new group, to <see cref="Running"/> or <see cref="AwaitingBackup"/>. A rollback that needs a stored
-/// snapshot also leads to <see cref="Restoring"/>. Both waiting modes end in <see cref="Running"/>.
+/// snapshot also leads to <see cref="Restoring"/>. All waiting modes end in <see cref="Running"/>.
 /// </remarks>
 internal abstract record MachineMode
 {
@@ -14,12 +15,22 @@ internal abstract record MachineMode
     {
     }
 
+    /// <summary>True if messages that need the state are queued.</summary>
+    public bool QueuesMessages => this is Restoring or OpeningTables or AwaitingCheckpoint;
+
     /// <summary>The state is complete. Entries are applied and queries are answered.</summary>
     public sealed record Running : MachineMode;
 
     /// <summary>A snapshot is being read from the store. Messages that need the state are queued.</summary>
     /// <param name="Restorer">The reader of that snapshot.</param>
     public sealed record Restoring(SnapshotRestorer Restorer) : MachineMode;
+
+    /// <summary>The table file is being opened, or copied from another member. Messages that need the state are queued.</summary>
+    /// <param name="Marker">The snapshot that refers to the file.</param>
+    public sealed record OpeningTables(SnapshotMeta Marker) : MachineMode;
+
+    /// <summary>Two overlays are full. A batch is suspended, and messages that need the state are queued, until one is written.</summary>
+    public sealed record AwaitingCheckpoint : MachineMode;
 
     /// <summary>The state arrives through the log, in parts of a backup. Queries and snapshots are refused.</summary>
     /// <param name="Received">The parts so far.</param>

@@ -58,6 +58,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
 
     /// <summary>True if a snapshot has replaced the state.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>The position of the restored state. A state on disk may be ahead of <see cref="UpTo"/>.</summary>
+    public Position Position { get; init; }
 }
 
 /// <summary>
@@ -137,6 +140,12 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
 
     /// <summary>True if the state machine supports decisions.</summary>
     public bool CanDecide { get; init; }
+
+    /// <summary>True if the newest version has tables.</summary>
+    public bool HasTables { get; init; }
+
+    /// <summary>True if the state is in the tables.</summary>
+    public bool UsesTables { get; init; }
 
     /// <summary>True if the group has yet to be restored from a backup.</summary>
     public bool AwaitsBackup { get; init; }

@@ -149,7 +149,7 @@ public partial class ReferenceTests
     private static bool IsSection(PropertyInfo property) =>
         property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions)
             || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions)
-            || property.PropertyType == typeof(BackupSettings);
+            || property.PropertyType == typeof(BackupSettings) || property.PropertyType == typeof(TableSettings);
 
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();

@@ -59,12 +59,14 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
         var snapshot = await CopySection(writer, SnapshotBytes, copied).ConfigureAwait(false);
         var log = await CopySection(writer, Contents?.LogBytes, copied).ConfigureAwait(false);
         var events = await CopySection(writer, Contents?.EventBytes, copied).ConfigureAwait(false);
+        var tables = _last!.Next.IsEmpty ? null : await CopySection(writer, length: null, copied).ConfigureAwait(false);
         Release();
         var contents = Contents ?? new BackupContents(0, 0, 0, 0, 0, 0);
         return new ManifestGroup(Group, _first!.Bytes.ToArray(), contents.Term, _isConfirmed, contents.LastEvent, snapshot, log, events)
         {
             FirstChunk = contents.FirstChunk,
             Chunks = contents.Chunks,
+            Tables = tables,
         };
     }
 
@@ -103,5 +105,5 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     }
 
     private ReadBackup Request(BackupStep step, ReadOnlyMemory<byte> cursor) =>
-        new(cursor) { Step = step, Id = id, Token = _last?.Token ?? 0, WithEvents = withEvents };
+        new(cursor) { Step = step, Id = id, Token = _last?.Token ?? 0, WithEvents = withEvents, WithTables = true };
 }

@@ -64,6 +64,8 @@ public static class SmrBackups
 
         if (backup.Header.Snapshot is { Length: > 0 } snapshot && snapshot.Digest != digest.Value)
             throw BackupBlock.Corrupt("its snapshot does not match the digest that the replica recorded");
+        foreach (var page in backup.TablePages())
+            yield return sizeof(int) + page.Length;
         foreach (var entry in backup.Entries())
             yield return entry.Size;
         foreach (var filled in backup.EventChunks())

@@ -60,6 +60,7 @@ internal static class GroupSettingsParser
         Effects = ReadEffects(reader.Section("effects")),
         Feed = ReadFeed(reader.Section("feed"), own),
         Backup = ReadBackup(reader.Section("backup")),
+        Tables = ReadTables(reader.Section("tables")),
         TimerCheckpointInterval = reader.Time("timer-checkpoint-interval"),
         Raft = ReadRaft(reader.Section("raft")),
         SnapshotChunkBytes = reader.Bytes("snapshot-chunk-bytes"),
@@ -116,6 +117,14 @@ internal static class GroupSettingsParser
         Keep = reader.Count("keep"),
         MaxPause = reader.Time("max-pause"),
         PinTimeout = reader.Time("pin-timeout"),
+    };
+
+    private static TableSettings ReadTables(SettingsReader reader) => new()
+    {
+        Folder = reader.FilePath("folder"),
+        OverlayBytes = reader.LongBytes("overlay-bytes"),
+        CacheBytes = reader.LongBytes("cache-bytes"),
+        KeptCheckpoints = reader.Count("kept-checkpoints"),
     };
 
     // In akka.smr.group, a value that equals the default cannot be distinguished from the reference configuration's.

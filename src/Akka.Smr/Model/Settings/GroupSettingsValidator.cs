@@ -53,6 +53,9 @@ internal static class GroupSettingsValidator
         CheckEffects(settings.Effects, errors);
         CheckFeed(settings.Feed, errors);
         CheckBackup(settings.Backup, errors);
+        errors.Between("tables.overlay-bytes", settings.Tables.OverlayBytes, 1 << 10, 4L << 30);
+        errors.Between("tables.cache-bytes", settings.Tables.CacheBytes, 64 << 10, 64L << 30);
+        errors.Between("tables.kept-checkpoints", settings.Tables.KeptCheckpoints, 1, 10_000);
         if (settings.TimerCheckpointInterval != TimeSpan.Zero)
             errors.Between("timer-checkpoint-interval", settings.TimerCheckpointInterval, Second, TimeSpan.FromDays(1));
         CheckTimes(settings.Raft, errors);

@@ -12,7 +12,10 @@ internal static class KnownKeys
 {
     // Groups are checked individually, dispatcher keys are defined by Akka.NET, and user names are arbitrary.
     private static readonly string[] OpenSections =
-        ["akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.coordination.etcd.users"];
+    [
+        "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.dispatchers.tables",
+        "akka.smr.coordination.etcd.users",
+    ];
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOtherPackages =

@@ -29,6 +29,16 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
         ? archive.Blocks(group.Snapshot)
         : throw BackupBlock.Corrupt($"its snapshot has {group.Snapshot.Bytes} bytes instead of {Header.Snapshot.Length}");
 
+    /// <summary>Returns the encoded pages of the tables; none unless the snapshot is a <see cref="TableMarker"/>.</summary>
+    public IEnumerable<byte[]> TablePages()
+    {
+        if (!TableMarker.Is(Header.Snapshot))
+            yield break;
+        using var pages = archive.Read(group.Tables is { Bytes: > 0 } tables ? tables : throw BackupBlock.Corrupt("it lacks its tables"));
+        while (pages.Remaining > 0)
+            yield return pages.Read(BinaryPrimitives.ReadInt32LittleEndian(pages.Read(sizeof(int))));
+    }
+
     /// <summary>Returns the log entries after the snapshot, up to the last index.</summary>
     public IEnumerable<Entry> Entries()
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Protocol.Backups;
@@ -68,6 +69,10 @@ internal sealed record ManifestGroup(
     /// <summary>The number of chunks in <see cref="Events"/>.</summary>
     public long Chunks { get; init; }
 
+    /// <summary>The pages of a state on disk, each after its length (int32); null unless the snapshot is a <see cref="TableMarker"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupSection? Tables { get; init; }
+
     public GroupBackupInfo Describe()
     {
         var header = BackupHeader.Read(Header, out _);
@@ -78,7 +83,7 @@ internal sealed record ManifestGroup(
             Index = header.Last.Value,
             Term = Term,
             IsConfirmed = IsConfirmed,
-            SnapshotBytes = Snapshot.Bytes,
+            SnapshotBytes = Snapshot.Bytes + (Tables?.Bytes ?? 0),
             LogBytes = Log.Bytes,
             EventBytes = Events.Bytes,
             LastEvent = LastEvent,

@@ -17,6 +17,9 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage
 
     /// <summary>True if the backup includes the stored events.</summary>
     public bool WithEvents { get; init; }
+
+    /// <summary>True if the caller stores the parts after the events, which hold the tables of a state on disk.</summary>
+    public bool WithTables { get; init; }
 }
 
 /// <summary>The steps of a backup. A group starts with <see cref="Read"/>, and a shard with <see cref="Prepare"/>.</summary>

@@ -10,13 +10,16 @@ namespace Akka.Smr.Protocol.Records;
 /// <param name="Entries">The log entries after the snapshot, up to the last index.</param>
 internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, IReadOnlyList<Entry> Entries)
 {
+    /// <summary>The file from which the backup was loaded, which also holds its tables; null if it came through the log.</summary>
+    public BackupFile? File { get; private init; }
+
     /// <summary>Loads a group's snapshot and entries into memory. Throws <see cref="InvalidDataException"/> if they are corrupt.</summary>
     public static Backup Load(BackupFile file)
     {
         using var state = new MemoryStream();
         foreach (var piece in file.SnapshotPieces())
             state.Write(piece.Span);
-        return new Backup(file.Header, state.GetBuffer().AsMemory(0, (int)state.Length), [.. file.Entries()]);
+        return new Backup(file.Header, state.GetBuffer().AsMemory(0, (int)state.Length), [.. file.Entries()]) { File = file };
     }
 
     /// <summary>Reads a whole backup of format 1. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>

@@ -31,7 +31,7 @@ internal sealed record BackupCursor(long Pin, BackupStage Stage, int Item = 0, i
     public static BackupCursor? TryDecode(ReadOnlyMemory<byte> source)
     {
         var bytes = source.Span;
-        if (bytes.Length != Bytes || bytes[8] > (byte)BackupStage.Events)
+        if (bytes.Length != Bytes || bytes[8] > (byte)BackupStage.Tables)
             return null;
         var (item, offset) = (BinaryPrimitives.ReadInt32LittleEndian(bytes[9..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[13..]));
         return item < 0 || offset < 0
@@ -46,4 +46,5 @@ internal enum BackupStage : byte
     Snapshot = 0,
     Log = 1,
     Events = 2,
+    Tables = 3,
 }

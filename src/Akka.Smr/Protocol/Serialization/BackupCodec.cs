@@ -14,6 +14,7 @@ internal static class BackupCodec
         Id = request.Id,
         Token = request.Token,
         WithEvents = request.WithEvents,
+        WithTables = request.WithTables,
     }.ToByteArray();
 
     public static ReadBackup ReadRequest(ReadOnlyMemory<byte> bytes)
@@ -25,6 +26,7 @@ internal static class BackupCodec
             Id = message.Id,
             Token = message.Token,
             WithEvents = message.WithEvents,
+            WithTables = message.WithTables,
         };
     }
 

@@ -25,6 +25,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<Envelope>("E1", EnvelopeCodec.Write, b => EnvelopeCodec.Read(b)),
         Row<SnapshotChunk>("SC1", SnapshotCodec.Write, b => SnapshotCodec.ReadChunk(b)),
         Row<SnapshotChunkReceived>("SR1", SnapshotCodec.Write, b => SnapshotCodec.ReadReceived(b)),
+        Row<ReadTablePage>("TR1", TableCodec.Write, b => TableCodec.ReadRequest(b)),
+        Row<TablePageChunk>("TC1", TableCodec.Write, b => TableCodec.ReadChunk(b)),
         Row<DigestReport>("DR1", SnapshotCodec.Write, b => SnapshotCodec.ReadDigest(b)),
         Row<CheckCommandSupport>("VT1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadCheckCommandSupport(b)),
         Row<CommandSupportResponse>("VA1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadCommandSupportResponse(b)),

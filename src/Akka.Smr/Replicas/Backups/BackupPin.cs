@@ -47,6 +47,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     {
         BackupStage.Snapshot => header.Snapshot.Length > 0,
         BackupStage.Log => cursor.Item < entries.Length,
+        BackupStage.Tables => TableMarker.Is(header.Snapshot),
         _ => cursor.Item < chunks.Count && cursor.Offset < BackupChunk.SizeOf(chunks[cursor.Item]),
     };
 
@@ -72,7 +73,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <summary>Builds a part whose cursor points to the first data at or after a position.</summary>
     public BackupPart Part(ReadOnlyMemory<byte> bytes, BackupCursor next, string address)
     {
-        while (!Has(next) && next.Stage < BackupStage.Events)
+        while (!Has(next) && next.Stage < BackupStage.Tables)
             next = new BackupCursor(number, next.Stage + 1);
         return new BackupPart(bytes, Has(next) ? next.Encode() : default(ReadOnlyMemory<byte>), address, header.Last.Value);
     }

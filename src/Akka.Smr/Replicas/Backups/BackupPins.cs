@@ -4,11 +4,12 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Backups;
 
 /// <summary>The data that an incarnation retains for running backups. A pin expires, so a dead caller holds nothing back.</summary>
-internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ReplicaFeed feed)
+internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ReplicaFeed feed, ReplicaTables tables)
 {
     private const int MaxPins = 16;
 
@@ -17,6 +18,9 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
 
     // A member that was added before the group's first snapshot has the whole log, and no snapshot at all.
     private EntryId Start => snapshots.Latest?.Id ?? EntryId.Zero;
+
+    /// <summary>True if a backup would include tables.</summary>
+    public bool HasTables => snapshots.Latest is { } latest && TableMarker.Is(latest);
 
     /// <summary>Returns the pin of a caller; null if it has none, or sends no id.</summary>
     public BackupPin? OfCaller(long id) => id == 0 ? null : _pins.Find(pin => pin.Caller == id);
@@ -27,7 +31,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
     public string? Obstacle(bool withEvents) =>
         incarnation.Core.Configuration is null ? "This replica is not a member of the group yet."
         : _pins.Count >= MaxPins ? $"This replica already serves {MaxPins} backups, which is the limit. Try again when one has ended."
-        : incarnation.Core.LogBase.Index > Start.Index || (withEvents && feed.IsCounting)
+        : incarnation.Core.LogBase.Index > Start.Index || (withEvents && feed.IsCounting) || (HasTables && tables.AreLoading)
             ? "This replica is still loading a snapshot. Try again, or take the backup on another node."
         : null;
 
@@ -49,6 +53,8 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         };
         _pins.Add(pin);
         snapshots.Pinned.Add(snapshot);
+        if (HasTables)
+            tables.Actor.Tell(new PinTables(pin.Number, header.Last.Value), _host.Me);
         ProtectChunks(pin);
         Renew(pin);
         return pin;
@@ -61,6 +67,8 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         if (!_pins.Remove(pin))
             return;
         _host.Timers.Cancel(pin);
+        if (TableMarker.Is(pin.Header.Snapshot))
+            tables.Actor.Tell(new UnpinTables(pin.Number), _host.Me);
         snapshots.Pinned.Remove(pin.Header.Snapshot);
         if (pin.Header.Snapshot != snapshots.Latest)
             snapshots.DeleteOlder();

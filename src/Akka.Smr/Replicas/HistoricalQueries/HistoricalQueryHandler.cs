@@ -12,8 +12,13 @@ namespace Akka.Smr.Replicas.HistoricalQueries;
 
 /// <summary>Runs historical queries one at a time, because each needs memory for a second state and takes as long as a recovery.</summary>
 internal sealed class HistoricalQueryHandler(
-    IReplicaIncarnation incarnation, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries)
+    IReplicaIncarnation incarnation, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries,
+    ReplicaTables tables)
 {
+    private const string NoHistory =
+        "The group keeps its state on disk, which holds only the current state, so StateAt is not supported. Keep the history that you "
+        + "need in a table, or publish events.";
+
     private readonly ReplicaContext _host = incarnation.Host;
     private IActorRef? _copy;
     private Waiter _requester;
@@ -23,6 +28,8 @@ internal sealed class HistoricalQueryHandler(
         var requester = new Waiter(_host.Sender, request.Request.Id);
         if (incarnation.IsWitness)
             _host.Replies.Refuse(requester, RefusalReason.NotLeader);
+        else if (tables.AreInUse)
+            _host.Replies.Add(requester, CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, NoHistory));
         else if (_copy is not null)
             _host.Replies.Refuse(requester, RefusalReason.Overloaded);
         else if (IndexOf(request.At) is not { } index)

@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas.Receipts;
 /// Holds back snapshots and backups until receipts have confirmed the results in them. A snapshot's data is already stored by then, but it
 /// replaces nothing until the journal refers to it.
 /// </summary>
-internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaFeed feed, ReplicaSnapshots snapshots)
+internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaFeed feed, ReplicaSnapshots snapshots, ReplicaTables tables)
 {
     private const int MaxWaiters = 256;
 
@@ -19,8 +19,8 @@ internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaF
     private LogIndex _applied;
     private LogIndex _confirmed;
 
-    /// <summary>True if a stored snapshot is waiting for a receipt.</summary>
-    public bool HoldsSnapshot => _snapshot is not null;
+    /// <summary>True if a stored snapshot or a checkpoint of tables is waiting for a receipt.</summary>
+    public bool HoldsSnapshot => _snapshot is not null || tables.HoldsCheckpoint;
 
     /// <summary>Handles the state machine's progress.</summary>
     public void OnApplied(EntriesApplied applied)
@@ -33,6 +33,7 @@ internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaF
         if (!applied.IsAccepting || applied.IsRestored)
             _confirmed = applied.Confirmed;
         feed.OnUpdate(applied, _confirmed);
+        tables.OnApplied(applied, _confirmed);
         if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
         {
             _snapshot = null;

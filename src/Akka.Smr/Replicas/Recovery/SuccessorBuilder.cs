@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -9,6 +10,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Recovery;
 
@@ -26,10 +28,13 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private const long TermGap = 1_000_000;
 
     private readonly HashSet<long> _restoredChunks = [];
+    private readonly List<FilledChunk> _closed = [];
     private SnapshotStoreClient _client = null!;
     private ChunkStore _chunks = null!;
     private IActorRef _store = ActorRefs.Nobody;
     private IActorRef _machine = ActorRefs.Nobody;
+    private IActorRef? _tables;
+    private Position _restored;
     private IEnumerator<Predicate<object>>? _steps;
     private object? _received;
     private string? _childFailure;
@@ -56,6 +61,10 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         if (_hasEnded)
             return;
+
+        // A state machine that writes checkpoints reports a batch in parts.
+        if (message is EntriesApplied { IsRestored: false, Feed.Closed: var closed })
+            _closed.AddRange(closed);
         switch (message)
         {
             case SnapshotStoreCall.Answered answer:
@@ -66,6 +75,16 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
                 break;
             case SnapshotNotStored failed:
                 Fail($"A snapshot could not be stored: {failed.Reason}");
+                break;
+            case OpenTables or TableCheckpoint:
+                _tables ??= Context.Watch(Context.ActorOf(TablesActor.Props(settings, order.Group, self.Storage, isOfReplica: false)));
+                _tables.Forward(message);
+                break;
+            case TablesFailed failed:
+                Fail($"The tables could not be written: {failed.Detail}");
+                break;
+            case TablesUnusable unusable:
+                Fail(unusable.Cause);
                 break;
             case Terminated:
                 Fail($"The state machine or the snapshot store could not be started: {_childFailure}");
@@ -94,7 +113,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         foreach (var step in source.Backup is { } backup ? CopyToStore(backup, events) : [])
             yield return step;
         _chunks.Open();
-        foreach (var step in Load(source).Concat(Replay(source)))
+        foreach (var step in ImportTables(source).Concat(Load(source)).Concat(Replay(source)))
             yield return step;
     }
 
@@ -127,6 +146,24 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             throw new InvalidDataException("The backup is corrupt: its snapshot does not match its header. Restore another backup.");
     }
 
+    private IEnumerable<Predicate<object>> ImportTables(FoundingSource source)
+    {
+        if (source.Snapshot is not { } snapshot || !TableMarker.Is(snapshot))
+            yield break;
+        foreach (var index in TableImport.Run(TableStorages.For(Context.System, settings), settings, self.Storage, source, order.Group))
+        {
+            if (source.Backup is { } backup && settings.RestoreAt != 0 && settings.RestoreAt < index)
+            {
+                throw new InvalidDataException(
+                    $"The backup has its tables as of index {index}, but index {settings.RestoreAt} is to be restored. "
+                    + $"Set restore-at to an index from {index} to {backup.Header.Last}.");
+            }
+
+            Self.Tell(StepDone.Instance);
+            yield return static message => message is StepDone;
+        }
+    }
+
     /// <summary>Loads the snapshot into the state machine, and establishes which of the events that it refers to are stored.</summary>
     private IEnumerable<Predicate<object>> Load(FoundingSource source)
     {
@@ -135,6 +172,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         _machine.Tell(new RestoreSnapshot(snapshot, _store));
         yield return static message => message is EntriesApplied;
 
+        _restored = ((EntriesApplied)_received!).Position;
         var feed = ((EntriesApplied)_received!).Feed?.State ?? FeedState.Empty;
         if (source.Backup is not { } backup)
         {
@@ -152,12 +190,16 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         foreach (var batch in BatchesOf(source.Entries))
         {
             _machine.Tell(new ApplyEntries(batch, WantReplies: false));
-            yield return static message => message is EntriesApplied;
-            yield return Store(((EntriesApplied)_received!).Feed?.Closed ?? []);
+            yield return message => message is EntriesApplied applied && applied.UpTo == batch[^1].Index;
+            yield return Store([.. _closed]);
+            _closed.Clear();
             (last, clusterTime) = (batch[^1].Id, batch[^1].ClusterTimeTicks);
             hasCommands |= Array.Exists(batch, static entry => !IsBookkeeping(entry.Kind));
         }
 
+        // A survivor may have copied tables that are ahead of its log.
+        if (_restored.At.Index > last.Index)
+            (last, clusterTime, hasCommands) = (_restored.At, _restored.ClusterTimeTicks, true);
         yield return Store([]);
         var request = Describe(source, last.Term, clusterTime) with { UnchangedSince = hasCommands ? null : source.Snapshot?.Id.Index };
         _machine.Tell(request);
@@ -230,7 +272,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         {
             _steps!.MoveNext();
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException
+            or ConfigurationException)
         {
             Fail(unusable.Message);
         }

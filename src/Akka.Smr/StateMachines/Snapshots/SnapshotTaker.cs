@@ -66,6 +66,30 @@ internal sealed class SnapshotTaker
     /// <summary>The user's state in this snapshot, if it is small enough. Read it after the store has accepted all pieces.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
+    /// <summary>Takes and verifies a snapshot of the current state in one piece, as the root of a checkpoint.</summary>
+    public static byte[] TakeWhole(
+        EntryId at, PayloadFormatVersion format, EntryRunner runner, StateMachineVersions versions, GroupSettings settings,
+        RestoreIndexGap indexGap)
+    {
+        var request = new TakeSnapshot(SnapshotMeta.Founding(runner.Group, null!) with { Id = at }, ActorRefs.Nobody);
+        var taker = new SnapshotTaker(request with { FormatVersion = format }, runner, versions, settings, indexGap);
+        using var bytes = new MemoryStream();
+        try
+        {
+            while (!taker.IsComplete)
+            {
+                var piece = taker.Next();
+                bytes.Write(piece.ReadBack!() is { } error ? throw new InvalidOperationException(error) : piece.Bytes.Span);
+            }
+        }
+        finally
+        {
+            taker.Release();
+        }
+
+        return bytes.ToArray();
+    }
+
     public AppendSnapshot Next()
     {
         var piece = _pieces.Next(out var isLast);

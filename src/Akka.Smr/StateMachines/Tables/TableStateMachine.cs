@@ -35,10 +35,7 @@ public abstract class TableStateMachine : StateMachineBase
     {
         Definition.DeclareRows();
         Definition.Add(new Handler<FeedCommand>(command => Definition.ScheduledWork.ExecuteFeedCommand(command), isQuery: false));
-        Definition.Declare(new SnapshotInParts<byte[]>(
-            () => Definition.Rows!.Scan([], null, int.MaxValue).Select(r => (byte[])[.. BitConverter.GetBytes(r.Key.Length), .. r.Key, .. r.Stored]),
-            () => Definition.Rows!.Reset(null),
-            b => Definition.Rows!.Load(new(b[4..(4 + BitConverter.ToInt32(b))], b[(4 + BitConverter.ToInt32(b))..])))); // INTERIM
+        Definition.Declare(new SnapshotInParts<object>(static () => [], static () => { }, static _ => { }));
         DeclareDigest(destination => Definition.Rows!.WriteDigest(destination));
     }
 

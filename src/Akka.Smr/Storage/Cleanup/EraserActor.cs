@@ -11,12 +11,13 @@ using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Storage.Cleanup;
 
 /// <summary>
-/// Deletes a member's stored data of a group: records, snapshots and events. The creator must ensure that the member has been removed from
-/// the group, and that no local replica of the group runs until this actor has finished.
+/// Deletes a member's stored data of a group: records, snapshots, events and tables. The creator must ensure that the member has been
+/// removed from the group, and that no local replica of the group runs until this actor has finished.
 /// </summary>
 /// <remarks>
 /// It is safe to interrupt at any point. The storage id is deleted first, so a replica that starts later finds either all of its data or
@@ -123,6 +124,8 @@ internal sealed class EraserActor : UntypedActor
             var ids = new SnapshotIds(_settings, storage);
             foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Events(ids)))
                 yield return step;
+            if (TableStorages.Find(Context.System, _settings) is { } tables)
+                TableFiles.DeleteAll(tables, _settings, storage);
             yield return () => _store.Delete(notes, number, OnStoreOutcome);
             Context.GetLogger().Info(
                 "Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
@@ -199,7 +202,7 @@ internal sealed class EraserActor : UntypedActor
             else
                 Finish(failure: null);
         }
-        catch (SerializationException unreadable)
+        catch (Exception unreadable) when (unreadable is SerializationException or IOException or UnauthorizedAccessException)
         {
             Finish(unreadable.Message);
         }

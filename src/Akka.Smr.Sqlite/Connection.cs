@@ -1,0 +1,173 @@
+using Akka.Smr.Storage.Tables;
+using SQLitePCL;
+
+namespace Akka.Smr.Sqlite;
+
+/// <summary>
+/// A connection to a table file, which one thread uses at a time. A search reads the whole row of each key that it compares, so large
+/// values are kept in a second table, and their row in the first has an empty value.
+/// </summary>
+internal sealed class Connection : ITableWriter, IDisposable
+{
+    // With its key, such a value usually fits into the part of a 4 KiB page that SQLite allows for a row.
+    private const int MaxInlineBytes = 880;
+
+    // A checkpoint waits this long for a view that keeps it from emptying the write-ahead log.
+    private const int BusyMilliseconds = 250;
+
+    private readonly string _path;
+    private readonly sqlite3 _database;
+    private readonly Dictionary<string, sqlite3_stmt> _statements = new(ReferenceEqualityComparer.Instance);
+
+    static Connection() => Batteries_V2.Init();
+
+    public Connection(string path, long cacheBytes, string? vfs, bool mayCreate)
+    {
+        _path = path;
+        var flags = raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_NOMUTEX | (mayCreate ? raw.SQLITE_OPEN_CREATE : 0);
+        var code = raw.sqlite3_open_v2(path, out _database, flags, vfs!);
+        try
+        {
+            Check(code);
+            raw.sqlite3_extended_result_codes(_database, 1);
+            raw.sqlite3_busy_timeout(_database, BusyMilliseconds);
+            if (vfs is not null)
+                Execute("PRAGMA locking_mode = EXCLUSIVE");
+            Execute(FormattableString.Invariant($"PRAGMA cache_size = -{cacheBytes >> 10}; PRAGMA cell_size_check = ON"));
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public bool IsInTransaction => raw.sqlite3_get_autocommit(_database) == 0;
+
+    /// <summary>Runs statements once.</summary>
+    public void Execute(string statements) => Check(raw.sqlite3_exec(_database, statements));
+
+    /// <summary>Runs a constant statement, which stays prepared.</summary>
+    public void Run(string text, ReadOnlySpan<byte> first = default, ReadOnlySpan<byte> second = default)
+    {
+        var statement = Bind(text, first, second);
+        try
+        {
+            Step(statement);
+        }
+        finally
+        {
+            Reset(statement);
+        }
+    }
+
+    public void Visit(ReadOnlySpan<byte> start, bool descending, EntryVisitor visit)
+    {
+        var rows = Bind(
+            descending ? "SELECT k, v FROM rows WHERE k < ?1 ORDER BY k DESC" : "SELECT k, v FROM rows WHERE k >= ?1 ORDER BY k", start);
+        try
+        {
+            for (var wantsMore = true; wantsMore && Step(rows);)
+            {
+                var key = raw.sqlite3_column_blob(rows, 0);
+                var value = raw.sqlite3_column_blob(rows, 1);
+                wantsMore = value.IsEmpty ? VisitLarge(key, visit) : visit(key, value);
+            }
+        }
+        finally
+        {
+            Reset(rows);
+        }
+    }
+
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        var isLarge = value.Length > MaxInlineBytes;
+        Run("INSERT OR REPLACE INTO rows VALUES (?1, ?2)", key, isLarge ? [] : value);
+        Run(isLarge ? "INSERT OR REPLACE INTO large VALUES (?1, ?2)" : "DELETE FROM large WHERE k = ?1", key, value);
+    }
+
+    public void RemoveRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive)
+    {
+        Run("DELETE FROM rows WHERE k >= ?1 AND k < ?2", from, toExclusive);
+        Run("DELETE FROM large WHERE k >= ?1 AND k < ?2", from, toExclusive);
+    }
+
+    /// <summary>Moves the write-ahead log into the database and empties it, as far as the open views allow.</summary>
+    public void EmptyLog()
+    {
+        var code = raw.sqlite3_wal_checkpoint_v2(_database, "main", raw.SQLITE_CHECKPOINT_TRUNCATE, out _, out _);
+        if ((code & 0xff) != raw.SQLITE_BUSY)
+            Check(code);
+    }
+
+    public void Dispose()
+    {
+        foreach (var statement in _statements.Values)
+            statement.Dispose();
+        _database.Dispose();
+    }
+
+    // The bindings are cleared so that a statement does not retain a copy of a large value.
+    private static void Reset(sqlite3_stmt statement)
+    {
+        raw.sqlite3_reset(statement);
+        raw.sqlite3_clear_bindings(statement);
+    }
+
+    private bool VisitLarge(ReadOnlySpan<byte> key, EntryVisitor visit)
+    {
+        var large = Bind("SELECT v FROM large WHERE k = ?1", key);
+        try
+        {
+            return Step(large)
+                ? visit(key, raw.sqlite3_column_blob(large, 0))
+                : throw new InvalidDataException($"{_path} lacks the value of a row.");
+        }
+        finally
+        {
+            Reset(large);
+        }
+    }
+
+    private sqlite3_stmt Bind(string text, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second = default)
+    {
+        if (!_statements.TryGetValue(text, out var statement))
+        {
+            Check(raw.sqlite3_prepare_v3(_database, text, raw.SQLITE_PREPARE_PERSISTENT, out statement));
+            _statements.Add(text, statement);
+        }
+
+        var count = raw.sqlite3_bind_parameter_count(statement);
+        for (var i = 1; i <= count; i++)
+        {
+            var bytes = i == 1 ? first : second;
+            Check(bytes.IsEmpty ? raw.sqlite3_bind_zeroblob(statement, i, 0) : raw.sqlite3_bind_blob(statement, i, bytes));
+        }
+
+        return statement;
+    }
+
+    private bool Step(sqlite3_stmt statement)
+    {
+        var code = raw.sqlite3_step(statement);
+        if (code is not (raw.SQLITE_ROW or raw.SQLITE_DONE))
+            Check(code);
+        return code == raw.SQLITE_ROW;
+    }
+
+    private void Check(int code)
+    {
+        if (code == raw.SQLITE_OK)
+            return;
+        var detail = $"{raw.sqlite3_errmsg(_database).utf8_to_string()} (SQLite's code {code})";
+        throw (code & 0xff) switch
+        {
+            // The statements are fixed and valid, so SQLITE_ERROR means that the schema is corrupt.
+            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => new InvalidDataException($"{_path}: {detail}."),
+            raw.SQLITE_FULL => new IOException($"{_path} cannot grow: {detail}. Free some space on its disk."),
+            raw.SQLITE_BUSY => new IOException($"{_path} is locked by another process, such as a SQLite tool. Stop that process."),
+            _ => new IOException($"{_path} cannot be used: {detail}. Check the disk, and the permissions of tables.folder."),
+        };
+    }
+}
