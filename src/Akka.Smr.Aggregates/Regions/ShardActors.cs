@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Shards.Disk;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -13,11 +14,15 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <param name="Effects">Creates the effect actor; null for none.</param>
 internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? Effects)
 {
+    /// <summary>The reports of the shards on disk.</summary>
+    public DiskSignals Signals { get; private init; } = new();
+
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
         var shared = new ShardOptions
         {
+            Signals = new DiskSignals(),
             Region = settings.Name,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
         };
@@ -28,6 +33,9 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
                 InitialShards = plan.InitialShards,
                 MaxActive = settings.AwakeAggregatesAmong(plan.Slices.Distinct().Count()),
             }),
-            effects is null ? null : ShardMachine.Effects(effects));
+            effects is null ? null : ShardMachine.Effects(effects))
+        {
+            Signals = shared.Signals,
+        };
     }
 }
