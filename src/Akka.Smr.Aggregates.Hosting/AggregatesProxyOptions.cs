@@ -29,6 +29,9 @@ public class AggregatesProxyOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <summary>The name of the replicated journal into which the region's events are archived. Use the same name on all nodes.</summary>
+    public string? History { get; set; }
+
     /// <summary>The directory to which this node writes scheduled backups. Nodes that share the directory take each backup once.</summary>
     public string? BackupDirectory { get; set; }
 
@@ -52,6 +55,7 @@ public class AggregatesProxyOptions
         section.Add("members", Members);
         section.Add("expect-nodes", ExpectNodes);
         section.Add("role", Role);
+        section.Add("history", History);
         section.Add("group.request-timeout", RequestTimeout);
         section.Add("group.backup.directory", BackupDirectory);
         section.Add("group.backup.interval", BackupInterval);

@@ -22,4 +22,7 @@ public sealed record EventStreamOptions
     /// and by default, the stream delivers the earlier events and then fails. It may be called ahead of delivery, and from several threads.
     /// </summary>
     public Func<SmrUnreadableEventException, bool>? SkipUnreadable { get; init; }
+
+    /// <summary>Decodes the payloads instead of their serializers; null to use those.</summary>
+    internal Func<ReadOnlyMemory<byte>, object?>? Decode { get; init; }
 }

@@ -43,7 +43,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            return CutAtUnreadable(await client.ReadEntries(position.After).ConfigureAwait(false), position);
+            return CutAtUnreadable(await client.ReadEntries(position.After, options.Decode).ConfigureAwait(false), position);
         }
         catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {

@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Definitions;
 /// <summary>The declarations made by an aggregate's constructor. Read-only after the constructor has run.</summary>
 internal sealed class AggregateDefinition(Type state, object? initial)
 {
-    private readonly List<EventHandling> _events = [];
+    private readonly List<EventHandling> _events = [Erasure.Event()];
     private readonly Dictionary<Type, EventHandling> _byConcreteType = [];
     private readonly List<(Type Type, Func<object, IEnumerable<string>> Tags)> _tags = [];
     private bool _isClosed;
@@ -110,6 +110,8 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>The distinct tags of an event, in declaration order.</summary>
     public IReadOnlyList<string> TagsOf(object @event)
     {
+        if (@event is AggregateErased)
+            return Erasure.Tags;
         List<string>? tags = null;
         foreach (var (type, tagsOf) in _tags)
         {
@@ -138,6 +140,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         handlers.Add(new Handler<AdaptedImport>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         handlers.Add(new Handler<InspectAggregate>(HandledByShard, isQuery: true));
+        handlers.Add(Erasure.Command());
         return handlers;
 
         static object HandledByShard(object _) =>

@@ -63,6 +63,9 @@ public sealed record RegionSettings
     /// <summary>The maximum number of active aggregates, which are kept as objects, per shard and node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
 
+    /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
+    public string History { get; init; } = "";
+
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
     internal bool BootstrapsWithCommands { get; init; }
 

@@ -33,6 +33,7 @@ internal static class RegionSettingsParser
             Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
             RestoreFrom = reader.FilePath("restore-from"),
+            History = reader.Text("history"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),

@@ -75,6 +75,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var settings = RegionNodeResolver.Complete(system, requested);
         RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
         RegionSettingsValidator.Check(settings, BootstrapValidator.IsInCluster(system));
+        var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
@@ -94,6 +95,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
         var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
         BackupScheduler.Start(system, $"smr-region-backups-{settings.Name}", settings.Group, backup.ToFile);
+        if (actors is not null)
+            history?.StartArchiver();
         return new Running(region, requested, settings, isProxy, metrics);
     }
 

@@ -72,7 +72,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         };
 
     private GroupSettings Of(int number) => number > 0
-        ? settings.Group with { Name = NameOf(number), IsShard = true, Backup = Unscheduled }
+        ? settings.Group with { Name = NameOf(number), IsShard = true, Backup = Unscheduled, Feed = ShardFeed }
         : settings.Group with
         {
             Backup = Unscheduled,
@@ -81,6 +81,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Effects = MoveOptions,
             StateMachineVersionLimit = 0
         };
+
+    private FeedOptions ShardFeed => settings.Group.Feed with { IsArchived = settings.History.Length > 0 };
 
     /// <summary>The backup schedule applies to the region as a whole, and not to each of its groups.</summary>
     private BackupSettings Unscheduled => settings.Group.Backup with { Directory = "" };

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 
 namespace Akka.Smr.Clients;
@@ -90,6 +91,9 @@ internal static class RetryDecision
             case ReplyKind.SessionTableFull:
                 result = RejectUnlessInDoubt(
                     request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
+                return NextStep.Finish;
+            case ReplyKind.Invalid when Text(reply).StartsWith(FeedArchive.BacklogRejection, StringComparison.Ordinal):
+                result = RejectUnlessInDoubt(request, SmrRejection.Overloaded, Text(reply), batch);
                 return NextStep.Finish;
             case ReplyKind.Invalid:
                 result = RejectUnlessInDoubt(

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr;
 
@@ -72,7 +73,12 @@ public sealed partial class SmrClient
         ExecuteFeedCommand(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
     /// <summary>As <see cref="ReadEvents"/>, but also returns entries for unreadable events and for gaps.</summary>
-    internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default)
+    internal Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default) =>
+        ReadEntries(after, decode: null, cancellationToken);
+
+    /// <summary>Reads entries, and decodes their payloads with a function instead of their serializers unless that is null.</summary>
+    internal async Task<List<FeedEntry>> ReadEntries(
+        long? after, Func<ReadOnlyMemory<byte>, object?>? decode, CancellationToken cancellationToken = default)
     {
         var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
         var page = await LongPoll<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken).ConfigureAwait(false);
@@ -84,7 +90,7 @@ public sealed partial class SmrClient
             throw new SmrInvalidPositionException(Group, position, $"the group was restored to event {page.First} and lost later ones");
         if (after is null && !page.Events.IsEmpty && !page.StartsAfterGap)
             WarnIfTrimmed(page.First);
-        var entries = FeedEntry.Decode(Group, page, System.Serialization);
+        var entries = FeedEntry.Decode(Group, page, decode ?? (payload => UserPayload.Decode(System.Serialization, payload)));
         if (after is null ? page.StartsAfterGap : page.First - 1 > after)
             entries.Insert(0, new FeedEntry(page.First - 1, 0, null, null) { EndsGap = true });
         return entries;

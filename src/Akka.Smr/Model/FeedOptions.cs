@@ -28,6 +28,9 @@ public sealed record FeedOptions
     /// <summary><see cref="MaxAge"/> if it was set, and null if it has its default.</summary>
     internal TimeSpan? ExplicitMaxAge { get; init; }
 
+    /// <summary>True if the events are copied to a history. No limit then trims an event that the history lacks.</summary>
+    internal bool IsArchived { get; init; }
+
     /// <summary>Compares the limits, whether they were set or are defaults.</summary>
     public bool Equals(FeedOptions? other) => other is not null
         && (MaxBytes, MaxEvents, MaxAge, TrimPassed) == (other.MaxBytes, other.MaxEvents, other.MaxAge, other.TrimPassed);

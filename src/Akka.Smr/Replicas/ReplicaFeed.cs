@@ -89,8 +89,10 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         var mayBeDue = update.Closed.Count > 0 || update.IsRestored || update.State.Subscriptions != _state.Subscriptions;
         _host.Metrics.Feed = _state = update.State;
         Actor.Tell(update, _host.Me);
-        if (mayBeDue)
-            Trim();
+        if (!mayBeDue)
+            return;
+        requests.Admission.ArchiveBacklog = FeedArchive.Backlog(_state, _host.Settings.Feed);
+        Trim();
     }
 
     /// <summary>See <see cref="EventsCounted"/>.</summary>

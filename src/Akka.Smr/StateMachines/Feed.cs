@@ -18,6 +18,7 @@ internal sealed class Feed
     // Uncommitted changes of the current command.
     private readonly List<byte[]> _published = [];
     private FeedState? _pendingState;
+    private FilledChunk? _pendingChunk;
     private long _utcTicks;
     private long _nowTicks;
 
@@ -83,12 +84,32 @@ internal sealed class Feed
         return committed;
     }
 
+    /// <summary>
+    /// Trims the chunks that hold an event up to a number, as far as the archive and all other subscriptions have passed them. It closes
+    /// the open chunk if that holds such an event. Returns the number of the oldest retained event.
+    /// </summary>
+    public long Purge(long upTo)
+    {
+        var state = State;
+        if (state.Open.Count > 0 && state.Open.First <= upTo)
+        {
+            var full = state.Open.Close();
+            (state, _pendingChunk) = (state.WithClosed(full.Chunk), full);
+        }
+
+        var passed = state.Subscriptions.ContainsKey(FeedArchive.Subscription) ? state.Subscriptions.Values.Min() : 0;
+        _pendingState = state.Trim(Math.Min(passed, state.ChunkOf(upTo)?.Last ?? upTo));
+        return _pendingState.First;
+    }
+
     /// <summary>Applies the changes of the current command, which has succeeded.</summary>
     public void Accept()
     {
         if (!IsChanging)
             return;
         var state = _pendingState ?? State;
+        if (_pendingChunk is { } chunk)
+            _closed.Add(chunk);
         foreach (var payload in _published)
             state = state.Add(payload, _utcTicks, _nowTicks, _closed);
         _hasUpdate |= state != State;
@@ -100,7 +121,7 @@ internal sealed class Feed
     public void DiscardPending()
     {
         _published.Clear();
-        _pendingState = null;
+        (_pendingState, _pendingChunk) = (null, null);
     }
 
     /// <summary>Replaces the feed's state with a saved state.</summary>

@@ -113,6 +113,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Sends a message once the current command is committed, if this replica is the leader.</summary>
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 
+    /// <inheritdoc cref="Feed.Purge" />
+    public object? PurgeFeed(long upTo) => ScheduledWork.PurgeFeed(upTo);
+
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(byte[] payload) => ScheduledWork.Feed.Publish(payload);
 

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Serialization;
 
@@ -16,6 +17,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     internal const int Id = 4110;
 
     // Manifests are stored in logs, snapshots and feeds. Never reuse one.
+    internal const string ArchivedEvent = "u1";
     private const string Command = "c1";
     private const string Query = "q1";
     private const string Timer = "t1";
@@ -96,6 +98,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Command or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
+                ArchivedEvent => EventCodec.Upcast(
+                    UserPayload.Decode(system.Serialization, bytes) ?? throw ProtoReader.Malformed("an event is missing")),
                 Part => PartCodec.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),

@@ -48,7 +48,8 @@ internal static class EventCodec
         return writer.ToArray();
     }
 
-    public static AggregateEvent Read(byte[] bytes, Akka.Serialization.Serialization serialization)
+    /// <summary>Reads an event. Without a serialization, the user's event stays a <see cref="SerializedEvent"/>.</summary>
+    public static AggregateEvent Read(ReadOnlyMemory<byte> bytes, Akka.Serialization.Serialization? serialization)
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         List<string>? tags = null;
@@ -84,7 +85,7 @@ internal static class EventCodec
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event has an invalid timestamp");
-        var @event = Decode(body, id, sequence, serialization);
+        var @event = serialization is null ? new SerializedEvent(body.ToArray()) : Decode(body, id, sequence, serialization);
         return new AggregateEvent(id, sequence, @event)
         {
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),

@@ -18,7 +18,7 @@ internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Ex
     public static FeedEntry Failed(Exception failure) => new(0, 0, null, failure);
 
     /// <summary>Deserializes each event of a page separately, so that an unreadable one does not affect the others.</summary>
-    public static List<FeedEntry> Decode(string group, EventsPage page, Akka.Serialization.Serialization serialization)
+    public static List<FeedEntry> Decode(string group, EventsPage page, Func<ReadOnlyMemory<byte>, object?> decode)
     {
         var entries = new List<FeedEntry>();
         var rest = page.Events;
@@ -27,7 +27,7 @@ internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Ex
             utcTicks = Math.Clamp(utcTicks, 0, DateTime.MaxValue.Ticks);
             try
             {
-                var decoded = UserPayload.Decode(serialization, payload) ?? throw new InvalidDataException("The event is null.");
+                var decoded = decode(payload) ?? throw new InvalidDataException("The event is null.");
                 entries.Add(new FeedEntry(sequence, utcTicks, decoded, null));
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)

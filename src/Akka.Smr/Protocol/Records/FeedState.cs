@@ -48,13 +48,17 @@ internal sealed record FeedState
             return this with { Open = Open.Add(payload, utcTicks, nowTicks) };
         var full = Open.Close();
         closed.Add(full);
-        return this with
-        {
-            Closed = Closed.Add(full.Chunk),
-            ClosedBytes = ClosedBytes + full.Chunk.Length,
-            Open = new OpenChunk(Open.Number + 1, Last + 1, 0, 0, default).Add(payload, utcTicks, nowTicks),
-        };
+        var next = WithClosed(full.Chunk);
+        return next with { Open = next.Open.Add(payload, utcTicks, nowTicks) };
     }
+
+    /// <summary>Returns the state after the open chunk was closed as this chunk.</summary>
+    public FeedState WithClosed(FeedChunk chunk) => this with
+    {
+        Closed = Closed.Add(chunk),
+        ClosedBytes = ClosedBytes + chunk.Length,
+        Open = new OpenChunk(Open.Number + 1, Last + 1, 0, 0, default),
+    };
 
     /// <summary>Returns the state without the full chunks that end at or before this sequence number.</summary>
     public FeedState Trim(long upTo)

@@ -12,7 +12,8 @@ internal static class FeedRetention
         var bytes = state.ClosedBytes + state.Open.Events.Length;
         var maxBytes = options.MaxBytes > 0 ? options.MaxBytes : long.MaxValue;
         var slowest = state.Subscriptions.IsEmpty ? long.MaxValue : state.Subscriptions.Values.Min();
-        foreach (var chunk in state.Closed)
+        var archived = FeedArchive.PositionIn(state, options);
+        foreach (var chunk in state.Closed.TakeWhile(chunk => chunk.Last <= archived))
         {
             var isOld = options.MaxAge > TimeSpan.Zero && nowTicks - chunk.EndedAtTicks >= options.MaxAge.Ticks;
             var isDue = isOld || (options.MaxEvents > 0 && state.CountAfter(chunk.Last) >= options.MaxEvents)

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -80,6 +81,9 @@ internal sealed class CommandAdmission
 
     /// <summary>True while a region's backup fixes its cut. The leader admits no command meanwhile.</summary>
     public bool IsPaused { get; set; }
+
+    /// <summary>The reason to reject the commands of clients to entities; see <see cref="FeedArchive.Backlog"/>.</summary>
+    public string? ArchiveBacklog { get; set; }
 
     public void Add(in Proposal proposal) => _proposals.Add(proposal);
 
@@ -228,6 +232,12 @@ internal sealed class CommandAdmission
             {
                 var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;
                 _requests.Decline(candidate.Proposal, objection + advice, isPremature: !candidate.IsTypeForbidden);
+                continue;
+            }
+
+            if (ArchiveBacklog is { } backlog && candidate.Command is ICommandEnvelope && candidate.Proposal.Kind != EntryKind.EffectAnswer)
+            {
+                _requests.Decline(candidate.Proposal, backlog, isPremature: true);
                 continue;
             }
 

@@ -238,6 +238,9 @@ internal sealed partial class ScheduledWork
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
     public object? ExecuteFeedCommand(FeedCommand command) => ShouldSkipChange("changed in the feed") ? null : Feed.Execute(command);
 
+    /// <inheritdoc cref="Feed.Purge" />
+    public object? PurgeFeed(long upTo) => ShouldSkipChange("changed in the feed") ? null : Feed.Purge(upTo);
+
     /// <summary>Returns the changes since the last call, or null if there are none.</summary>
     public ScheduledWorkChanged? TakeUpdate()
     {

@@ -1,0 +1,30 @@
+using Akka.Actor;
+using Akka.Configuration;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <summary>Copies the events of a region to its history. The package Akka.Smr.Aggregates.History has the implementation.</summary>
+internal abstract class HistoryPlugin
+{
+    private const string Package = "Akka.Smr.Aggregates.History";
+
+    /// <summary>Loads the plugin for a region; null if the region has no history. Throws if the history is not configured.</summary>
+    public static HistoryPlugin? For(ExtendedActorSystem system, RegionSettings settings)
+    {
+        if (settings.History.Length == 0)
+            return null;
+        var type = Type.GetType($"{Package}.Archiving.JournalHistoryPlugin, {Package}")
+            ?? throw new ConfigurationException(
+                $"akka.smr.regions.{settings.Name}.history is \"{settings.History}\", but the package {Package} is missing. Add it to the "
+                + "application.");
+        var plugin = (HistoryPlugin)Activator.CreateInstance(type)!;
+        plugin.Connect(system, settings);
+        return plugin;
+    }
+
+    /// <summary>Starts the archiver of a region whose groups have been started.</summary>
+    public abstract void StartArchiver();
+
+    /// <summary>Starts the history's journal on this node, as a member or as a proxy.</summary>
+    protected abstract void Connect(ExtendedActorSystem system, RegionSettings settings);
+}
