@@ -1,0 +1,109 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.History.Archiving;
+using Akka.Smr.Aggregates.History.Erasure;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Persistence;
+using Akka.Smr.Persistence.Protos;
+
+namespace Akka.Smr.Aggregates.History;
+
+/// <summary>The events of a region in a replicated journal, indexed by aggregate and by tag. Thread-safe.</summary>
+/// <remarks>
+/// The history lags behind the region. The calls that wait for it have no timeout of their own, so pass a cancellation token. Any call
+/// throws <see cref="SmrRejectedException"/> or <see cref="SmrUnknownOutcomeException"/> if a shard or the journal does not answer within
+/// its <c>request-timeout</c>, and can then be repeated.
+/// </remarks>
+public sealed class AggregateHistory
+{
+    private readonly RegionArchive _archive;
+
+    internal AggregateHistory(RegionArchive archive) => _archive = archive;
+
+    /// <summary>The read journal, with the standard queries of Akka.Persistence.Query. Its envelopes hold the aggregates' events.</summary>
+    public SmrReadJournal ReadJournal =>
+        PersistenceQuery.Get(_archive.Smr.System).ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal);
+
+    /// <summary>Returns the persistence id of an aggregate in the journal: the region's name, a '|' and the aggregate's id.</summary>
+    /// <param name="id">The aggregate's id.</param>
+    public string PersistenceIdOf(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        return _archive.PersistenceIdOf(id);
+    }
+
+    /// <summary>Returns the last archived event of each shard, as in <see cref="RegionEvent.Places"/>.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<IReadOnlyDictionary<int, long>> Positions(CancellationToken cancellationToken = default) =>
+        (await _archive.State(cancellationToken).ConfigureAwait(false)).Positions
+            .ToDictionary(static one => one.Feed, static one => one.Offset);
+
+    /// <summary>Waits until the history has the events up to these positions. A query that starts afterwards sees them.</summary>
+    /// <param name="positions">For each shard, the offset of an event: for example, the <see cref="RegionEvent.Places"/> of one.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(positions);
+        return _archive.WaitFor(positions, cancellationToken);
+    }
+
+    /// <summary>Waits until the history has the events of all commands that were acknowledged before the call.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="SmrInvalidPositionException">The history has stopped; see <see cref="SkipLostEvents"/>.</exception>
+    public async Task WaitUntilCurrent(CancellationToken cancellationToken = default) =>
+        await _archive.WaitUntilCurrent(await _archive.Shards(cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>
+    /// Ends an aggregate, and deletes all events of its id from the history. Only an <see cref="AggregateErased"/> event remains. Once the
+    /// shard has committed the erasure, the history follows even if this call fails. Other copies remain until <see cref="Purge"/>.
+    /// </summary>
+    /// <param name="id">The aggregate's id. The aggregate may have ended already.</param>
+    /// <param name="cancellationToken">Cancels the wait, not the erasure.</param>
+    /// <exception cref="SmrCommandFailedException">The aggregate is being migrated into the region.</exception>
+    public async Task Erase(string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        var region = RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null);
+        await region.Ask<bool>(new ShardingEnvelope(id, new EraseAggregate()), Timeout.InfiniteTimeSpan, cancellationToken)
+            .ConfigureAwait(false);
+        await WaitUntilCurrent(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Removes the remaining copies of erased aggregates from the members' feeds, logs and snapshots. It trims the events of <b>all</b>
+    /// aggregates from the shards' feeds, as far as named subscriptions allow, so that afterwards only the history has them.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The places that may still hold a copy.</returns>
+    public Task<PurgeReport> Purge(CancellationToken cancellationToken = default) => new Purger(_archive, cancellationToken).Run();
+
+    /// <summary>
+    /// Restarts a history that has stopped because the region or the journal was restored, recovered or recreated. It accepts that the
+    /// history lacks events that no feed has any more, and that it keeps events that the region has lost.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The numbers of the shards whose positions were changed; empty if the history matches the region.</returns>
+    public async Task<IReadOnlyList<int>> SkipLostEvents(CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            var state = await _archive.State(cancellationToken).ConfigureAwait(false);
+            var shards = await _archive.Shards(cancellationToken).ConfigureAwait(false);
+            var changed = state.Positions.Where(one => one.Offset > 0 && !shards.ContainsKey(one.Feed))
+                .Select(static one => new ArchivePosition { Feed = one.Feed }).ToList();
+            foreach (var (number, shard) in shards)
+            {
+                var stored = state.PositionIn(number);
+                var next = await shard.NearestPosition(stored.Offset, stored.Timestamp, cancellationToken).ConfigureAwait(false);
+                if (next != stored.Offset)
+                    changed.Add(new ArchivePosition { Feed = number, Offset = next });
+            }
+
+            if (changed.Count == 0 || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
+                return [.. changed.Select(static one => one.Feed).Order()];
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using Akka.Event;
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Events;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Google.Protobuf;
+
+namespace Akka.Smr.Aggregates.History.Archiving;
+
+/// <summary>
+/// Copies a region's merged feed into its journal, from the stored positions on, until it fails or is cancelled. It deserializes no event
+/// of the application, so the journal gets the bytes that the shard wrote.
+/// </summary>
+internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
+{
+    // A batch is one command. It has at least one event, of less than 64 KiB.
+    private const int BatchBytes = 48 * 1024;
+    private const int BytesPerEvent = 64;
+
+    private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly EventStreamOptions Options = new()
+    {
+        Name = "history",
+        Decode = static payload => EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null),
+    };
+
+    private volatile ArchiveRow _state = new();
+
+    /// <summary>True once a batch was stored.</summary>
+    public bool HasAdvanced { get; private set; }
+
+    /// <summary>Runs the archiver. It returns if another archiver has changed the positions.</summary>
+    public async Task Run(CancellationToken cancellation)
+    {
+        _state = await archive.State(cancellation).ConfigureAwait(false);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var releasing = ReleaseArchived(ended.Token);
+        try
+        {
+            await Copy(ended.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            await releasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)
+        + read.Happened.Tags.Sum(static tag => 3 * (tag.Length + 1));
+
+    private static byte[] BodyOf(RegionEvent read) => ((SerializedEvent)read.Happened.Event).Body;
+
+    private Task<Done> Copy(CancellationToken cancellation)
+    {
+        var (system, positions) = (archive.Smr.System, _state.Positions);
+        var erased = UserPayload.EncodeByName(system.Serialization, new AggregateErased());
+        var reader = new RegionReader(
+            archive.Smr,
+            archive.Settings.Name,
+            positions.ToDictionary(static one => one.Feed, static one => one.Offset),
+            Options,
+            positions.Where(static one => one.Timestamp != 0).ToDictionary(static one => one.Feed, static one => one.Timestamp));
+        return reader.Read(static _ => true)
+            .Via(cancellation.AsFlow<RegionEvent>())
+            .BatchWeighted(BatchBytes, SizeOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
+            {
+                batch.Add(next);
+                return batch;
+            })
+            .SelectAsync(1, batch => Store(batch, erased, cancellation))
+            .TakeWhile(static isStored => isStored)
+            .RunWith(Sink.Ignore<bool>(), system.Materializer());
+    }
+
+    private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)
+    {
+        var last = batch[^1];
+        var changed = last.Places
+            .Select(at => new ArchivePosition { Feed = at.Key, Offset = at.Value, Timestamp = last.PlaceTimestamps.GetValueOrDefault(at.Key) })
+            .Except(_state.Positions);
+        var events = batch.ConvertAll(read => new ArchivedEvent
+        {
+            Row = RowOf(read.Happened, BodyOf(read)),
+            ErasesEarlier = read.Happened.IsLast && BodyOf(read).AsSpan().SequenceEqual(erased),
+        });
+        if (await archive.Append(_state, [.. changed], events, cancellation).ConfigureAwait(false) is not { } next)
+            return false;
+        (_state, HasAdvanced) = (next, true);
+        return true;
+    }
+
+    private EventRow RowOf(AggregateEvent happened, byte[] body) => new()
+    {
+        PersistenceId = archive.PersistenceIdOf(happened.AggregateId),
+        SequenceNr = happened.Sequence,
+        Timestamp = happened.At.UtcTicks,
+        Tags = { happened.Tags.Select(RegionArchive.Storable) },
+        Payload = new Payload
+        {
+            Serializer = AggregateSerializer.Id,
+            Manifest = AggregateSerializer.ArchivedEvent,
+            Data = UnsafeByteOperations.UnsafeWrap(body),
+        },
+    };
+
+    /// <summary>Tells the shards what is archived. A shard that is unavailable delays neither the others nor the copying.</summary>
+    private async Task ReleaseArchived(CancellationToken cancellation)
+    {
+        var inherited = _state;
+        var released = new Dictionary<int, Task<long>>();
+        using var timer = new PeriodicTimer(ReleaseInterval);
+        while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false))
+        {
+            foreach (var position in _state.Positions)
+            {
+                var last = released.GetValueOrDefault(position.Feed);
+                if (last is null || (last.IsCompleted && await last.ConfigureAwait(false) < position.Offset))
+                    released[position.Feed] = Release(position, isInherited: inherited.Positions.Contains(position), cancellation);
+            }
+        }
+    }
+
+    /// <summary>Returns the offset that the shard has accepted; zero after a failure.</summary>
+    private async Task<long> Release(ArchivePosition position, bool isInherited, CancellationToken cancellation)
+    {
+        try
+        {
+            // The reader starts a shard's proxy when it finds the shard in the plan. Until then this throws.
+            var shard = archive.ShardOf(position.Feed);
+
+            // A position that this archiver has not read itself may belong to an earlier region of the same name.
+            if (isInherited && !await RegionArchive.IsValid(shard, position, cancellation).ConfigureAwait(false))
+                return 0;
+            await RegionArchive.Release(shard, position.Offset, cancellation).ConfigureAwait(false);
+            return position.Offset;
+        }
+        catch (Exception failure) when (failure is Actor.AkkaException or InvalidOperationException or OperationCanceledException)
+        {
+            log.Debug("Region {0}: shard {1} was not told what is archived: {2}", archive.Settings.Name, position.Feed, failure.Message);
+            return 0;
+        }
+    }
+}

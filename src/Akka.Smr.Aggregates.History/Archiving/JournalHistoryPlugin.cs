@@ -1,0 +1,114 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Persistence.Clients;
+
+namespace Akka.Smr.Aggregates.History.Archiving;
+
+/// <summary>
+/// Runs a region's <see cref="Archiver"/> while this node leads the region's coordinator group, and restarts it after a failure. Two nodes
+/// may run one at the same time: the journal accepts each batch from only one of them.
+/// </summary>
+internal sealed class JournalHistoryPlugin : HistoryPlugin
+{
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(1);
+
+    private ExtendedActorSystem _system = null!;
+    private RegionSettings _settings = null!;
+    private string? _lastFailure;
+
+    private ILoggingAdapter Log => field ??= Logging.GetLogger(_system, typeof(AggregateHistory));
+
+    public override void StartArchiver() => _ = Supervise();
+
+    protected override void Connect(ExtendedActorSystem system, RegionSettings settings)
+    {
+        (_system, _settings) = (system, settings);
+        JournalGroups.Of(system).Client(settings.History);
+    }
+
+    private async Task Supervise()
+    {
+        using var timer = new PeriodicTimer(_settings.BeaconInterval < MaxInterval ? _settings.BeaconInterval : MaxInterval);
+        RegionArchive? archive = null;
+        (Task Run, CancellationTokenSource Stop)? running = null;
+
+        // The region is registered once its start has returned, so the first check follows the first tick.
+        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_system.WhenTerminated.IsCompleted)
+        {
+            archive ??= new RegionArchive(Smr.Get(_system), _settings.Name);
+            var leads = await Leads(archive).ConfigureAwait(false);
+            if (running is { } current && (!leads || current.Run.IsCompleted))
+            {
+                await End(current).ConfigureAwait(false);
+                running = null;
+            }
+
+            if (leads && running is null)
+            {
+                var stop = new CancellationTokenSource();
+                running = (Archive(archive, stop.Token), stop);
+            }
+        }
+
+        if (running is { } last)
+            await End(last).ConfigureAwait(false);
+
+        static async Task End((Task Run, CancellationTokenSource Stop) ending)
+        {
+            await ending.Stop.CancelAsync().ConfigureAwait(false);
+            await ending.Run.ConfigureAwait(false);
+            ending.Stop.Dispose();
+        }
+    }
+
+    private async Task<bool> Leads(RegionArchive archive)
+    {
+        var coordinator = archive.Coordinator;
+        if (!archive.Smr.Groups.Any(group => group.Name == coordinator.Group && group.HasReplica))
+            return false;
+        try
+        {
+            using var timeout = new CancellationTokenSource(2 * _settings.Group.RequestTimeout);
+            return (await coordinator.Status(timeout.Token).ConfigureAwait(false)).Leader == _settings.NodeName;
+        }
+        catch (Exception failure) when (failure is AkkaException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private async Task Archive(RegionArchive archive, CancellationToken cancellation)
+    {
+        var archiver = new Archiver(archive, Log);
+        try
+        {
+            await archiver.Run(cancellation).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            if (cancellation.IsCancellationRequested || failure is Streams.AbruptTerminationException)
+                return;
+            if (archiver.HasAdvanced || failure.Message != _lastFailure)
+                Report(failure);
+            _lastFailure = failure.Message;
+        }
+    }
+
+    private void Report(Exception failure)
+    {
+        if (failure is SmrEventsGoneException or SmrInvalidPositionException)
+        {
+            Log.Error(
+                "Region {0}: the history has stopped, because the journal \"{1}\" and a shard do not match, as after a restore of one of "
+                + "them. To continue with the events that exist, call AggregateHistory.SkipLostEvents. The cause: {2}",
+                _settings.Name, _settings.History, failure.Message);
+        }
+        else
+        {
+            Log.Warning(
+                "Region {0}: events cannot be archived in the journal \"{1}\" at the moment, so the shards keep them: {2}",
+                _settings.Name, _settings.History, failure.Message);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Model;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol.Records;
+
+namespace Akka.Smr.Aggregates.History.Archiving;
+
+/// <summary>The requests to a region's shards and to the journal of its history. A call that fails throws. Thread-safe.</summary>
+internal sealed class RegionArchive(Smr smr, string region)
+{
+    private const int KeptCharacters = 100;
+
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly RegionGroups _groups = RegionExtension.Of(smr.System).GroupsOf(region);
+
+    public Smr Smr => smr;
+
+    public RegionSettings Settings => _groups.Settings;
+
+    public SmrClient Coordinator => ShardOf(0);
+
+    public JournalClient Journal => field ??= JournalGroups.Of(smr.System).Client(Settings.History);
+
+    /// <summary>Returns an id or tag as the journal stores it. One that is too long ends with its hash instead.</summary>
+    public static string Storable(string name) => Encoding.UTF8.GetByteCount(name) <= Limits.NameBytes
+        ? name
+        : $"{string.Concat(name.EnumerateRunes().Take(KeptCharacters))}#{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}";
+
+    /// <summary>Returns the value of a request that has succeeded, and throws otherwise.</summary>
+    public static async Task<T> ValueOf<T>(Task<SmrResult<T>> request, CancellationToken cancellation)
+    {
+        var result = await request.ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        return result.Outcome switch
+        {
+            SmrOutcome.Done => result.Value,
+            SmrOutcome.Rejected => throw new SmrRejectedException(result.Rejection, result.Detail ?? "", result.Leader, result.RetryAfter),
+            SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
+            _ => throw new SmrUnknownOutcomeException(result.Unknown, result.Detail ?? ""),
+        };
+    }
+
+    /// <summary>Allows a shard to trim the events up to an archived one.</summary>
+    public static Task Release(SmrClient shard, long offset, CancellationToken cancellation) =>
+        ValueOf(shard.CommitEvents(FeedArchive.Subscription, offset, cancellation), cancellation);
+
+    /// <summary>Returns true if a stored position names an event of this feed, after which the archive can continue.</summary>
+    public static async Task<bool> IsValid(SmrClient shard, ArchivePosition position, CancellationToken cancellation) =>
+        await shard.NearestPosition(position.Offset, position.Timestamp, cancellation).ConfigureAwait(false) == position.Offset;
+
+    public SmrClient ShardOf(int number) => smr.Client(_groups.NameOf(number));
+
+    public string PersistenceIdOf(string id) => Storable($"{region}|{id}");
+
+    public async Task<ArchiveRow> State(CancellationToken cancellation) =>
+        (await Journal.Query<ArchiveRow>(new GetArchive { Source = region }, 0, cancellation).ConfigureAwait(false)).Value;
+
+    /// <summary>Appends events and positions. Returns the next state; null if another archiver has changed the state meanwhile.</summary>
+    public async Task<ArchiveRow?> Append(
+        ArchiveRow state, IReadOnlyList<ArchivePosition> changed, IReadOnlyList<ArchivedEvent> events, CancellationToken cancellation)
+    {
+        foreach (var archived in events)
+            await Journal.Blobs.StageIfLarge(archived.Row, archived.Row.Payload).ConfigureAwait(false);
+        var append = new AppendArchived { Source = region, Revision = state.Revision, Positions = { changed }, Events = { events } };
+        return await Journal.Execute(append).WaitAsync(cancellation).ConfigureAwait(false) is true ? state.Next(changed) : null;
+    }
+
+    /// <summary>Returns the clients of all shards that may have events, by number.</summary>
+    public async Task<Dictionary<int, SmrClient>> Shards(CancellationToken cancellation)
+    {
+        var plan = await ValueOf(smr.Region(region).Plan(cancellation), cancellation).ConfigureAwait(false);
+        if (!plan.IsFounded)
+            throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{region}\" has not started yet. Try again later.");
+        return plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards)
+            .ToDictionary(static number => number, number => _groups.ClientOf(number, plan));
+    }
+
+    public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellation) =>
+        WaitUntil(state => positions.All(wanted => state.PositionIn(wanted.Key).Offset >= wanted.Value), cancellation);
+
+    public async Task WaitUntil(Predicate<ArchiveRow> isReached, CancellationToken cancellation)
+    {
+        var delay = MinPollInterval;
+        while (!isReached(await State(cancellation).ConfigureAwait(false)))
+        {
+            await Task.Delay(delay, cancellation).ConfigureAwait(false);
+            delay = 2 * delay < MaxPollInterval ? 2 * delay : MaxPollInterval;
+        }
+    }
+
+    /// <summary>Waits until all events that the shards have now are archived. Returns the last event of each shard that has any.</summary>
+    public async Task<Dictionary<int, long>> WaitUntilCurrent(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
+    {
+        await CheckPositions(shards, cancellation).ConfigureAwait(false);
+        var ranges = await Task.WhenAll(shards.Values.Select(shard => shard.FeedRange(null, cancellation))).ConfigureAwait(false);
+        var ends = shards.Keys.Zip(ranges).Where(static shard => shard.Second.Last > shard.Second.After)
+            .ToDictionary(static shard => shard.First, static shard => shard.Second.Last);
+        await WaitFor(ends, cancellation).ConfigureAwait(false);
+        return ends;
+    }
+
+    /// <summary>Throws if the archive cannot continue. Its positions may then be beyond events that it lacks.</summary>
+    private async Task CheckPositions(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
+    {
+        var state = await State(cancellation).ConfigureAwait(false);
+        if (state.Positions.Count == 0)
+            return;
+        var positions = shards.Keys.Select(state.PositionIn).ToList();
+        var areValid = await Task.WhenAll(positions.Select(one => IsValid(shards[one.Feed], one, cancellation))).ConfigureAwait(false);
+        if (areValid.All(static isValid => isValid))
+            return;
+
+        // A feed may have been trimmed because the archive has advanced meanwhile.
+        var later = await State(cancellation).ConfigureAwait(false);
+        if (positions.Where((position, i) => !areValid[i] && position.Equals(later.PositionIn(position.Feed))).FirstOrDefault() is { } lost)
+            throw new SmrInvalidPositionException(
+                shards[lost.Feed].Group,
+                lost.Offset,
+                "the history has stopped there, because the region or its journal was restored or recreated; call "
+                    + "AggregateHistory.SkipLostEvents");
+    }
+}

@@ -1,0 +1,16 @@
+namespace Akka.Smr.Persistence.Protos;
+
+/// <content>The rules that the journal and an archiver share.</content>
+internal sealed partial class ArchiveRow
+{
+    /// <summary>Returns the position in a feed. Its offset is zero if nothing of the feed is archived.</summary>
+    public ArchivePosition PositionIn(int feed) =>
+        Positions.FirstOrDefault(position => position.Feed == feed) ?? new ArchivePosition { Feed = feed };
+
+    /// <summary>Returns the next revision, in which these positions replace those of their feeds.</summary>
+    public ArchiveRow Next(IEnumerable<ArchivePosition> changed) => new()
+    {
+        Revision = Revision + 1,
+        Positions = { changed.Concat(Positions).DistinctBy(static one => one.Feed).OrderBy(static one => one.Feed) },
+    };
+}
