@@ -16,7 +16,10 @@ internal static class KnownKeys
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOtherPackages =
-        ["akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.region", "akka.smr.regions"];
+    [
+        "akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.persistence", "akka.smr.region",
+        "akka.smr.regions",
+    ];
 
     /// <summary>
     /// Throws <see cref="ConfigurationException"/> for the first key of a section that is not in its package's reference configuration.

@@ -55,6 +55,7 @@ internal static class JournalGuard
         var id = PluginId(config, settings.JournalPluginId, Journal, settings, "journal-plugin-id");
         var plugin = config.GetConfig(id);
         var type = ClassOf(plugin, id);
+        CheckNotReplicated(plugin, id, settings, "journal-plugin-id", "akka.persistence.journal.log");
         if (!settings.AllowVolatileJournal && IsVolatile(id, type, plugin))
         {
             throw new ConfigurationException(
@@ -70,6 +71,7 @@ internal static class JournalGuard
         var id = PluginId(config, settings.SnapshotPluginId, SnapshotStore, settings, "snapshot-plugin-id");
         var plugin = config.GetConfig(id);
         var type = ClassOf(plugin, id);
+        CheckNotReplicated(plugin, id, settings, "snapshot-plugin-id", "akka.persistence.snapshot-store.files");
         if (!settings.AllowLocalSnapshotStore && (type == "LocalSnapshotStore" || id == "akka.persistence.snapshot-store.local"))
         {
             throw new ConfigurationException(
@@ -86,6 +88,16 @@ internal static class JournalGuard
                 + $"to each snapshot. " +
                 $"Set {KeyOf(settings, "snapshot-plugin-id")} to a store on disk, or, for tests only, "
                 + $"{KeyOf(settings, "allow-volatile-journal")} = on.");
+        }
+    }
+
+    private static void CheckNotReplicated(Config plugin, string id, GroupSettings settings, string key, string embedded)
+    {
+        if (plugin.GetString("class", "").StartsWith("Akka.Smr.Persistence.Plugins.", StringComparison.Ordinal))
+        {
+            throw new ConfigurationException(
+                $"The group '{settings.Name}' cannot store its log in {id}, which is a replicated journal: a replica needs storage of "
+                + $"its own. Set {KeyOf(settings, key)} = \"{embedded}\" and {CommonFolder}.");
         }
     }
 

@@ -1,0 +1,111 @@
+using Akka.Actor;
+using Akka.Smr.Persistence.Model;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Persistence.Serialization;
+using Akka.Smr.Runtime;
+using Google.Protobuf;
+
+namespace Akka.Smr.Persistence.Clients;
+
+/// <summary>The reply to a query, and the log index of the state that answered it.</summary>
+internal readonly record struct Answer<T>(T Value, long Index);
+
+/// <summary>
+/// Sends requests to one journal's group, and throws unless they succeed: <see cref="SmrRejectedException"/> if the request had no effect,
+/// <see cref="SmrUnknownOutcomeException"/> or <see cref="SmrCommandFailedException"/> otherwise. Thread-safe.
+/// </summary>
+internal sealed class JournalClient
+{
+    private const int ReplyOverheadBytes = 1024;
+    private const int MaxPageBytes = 256 << 10;
+    private static readonly TimeSpan OverloadDelay = TimeSpan.FromMilliseconds(50);
+
+    private readonly IScheduler _scheduler;
+    private readonly TimeSpan _requestTimeout;
+
+    public JournalClient(ExtendedActorSystem system, SmrClient group, JournalSettings settings, TimeSpan requestTimeout, int messageBytes)
+    {
+        (System, Group, Settings, _requestTimeout) = (system, group, settings, requestTimeout);
+        _scheduler = DedicatedThreadScheduler.Of(system);
+        PageBytes = Math.Min(messageBytes - ReplyOverheadBytes, MaxPageBytes);
+        Blobs = new BlobClient(this);
+        Changes = new IndexWatch(group);
+    }
+
+    public ExtendedActorSystem System { get; }
+
+    public SmrClient Group { get; }
+
+    public JournalSettings Settings { get; }
+
+    /// <summary>The maximum size of a page.</summary>
+    public int PageBytes { get; }
+
+    public BlobClient Blobs { get; }
+
+    public IndexWatch Changes { get; }
+
+    /// <summary>The persistent actors of this node that use the journal.</summary>
+    public Writers Writers { get; } = new();
+
+    /// <summary>Executes a command of any size once, and returns its reply.</summary>
+    public async Task<object?> Execute(IMessage command)
+    {
+        if (command is not StagePart && command.CalculateSize() > Limits.RowBytes)
+        {
+            var staged = await Blobs.Stage(UnsafeByteOperations.UnsafeWrap(command.ToByteArray())).ConfigureAwait(false);
+            command = new RunStaged { Manifest = JournalSerializer.ManifestOf(command), Command = staged };
+        }
+
+        var deadline = _scheduler.MonotonicClock + _requestTimeout;
+        while (true)
+        {
+            var result = await Group.Execute<object?>(command).ConfigureAwait(false);
+            if (!IsWorthRetrying(result, deadline))
+                return ValueOf(result);
+            await Delay(OverloadDelay).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs a query on any state that has applied the given log index, or linearizably if the index is zero.</summary>
+    public async Task<Answer<T>> Query<T>(IMessage query, long atLeast = 0, CancellationToken cancellationToken = default)
+    {
+        var deadline = _scheduler.MonotonicClock + _requestTimeout;
+        while (true)
+        {
+            var result = await (atLeast > 0
+                ? Group.Query<object?>(query, ReadBound.AtLeast(atLeast), cancellationToken)
+                : Group.Query<object?>(query, ReadConsistency.Linearizable, cancellationToken)).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!IsWorthRetrying(result, deadline))
+                return new Answer<T>((T)ValueOf(result)!, result.Index);
+            await Delay(OverloadDelay).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns a task that completes after a delay on the actor system's clock.</summary>
+    public Task Delay(TimeSpan time)
+    {
+        if (time <= TimeSpan.Zero)
+            return Task.CompletedTask;
+        var elapsed = new TaskCompletionSource(Continuations.In(System));
+        _scheduler.Advanced.ScheduleOnce(time, () => elapsed.TrySetResult());
+        return elapsed.Task;
+    }
+
+    // A full proxy rejects at once. The request had no effect, and a failure would stop a healthy actor.
+    private bool IsWorthRetrying(in SmrResult<object?> result, TimeSpan deadline) =>
+        result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.Overloaded } && _scheduler.MonotonicClock < deadline;
+
+    private object? ValueOf(in SmrResult<object?> result) => result switch
+    {
+        { IsDone: true, Value: Closed closed } => throw new SmrRejectedException(SmrRejection.Unavailable, Describe(closed.Reason)),
+        { IsDone: true } => result.Value,
+        { Outcome: SmrOutcome.Rejected } =>
+            throw new SmrRejectedException(result.Rejection, Describe(result.Detail), result.Leader, result.RetryAfter),
+        { Outcome: SmrOutcome.Failed } => throw new SmrCommandFailedException(Describe(result.Detail), result.Index),
+        _ => throw new SmrUnknownOutcomeException(result.Unknown, Describe(result.Detail)),
+    };
+
+    private string Describe(string? detail) => $"The replicated journal \"{Group.Group}\": {detail}";
+}

@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Persistence.Model;
+using Akka.Smr.Persistence.Store;
+
+namespace Akka.Smr.Persistence.Clients;
+
+/// <summary>Starts a group in place of <see cref="JournalGroups"/>. The function that it receives adds the journal's defaults.</summary>
+internal delegate void JournalStarter(ExtendedActorSystem system, Props stateMachine, Func<GroupSettings, GroupSettings> withDefaults);
+
+/// <summary>The starters of the journals that Akka.Hosting has configured, by name.</summary>
+internal sealed class JournalStarters : Setup
+{
+    public Dictionary<string, JournalStarter> ByName { get; } = new(StringComparer.Ordinal);
+}
+
+/// <summary>Starts each journal's group on first use, as a replica on a member and as a proxy elsewhere.</summary>
+internal sealed class JournalGroups : IExtension
+{
+    private const string RequestTimeoutKey = "request-timeout";
+
+    // Longer than a failover, and shorter than Akka.Persistence's recovery-event-timeout.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly ExtendedActorSystem _system;
+    private readonly ConcurrentDictionary<string, Lazy<JournalClient>> _clients = new(StringComparer.Ordinal);
+
+    private JournalGroups(ExtendedActorSystem system)
+    {
+        _system = system;
+        system.Settings.InjectTopLevelFallback(JournalSettings.Reference);
+        Settings = JournalSettings.Create(system.Settings.Config);
+        SettingsWarnings.Log(system, JournalSettings.Path, JournalSettings.Reference.GetValue(JournalSettings.Path));
+    }
+
+    public JournalSettings Settings { get; }
+
+    public static JournalGroups Of(ActorSystem system) => system.WithExtension<JournalGroups, Provider>();
+
+    /// <summary>Returns the client of a journal. The first call starts its group and declares its plugins.</summary>
+    public JournalClient Client(string name) => _clients.GetOrAdd(name, key => new Lazy<JournalClient>(() => Start(key))).Value;
+
+    private JournalClient Start(string name)
+    {
+        var ids = JournalPluginIds.Of(name);
+        if (name != JournalPluginIds.DefaultName)
+            _system.Settings.InjectTopLevelFallback(ids.Sections);
+        var smr = Smr.Get(_system);
+        var settings = WithDefaults(GroupSettings.Create(name, _system.Settings.Config));
+        var messageBytes = NodeSettingsResolver.Complete(_system, settings, hostsReplica: false).MaxCommandBytes;
+        if (messageBytes < Limits.MessageBytes)
+        {
+            throw new ConfigurationException(
+                $"The journal \"{name}\" needs messages of {Limits.MessageBytes} bytes, but the limit is {messageBytes}. "
+                + $"Raise {FrameBudget.Key} or akka.smr.groups.{name}.max-command-bytes.");
+        }
+
+        var stateMachine = Props.Create<JournalMachine>();
+        if (_system.Settings.Setup.Get<JournalStarters>() is { HasValue: true } setup && setup.Value.ByName.TryGetValue(name, out var start))
+            start(_system, stateMachine, WithDefaults);
+        else if (IsMember(settings))
+            smr.Start(settings, stateMachine);
+        else
+            smr.StartProxy(settings);
+        return new JournalClient(_system, smr.Client(name), Settings, settings.RequestTimeout, messageBytes);
+    }
+
+    private GroupSettings WithDefaults(GroupSettings group)
+    {
+        var hasTimeout = _system.Settings.Config.HasPath($"akka.smr.groups.\"{group.Name}\".{RequestTimeoutKey}")
+            || group.RequestTimeout != SmrSettings.Reference.GetTimeSpan($"akka.smr.group.{RequestTimeoutKey}");
+        return group with
+        {
+            // Sharding stops its entities after the node has begun to leave, and they write until then.
+            AnswersWhileLeaving = true,
+            RequestTimeout = hasTimeout ? group.RequestTimeout : RequestTimeout,
+            JournalPluginId = group.JournalPluginId.Length > 0 ? group.JournalPluginId : "akka.persistence.journal.log",
+            SnapshotPluginId = group.SnapshotPluginId.Length > 0 ? group.SnapshotPluginId : "akka.persistence.snapshot-store.files",
+        };
+    }
+
+    // A node with remoting and no member list counts as a member, so that it gets the error about the list.
+    private bool IsMember(GroupSettings group)
+    {
+        if (_system.Provider.DefaultAddress.Host is null || group.Bootstrap == BootstrapMode.Join)
+            return true;
+        if (group.BootstrapExpect > 0)
+            return group.Role.Length == 0 || _system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(group.Role);
+        return group.Members.Count == 0 || NodeSettingsResolver.Complete(_system, group, hostsReplica: true).OwnEntry is not null;
+    }
+
+    private sealed class Provider : ExtensionIdProvider<JournalGroups>
+    {
+        public override JournalGroups CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

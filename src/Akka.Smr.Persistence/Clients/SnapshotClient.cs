@@ -1,0 +1,53 @@
+using Akka.Smr.Persistence.Protos;
+
+namespace Akka.Smr.Persistence.Clients;
+
+/// <summary>Saves, loads and deletes snapshots without deserializing them.</summary>
+/// <param name="client">The journal.</param>
+/// <param name="whileClosed">True to use a closed journal too.</param>
+internal sealed class SnapshotClient(JournalClient client, bool whileClosed = false)
+{
+    /// <summary>Saves a snapshot of any size atomically. It replaces one with the same number.</summary>
+    public async Task Save(string persistenceId, long sequenceNr, SnapshotRow row, Fence? fence = null)
+    {
+        await client.Blobs.StageIfLarge(row, row.Payload).ConfigureAwait(false);
+        var put = new PutSnapshot
+        {
+            PersistenceId = persistenceId,
+            SequenceNr = sequenceNr,
+            Row = row,
+            Fence = fence,
+            WhileClosed = whileClosed,
+        };
+        if (await client.Execute(put).ConfigureAwait(false) is Fenced fenced)
+            throw new WriterFencedException(persistenceId, sequenceNr, fenced.Highest);
+    }
+
+    /// <summary>Returns the snapshot with the highest number in a range, with its bytes; null if there is none.</summary>
+    public async Task<FoundSnapshot?> Load(SnapshotRange range)
+    {
+        for (var rest = range; ;)
+        {
+            var (reply, index) = await client.Query<object?>(new FindSnapshot { Range = rest, WhileClosed = whileClosed })
+                .ConfigureAwait(false);
+            if (reply is Remaining remaining)
+                rest = remaining.Range;
+            else if (reply is not FoundSnapshot found)
+                return null;
+            else if (await client.Blobs.TryLoad(found.Row.Payload, index, CancellationToken.None).ConfigureAwait(false))
+                return found;
+            else
+                rest = range; // The snapshot was deleted while it was read, usually because a later one was saved.
+        }
+    }
+
+    /// <summary>Deletes the snapshots of a range, the oldest first.</summary>
+    public async Task Delete(SnapshotRange range)
+    {
+        while (await client.Execute(new RemoveSnapshots { Range = range, WhileClosed = whileClosed }).ConfigureAwait(false)
+            is Remaining remaining)
+        {
+            range = remaining.Range;
+        }
+    }
+}

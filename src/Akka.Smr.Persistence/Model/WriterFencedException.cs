@@ -1,0 +1,41 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+
+namespace Akka.Smr.Persistence;
+
+/// <summary>
+/// The journal refused a write because the stored history is not the one that the writer knows. Usually another incarnation of the actor
+/// has written since this one recovered. The write had no effect. The actor stops, and its next incarnation recovers the stored history.
+/// </summary>
+public sealed class WriterFencedException : AkkaException
+{
+    /// <summary>Creates the exception.</summary>
+    /// <param name="persistenceId">The id of the refused write.</param>
+    /// <param name="sequenceNr">The first sequence number of the refused write.</param>
+    /// <param name="highestSequenceNr">The highest stored sequence number of the id.</param>
+    public WriterFencedException(string persistenceId, long sequenceNr, long highestSequenceNr)
+        : base($"Cannot write number {sequenceNr} of \"{persistenceId}\": the stored history, which ends at {highestSequenceNr}, is not "
+            + "the one that this actor recovered. Another incarnation has written to it, or the journal was restored. "
+            + "Start the actor again, and let only one actor write to a persistence id.")
+    {
+        PersistenceId = persistenceId;
+    }
+
+#pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
+    private WriterFencedException(SerializationInfo info, StreamingContext context)
+        : base(info, context)
+    {
+        PersistenceId = info.GetString(nameof(PersistenceId))!;
+    }
+
+    /// <inheritdoc />
+    public override void GetObjectData(SerializationInfo info, StreamingContext context)
+    {
+        base.GetObjectData(info, context);
+        info.AddValue(nameof(PersistenceId), PersistenceId);
+    }
+#pragma warning restore SYSLIB0051, CS0672
+
+    /// <summary>The id of the refused write.</summary>
+    public string PersistenceId { get; }
+}

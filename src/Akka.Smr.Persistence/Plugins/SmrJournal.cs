@@ -1,0 +1,150 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Persistence.Serialization;
+
+namespace Akka.Smr.Persistence.Plugins;
+
+/// <summary>
+/// The Akka.Persistence journal plugin. It does not derive from <see cref="AsyncWriteJournal"/>, which couples all actors of a node: its
+/// circuit breaker would count fenced writes and stop healthy actors, and its resequencer would delay every reply after a slow write.
+/// </summary>
+internal sealed class SmrJournal : WriteJournalBase
+{
+    private readonly JournalClient _client;
+    private readonly EventReader _reader;
+    private readonly OrderedCalls _calls = new();
+    private readonly Func<IActorRef, Props>? _replayFilter;
+    private readonly IActorRef _self = Context.Self;
+    private readonly bool _publishes = Akka.Persistence.Persistence.Instance.Apply(Context.System).Settings.Internal.PublishPluginCommands;
+
+    /// <summary>Called by Akka.Persistence with the plugin's section.</summary>
+    public SmrJournal(Config section)
+    {
+        _client = JournalGroups.Of(Context.System).Client(section.GetString("name", JournalPluginIds.DefaultName));
+        _reader = new EventReader(_client);
+        _replayFilter = ReplayFilterOf(section.GetConfig("replay-filter"));
+    }
+
+    protected override bool Receive(object message)
+    {
+        switch (message)
+        {
+            case WriteMessages request:
+                var write = new JournalWrite(_client, request, AdaptToJournal);
+                _calls.Run(write.PersistenceId ?? "", () => write.Run(_self));
+                return true;
+            case ReplayMessages request:
+                var target = _replayFilter is null ? request.PersistentActor : Context.ActorOf(_replayFilter(request.PersistentActor));
+                _calls.Run(request.PersistenceId, () => Recover(request, target));
+                return true;
+            case DeleteMessagesTo request:
+                _calls.Run(request.PersistenceId, () => Delete(request));
+                return true;
+            case CheckJournalHealth request:
+                _ = PluginHealth.Check(_client, request.CancellationToken)
+                    .PipeTo(Sender, _self, static result => new JournalHealthCheckResponse(result));
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    // Fencing prevents interleaved writers, but imported histories may have them.
+    private static Func<IActorRef, Props>? ReplayFilterOf(Config filter)
+    {
+        var text = filter.GetString("mode").ToLowerInvariant();
+        var mode = text switch
+        {
+            "off" => ReplayFilterMode.Disabled,
+            "repair-by-discard-old" => ReplayFilterMode.RepairByDiscardOld,
+            "fail" => ReplayFilterMode.Fail,
+            "warn" => ReplayFilterMode.Warn,
+            _ => throw new ConfigurationException($"replay-filter.mode = \"{text}\": it must be off, repair-by-discard-old, fail or warn."),
+        };
+        var (window, writers, debug) = (filter.GetInt("window-size"), filter.GetInt("max-old-writers"), filter.GetBoolean("debug"));
+        return mode == ReplayFilterMode.Disabled ? null : actor => ReplayFilter.Props(actor, mode, window, writers, debug);
+    }
+
+    private async Task Recover(ReplayMessages request, IActorRef target)
+    {
+        try
+        {
+            var stream = await _reader.Stream(Payloads.Storable(request.PersistenceId, "persistence id")).ConfigureAwait(false);
+            await Replay(request, stream, target).ConfigureAwait(false);
+            _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream.Value.Highest);
+            target.Tell(new RecoverySuccess(stream.Value.Highest), _self);
+            Publish(request);
+        }
+        catch (Exception failure)
+        {
+            target.Tell(new ReplayMessagesFailure(failure), _self);
+        }
+    }
+
+    private async Task Replay(ReplayMessages request, Answer<StreamRow> stream, IActorRef target)
+    {
+        var replayedTo = Math.Max(Math.Max(request.FromSequenceNr, 1) - 1, stream.Value.DeletedTo);
+        var (until, left) = (Math.Min(request.ToSequenceNr, stream.Value.Highest), request.Max);
+        if (left <= 0 || replayedTo >= until)
+            return;
+        var range = _reader.Range(Listing.Stream, request.PersistenceId, replayedTo, until);
+        range.MaxRows = (int)Math.Min(range.MaxRows, left);
+        await foreach (var page in _reader.Pages(range, stream.Index).ConfigureAwait(false))
+        {
+            if (page.Value.DeletedTo > replayedTo)
+                throw DeletedDuringRecovery(request.PersistenceId);
+            var unread = page.Value.Rows.Count;
+            await foreach (var batch in _reader.Events(page).ConfigureAwait(false))
+            {
+                foreach (var (_, row) in batch)
+                {
+                    Send(row, target);
+                    if (--left == 0)
+                        return;
+                }
+
+                unread -= batch.Count;
+            }
+
+            replayedTo = unread == 0 ? page.Value.Position : throw DeletedDuringRecovery(request.PersistenceId);
+        }
+    }
+
+    // The actor's state would lack the deleted events, although its snapshot does not cover them.
+    private static InvalidOperationException DeletedDuringRecovery(string persistenceId) =>
+        new($"Events of \"{persistenceId}\" were deleted while this actor was replaying them. Start the actor again.");
+
+    private void Send(EventRow row, IActorRef target)
+    {
+        var stored = new Persistent(
+            Payloads.Read(_client.System, row.Payload), row.SequenceNr, row.PersistenceId, row.AdapterManifest, isDeleted: false,
+            ActorRefs.NoSender, row.Writer, row.Timestamp);
+        foreach (var adapted in AdaptFromJournal(stored))
+            target.Tell(new ReplayedMessage(adapted), ActorRefs.NoSender);
+    }
+
+    private async Task Delete(DeleteMessagesTo request)
+    {
+        try
+        {
+            var id = Payloads.Storable(request.PersistenceId, "persistence id");
+            await _client.Execute(new DeleteEvents { PersistenceId = id, ToSequenceNr = request.ToSequenceNr }).ConfigureAwait(false);
+            request.PersistentActor.Tell(new DeleteMessagesSuccess(request.ToSequenceNr), _self);
+            Publish(request);
+        }
+        catch (Exception failure)
+        {
+            request.PersistentActor.Tell(new DeleteMessagesFailure(failure, request.ToSequenceNr), _self);
+        }
+    }
+
+    private void Publish(object request)
+    {
+        if (_publishes)
+            _client.System.EventStream.Publish(request);
+    }
+}

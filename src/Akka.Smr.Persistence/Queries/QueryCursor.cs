@@ -1,0 +1,168 @@
+using System.Runtime.CompilerServices;
+using Akka.Event;
+using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Protos;
+
+namespace Akka.Smr.Persistence.Queries;
+
+/// <summary>The range of a query.</summary>
+/// <param name="Listing">The list of rows.</param>
+/// <param name="Name">The tag or persistence id.</param>
+/// <param name="After">The position after which the query starts.</param>
+/// <param name="Until">The last position.</param>
+/// <param name="Last">If it is not zero, the query starts with this many of the last events instead.</param>
+internal sealed record QueryRange(Listing Listing, string Name = "", long After = 0, long Until = long.MaxValue, int Last = 0);
+
+/// <summary>
+/// Reads the pages of one running query. It starts with a linearizable read, so it sees every write that was acknowledged before. Pages
+/// then come from any replica that has reached the state of the previous page. Offsets follow the commit order, so no row appears before
+/// the cursor's position.
+/// </summary>
+internal sealed class QueryCursor(JournalClient client, QueryRange query, bool isLive)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly EventReader _reader = new(client);
+
+    // The request for the next page; null before the start.
+    private ReadPage? _next;
+
+    // The log index that the next page must reflect; zero after a failure.
+    private long _index;
+    private bool _isCaughtUp;
+    private Task _pause = Task.CompletedTask;
+
+    /// <summary>Returns the events of the query in batches.</summary>
+    public async IAsyncEnumerable<List<StoredEvent>> Events([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await foreach (var page in Pages(cancellationToken).ConfigureAwait(false))
+        {
+            // A live query that fails while it loads a large event continues with that event.
+            for (var rest = page; rest.Value.Rows.Count > 0;)
+            {
+                var batch = await Retrying(() => FirstBatch(rest, cancellationToken), cancellationToken).ConfigureAwait(false);
+                if (batch.Count == 0)
+                    break;
+                yield return batch;
+                var read = rest.Value.Offsets.IndexOf(batch[^1].Offset) + 1;
+                rest = rest with { Value = new Page { Offsets = { rest.Value.Offsets.Skip(read) }, Rows = { rest.Value.Rows.Skip(read) } } };
+            }
+        }
+    }
+
+    /// <summary>Returns the persistence ids of the query in batches.</summary>
+    public async IAsyncEnumerable<List<string>> Ids([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        // An id is listed again if it gets an event after all its events were deleted.
+        var seen = isLive ? new HashSet<string>(StringComparer.Ordinal) : null;
+        await foreach (var page in Pages(cancellationToken).ConfigureAwait(false))
+            yield return [.. page.Value.Rows.Select(static row => row.ToStringUtf8()).Where(id => seen?.Add(id) ?? true)];
+    }
+
+    private async IAsyncEnumerable<Answer<Page>> Pages([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (_next is null || !(_next.After >= _next.Until || (_isCaughtUp && !isLive)))
+        {
+            var page = await Retrying(() => NextPage(cancellationToken), cancellationToken).ConfigureAwait(false);
+            if (page.Value.Rows.Count > 0)
+                yield return page;
+        }
+    }
+
+    private async Task<List<StoredEvent>> FirstBatch(Answer<Page> page, CancellationToken cancellationToken) =>
+        await _reader.Events(page, cancellationToken).FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) ?? [];
+
+    private async Task<Answer<Page>> NextPage(CancellationToken cancellationToken)
+    {
+        if (_index == 0)
+        {
+            await Start(cancellationToken).ConfigureAwait(false);
+        }
+        else if (_isCaughtUp)
+        {
+            await _pause.ConfigureAwait(false);
+            _index = await client.Changes.IndexAfter(_index, cancellationToken).ConfigureAwait(false);
+        }
+
+        var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
+        (_next, _index, _isCaughtUp) = (EventReader.Following(_next!, page.Value), page.Index, page.Value.AtEnd);
+        if (_isCaughtUp && isLive)
+            _pause = client.Delay(client.Settings.RefreshInterval);
+        return page;
+    }
+
+    /// <summary>Fixes the range at the start of the query, and checks after a failure that the journal still has what was read.</summary>
+    private async Task Start(CancellationToken cancellationToken)
+    {
+        var (end, index) = await End(cancellationToken).ConfigureAwait(false);
+        if (_next is null)
+        {
+            var after = query.Last > 0 ? await BeforeLast(end, index, cancellationToken).ConfigureAwait(false) : query.After;
+            _next = _reader.Range(query.Listing, query.Name, after, isLive ? query.Until : Math.Min(query.Until, end));
+            if (after > end && query.Listing != Listing.Stream)
+            {
+                client.System.Log.Warning(
+                    "A query starts after offset {0}, but the journal \"{1}\" ends at {2}, so the query skips the events up to its offset. "
+                    + "The offset may be from another journal, or from before a restore.", after, client.Group.Group, end);
+            }
+        }
+        else if (_next.After > Math.Max(end, query.After))
+        {
+            throw new InvalidOperationException(
+                $"The query has read up to position {_next.After}, but the journal \"{client.Group.Group}\" now ends at {end}. "
+                + "The journal was restored to an earlier state. Rebuild what was derived from the lost events.");
+        }
+
+        _index = index;
+    }
+
+    private async Task<(long End, long Index)> End(CancellationToken cancellationToken)
+    {
+        if (query.Listing == Listing.Stream)
+        {
+            var stream = await _reader.Stream(query.Name, cancellationToken).ConfigureAwait(false);
+            return (stream.Value.Highest, stream.Index);
+        }
+
+        var head = await _reader.Head(cancellationToken).ConfigureAwait(false);
+        return (head.Value.LastOffset, head.Index);
+    }
+
+    private async Task<long> BeforeLast(long end, long index, CancellationToken cancellationToken)
+    {
+        var range = _reader.Range(query.Listing, query.Name, 0, end);
+        (range.Backwards, range.MaxRows) = (true, Math.Min(range.MaxRows, query.Last));
+        var left = query.Last;
+        await foreach (var (page, _) in _reader.Pages(range, index, cancellationToken).ConfigureAwait(false))
+        {
+            if (page.Offsets.Count >= left)
+                return page.Offsets[left - 1] - 1;
+            left -= page.Offsets.Count;
+        }
+
+        return 0;
+    }
+
+    /// <summary>Repeats a read of a live query while the journal is unavailable. A current query fails instead.</summary>
+    private async Task<T> Retrying<T>(Func<Task<T>> read, CancellationToken cancellationToken)
+    {
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await read().ConfigureAwait(false);
+            }
+            catch (Exception failure) when (isLive && IsTransient(failure) && !client.System.WhenTerminated.IsCompleted)
+            {
+                if (isFirst)
+                    client.System.Log.Warning("A live query waits until its journal is available. {0}", failure.Message);
+                _index = 0;
+                await client.Delay(RetryDelay).WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static bool IsTransient(Exception failure) => failure
+        is SmrUnknownOutcomeException { Reason: not UnknownReason.UnreadableReply }
+        or SmrRejectedException { Reason: not (SmrRejection.NotHandled or SmrRejection.NotSerializable or SmrRejection.TooLarge) };
+}

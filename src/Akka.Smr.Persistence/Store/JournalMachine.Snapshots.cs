@@ -1,0 +1,73 @@
+using Akka.Smr.Persistence.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Persistence.Store;
+
+/// <content>Stores the snapshots of persistent actors.</content>
+internal sealed partial class JournalMachine
+{
+    /// <summary>The maximum number of snapshots that one request examines.</summary>
+    private const int SnapshotRows = 64;
+
+    private static bool IsInTime(SnapshotRow row, SnapshotRange range) =>
+        row.Timestamp >= range.MinTimestamp && row.Timestamp <= range.MaxTimestamp;
+
+    private object? PutSnapshot(PutSnapshot put)
+    {
+        if (put.SequenceNr == long.MaxValue)
+            return Fail($"A snapshot's sequence number must be below {long.MaxValue}.");
+        if (put.Fence is { } fence && StreamOf(put.PersistenceId) is var stream
+            && !(IsLastWriter(stream, fence) && stream.Highest >= put.SequenceNr))
+        {
+            if (!MayWrite(stream, fence, put.SequenceNr))
+                return new Fenced { Highest = stream.Highest };
+            SetStream(put.PersistenceId, new StreamRow(stream) { Highest = put.SequenceNr, Writer = fence.Writer });
+        }
+
+        if (!TryClaim(put.Row.Payload.Blob))
+            return Fail(UploadExpired);
+        var key = (put.PersistenceId, put.SequenceNr);
+        if (_snapshots.Get(key) is { } replaced)
+            DeleteBlob(SnapshotRow.Parser.ParseFrom(replaced).Payload.Blob);
+        _snapshots[key] = put.Row.ToByteArray();
+        return null;
+    }
+
+    private object? FindSnapshot(SnapshotRange range)
+    {
+        // The first row nearly always matches, and each row may be large.
+        var limit = range.MinTimestamp == 0 && range.MaxTimestamp == DateTime.MaxValue.Ticks ? 1 : SnapshotRows;
+        var rows = SnapshotsIn(range, limit, descending: true);
+        foreach (var (number, row) in rows)
+        {
+            if (IsInTime(row, range))
+                return new FoundSnapshot { SequenceNr = number, Row = row };
+        }
+
+        return rows.Count < limit ? null : new Remaining { Range = new SnapshotRange(range) { MaxSequenceNr = rows[^1].Number - 1 } };
+    }
+
+    /// <summary>Removes the first snapshots of a range. Returns the rest of the range, or null if it has no more.</summary>
+    private Remaining? RemoveSnapshots(SnapshotRange range)
+    {
+        var rows = SnapshotsIn(range, SnapshotRows, descending: false);
+        foreach (var (number, row) in rows)
+        {
+            if (!IsInTime(row, range))
+                continue;
+            _snapshots.Remove((range.PersistenceId, number));
+            DeleteBlob(row.Payload.Blob);
+        }
+
+        return rows.Count < SnapshotRows ? null : new Remaining { Range = new SnapshotRange(range) { MinSequenceNr = rows[^1].Number + 1 } };
+    }
+
+    private List<(long Number, SnapshotRow Row)> SnapshotsIn(SnapshotRange range, int limit, bool descending) =>
+        range.MinSequenceNr > range.MaxSequenceNr
+            ? []
+            : [
+                .. _snapshots
+                    .Scan((range.PersistenceId, range.MinSequenceNr), (range.PersistenceId, Numbers.After(range.MaxSequenceNr)), limit, descending)
+                    .Select(static row => (row.Key.Number, SnapshotRow.Parser.ParseFrom(row.Value))),
+            ];
+}
