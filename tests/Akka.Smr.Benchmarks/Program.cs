@@ -1,4 +1,5 @@
 using Akka.Smr.Benchmarks;
+using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
@@ -14,6 +15,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["groups"] = GroupsBenchmark.Run,
     ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,
+    ["journal"] = JournalBenchmark.Run,
     ["load"] = LoadBenchmark.Run,
     ["local"] = LocalBenchmark.Run,
     ["micro"] = MicroBenchmarks.Run,

@@ -83,6 +83,8 @@ internal sealed partial class JournalMachine : TableStateMachine
         Query<ReadPage>(query => Refusal(query.WhileClosed) ?? (object)ReadPage(query));
         Query<FindSnapshot>(query => Refusal(query.WhileClosed) ?? FindSnapshot(query.Range));
         Query<ReadPart>(ReadPart);
+        DeclareTransfers();
+        DeclareArchives();
     }
 
     private HeadRow Head

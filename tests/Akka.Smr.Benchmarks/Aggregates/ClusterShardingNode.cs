@@ -6,7 +6,7 @@ using Akka.Smr.Benchmarks.Nodes;
 namespace Akka.Smr.Benchmarks.Aggregates;
 
 /// <summary>A node of Akka.Cluster.Sharding with its defaults: the split brain resolver, and shard state in Distributed Data.</summary>
-internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(options, system => Start(system, options))
+internal class ClusterShardingNode(NodeOptions options) : ShardedNode(options, system => Start(system, options))
 {
     private static IActorRef Start(ActorSystem system, NodeOptions options)
     {

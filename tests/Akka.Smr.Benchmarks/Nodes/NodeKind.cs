@@ -15,6 +15,9 @@ internal enum NodeKind
     /// <summary>A node of Akka.Cluster.Sharding.</summary>
     ClusterSharding,
 
+    /// <summary>A node of Akka.Cluster.Sharding that also reads its journal.</summary>
+    Journal,
+
     /// <summary>A node of Kommander's log.</summary>
     Kommander,
 

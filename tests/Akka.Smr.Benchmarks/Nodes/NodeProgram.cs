@@ -29,6 +29,7 @@ internal static class NodeProgram
         NodeKind.Plain => new PlainNode(options),
         NodeKind.Region => new RegionNode(options),
         NodeKind.ClusterSharding => new ClusterShardingNode(options),
+        NodeKind.Journal => new Journals.JournalNode(options),
         NodeKind.DotNext => await DotNextNode.Start(options),
         NodeKind.Kommander => await KommanderNode.Start(options),
         _ => throw new InvalidDataException($"There is no node of the kind {options.Kind}."),

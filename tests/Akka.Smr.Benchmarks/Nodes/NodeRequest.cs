@@ -36,6 +36,9 @@ internal enum Verb
     /// <summary>Fill the slots of <see cref="NodeRequest.Workload"/> with one command. Answered by true on success.</summary>
     Fill,
 
+    /// <summary>Do the work in <see cref="NodeRequest.Journal"/>. Answered by its measurements.</summary>
+    Journal,
+
     /// <summary>Take a snapshot. Answered by true, at once.</summary>
     TakeSnapshot,
 
@@ -54,7 +57,10 @@ internal enum Verb
 }
 
 /// <inheritdoc cref="Verb"/>
-internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0);
+internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0)
+{
+    public Journals.JournalWork? Journal { get; init; }
+}
 
 /// <summary>The status of a node's replica, which the benchmarks poll.</summary>
 internal sealed record NodeStatus(string Role, string? Leader, long Term, long Commit, long Applied, long Snapshot, bool IsHealthy)
