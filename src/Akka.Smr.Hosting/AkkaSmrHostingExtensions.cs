@@ -118,7 +118,8 @@ public static class AkkaSmrHostingExtensions
             registry.Register<TKey>(await starter.Start(system, stateMachine: null).ConfigureAwait(false)));
     }
 
-    private static void Prepare(AkkaConfigurationBuilder builder, string groupName, ReplicatedActorProxyOptions options)
+    /// <summary>Adds the configuration and the health checks of a group.</summary>
+    internal static void Prepare(AkkaConfigurationBuilder builder, string groupName, ReplicatedActorProxyOptions options)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);

@@ -12,6 +12,9 @@ namespace Akka.Smr.Hosting.Startup;
 /// </summary>
 internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions options)
 {
+    /// <summary>Changes the settings that were read from the configuration.</summary>
+    public Func<GroupSettings, GroupSettings> Adjust { get; init; } = static settings => settings;
+
     /// <summary>
     /// Starts the group and returns its actor reference on this node. Throws a <see cref="ConfigurationException"/> that states the remedy.
     /// </summary>
@@ -23,7 +26,7 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         var system = (ExtendedActorSystem)actorSystem;
         CheckOwnAddress(system.Provider.DefaultAddress);
         var smr = Smr.Get(system);
-        var settings = GroupSettings.Create(group, system.Settings.Config);
+        var settings = Adjust(GroupSettings.Create(group, system.Settings.Config));
         if (options is ReplicatedActorOptions { NodeName: { } name })
             settings = settings with { NodeName = name };
         if (options.ServiceName is not null)

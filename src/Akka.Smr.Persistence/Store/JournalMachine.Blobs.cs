@@ -70,7 +70,7 @@ internal sealed partial class JournalMachine
 
     private object? ExpireUploads()
     {
-        var uploads = _uploads.First(SweepRows);
+        var uploads = _uploads.Range(SweepRows);
         var expired = 0;
         foreach (var (blob, row) in uploads)
         {

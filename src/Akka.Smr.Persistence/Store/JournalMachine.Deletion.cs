@@ -13,7 +13,7 @@ internal sealed partial class JournalMachine
     private static readonly TimeSpan SweepDelay = TimeSpan.FromMilliseconds(10);
 
     /// <summary>True while deleted events or blobs still have rows.</summary>
-    private bool IsSweeping => _deletions.First(1).Count > 0 || _deletedBlobs.First(1).Count > 0;
+    private bool IsSweeping => _deletions.Range(1).Count > 0 || _deletedBlobs.Range(1).Count > 0;
 
     /// <summary>Deletes the events of a persistence id up to a number. Returns the reply, which is null.</summary>
     private object? DeleteTo(string persistenceId, long sequenceNr)
@@ -52,7 +52,7 @@ internal sealed partial class JournalMachine
     private object? Sweep()
     {
         var left = SweepRows;
-        while (left > 0 && _deletions.First(1) is [var (persistenceId, mark)])
+        while (left > 0 && _deletions.Range(1) is [var (persistenceId, mark)])
         {
             left -= RemoveEvents(persistenceId, Numbers.FromRow(mark), left);
             if (left-- > 0)
@@ -60,7 +60,7 @@ internal sealed partial class JournalMachine
         }
 
         left = SweepRows;
-        while (left > 0 && _deletedBlobs.First(1) is [var (blob, row)])
+        while (left > 0 && _deletedBlobs.Range(1) is [var (blob, row)])
         {
             var parts = (int)Numbers.FromRow(row);
             for (; parts > 0 && left > 0; left--)

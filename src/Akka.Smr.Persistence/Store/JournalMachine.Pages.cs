@@ -17,7 +17,7 @@ internal sealed partial class JournalMachine
         var stream = query.Listing == Listing.Stream ? StreamOf(query.Name) : null;
         var (after, until) = (Math.Max(query.After, stream?.DeletedTo ?? 0), Math.Min(query.Until, stream?.Highest ?? Head.LastOffset));
         var page = new Page { DeletedTo = stream?.DeletedTo ?? 0 };
-        var hasHiddenRows = query.Listing is Listing.All or Listing.Tag && _deletions.First(1).Count > 0;
+        var hasHiddenRows = query.Listing is Listing.All or Listing.Tag && _deletions.Range(1).Count > 0;
         var (examined, bytes, isFull) = (0, 0, false);
         while (after < until && !isFull && examined < query.MaxRows)
         {
