@@ -39,7 +39,7 @@ internal sealed class RegionArchive(Smr smr, string region)
         cancellation.ThrowIfCancellationRequested();
         return result.Outcome switch
         {
-            SmrOutcome.Done => result.Value,
+            SmrOutcome.Done => result.Value!,
             SmrOutcome.Rejected => throw new SmrRejectedException(result.Rejection, result.Detail ?? "", result.Leader, result.RetryAfter),
             SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
             _ => throw new SmrUnknownOutcomeException(result.Unknown, result.Detail ?? ""),
