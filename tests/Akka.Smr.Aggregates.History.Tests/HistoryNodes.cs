@@ -106,7 +106,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
         var region = Smr.Region(Region);
         var started = await start(region);
         Assert.True(started.IsDone, started.Detail);
-        return (await Polling.Until("the handover is over", () => region.Plan(), static plan => plan.Value is { Handovers: [] })).Value;
+        return (await Polling.Until("the handover is over", () => region.Plan(), static plan => plan.Value is { Handovers: [] })).Value!;
     }
 
     /// <summary>
