@@ -24,7 +24,8 @@ public sealed class AggregateHistory
 
     /// <summary>The read journal, with the standard queries of Akka.Persistence.Query. Its envelopes hold the aggregates' events.</summary>
     public SmrReadJournal ReadJournal =>
-        PersistenceQuery.Get(_archive.Smr.System).ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal);
+        PersistenceQuery.Get(_archive.Smr.System)
+            .ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal);
 
     /// <summary>Returns the persistence id of an aggregate in the journal: the region's name, a '|' and the aggregate's id.</summary>
     /// <param name="id">The aggregate's id.</param>

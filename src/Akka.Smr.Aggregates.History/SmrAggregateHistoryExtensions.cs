@@ -34,7 +34,8 @@ public static class SmrAggregateHistoryExtensions
             throw new InvalidOperationException(
                 $"The region \"{region}\" still has a history. Remove akka.smr.regions.{region}.history on all nodes first.");
         foreach (var shard in (await archive.Shards(cancellationToken).ConfigureAwait(false)).Values)
-            await RegionArchive.ValueOf(shard.Unsubscribe(FeedArchive.Subscription, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await RegionArchive.ValueOf(shard.Unsubscribe(FeedArchive.Subscription, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
     }
 
     private static RegionArchive ArchiveOf(Smr smr, string region)

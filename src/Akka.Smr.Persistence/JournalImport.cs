@@ -26,7 +26,7 @@ public sealed class JournalImport
         ActorSystem system, DbConnection connection, SqlTables tables, string journal = JournalPluginIds.DefaultName) =>
         new(new SqlTransfer(system, connection, tables, journal, isImport: true));
 
-    /// <summary>Copies the events and snapshots that are new since the last call. The first call closes the journal until the end.</summary>
+    /// <summary>Copies the events and snapshots that are new since the last call. The first call closes the journal.</summary>
     /// <param name="progress">Receives the progress after each page. The progress is also logged every five seconds.</param>
     /// <param name="cancellationToken">Interrupts the call. What was copied stays.</param>
     /// <exception cref="JournalTransferException">The target holds other data, or a table or row is not usable.</exception>

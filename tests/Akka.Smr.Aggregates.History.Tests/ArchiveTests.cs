@@ -43,7 +43,8 @@ public class ArchiveTests
         {
             var read = await nodes.EventsOf(id);
             Assert.Equal(events, read.Select(static one => one.Event));
-            Assert.Equal(Enumerable.Range(1, events.Count).Select(static number => (long)number), read.Select(static one => one.SequenceNr));
+            Assert.Equal(
+                Enumerable.Range(1, events.Count).Select(static number => (long)number), read.Select(static one => one.SequenceNr));
             Assert.Equal(events, all.Where(one => one.PersistenceId == $"notes|{id}").Select(static one => one.Event));
         }
 
@@ -52,7 +53,8 @@ public class ArchiveTests
             all.Where(static one => one.Event is Written { Tag: "red" }).Select(static one => (one.Offset, one.Event)),
             (await nodes.All(journal.CurrentEventsByTag("red", Offset.NoOffset()))).Select(static one => (one.Offset, one.Event)));
         Assert.Equal(expected.Keys.Select(static id => $"notes|{id}").Order(), (await nodes.All(journal.CurrentPersistenceIds())).Order());
-        await Polling.Until("a feed is trimmed", () => nodes.Smr.Client("notes.1").ReadEvents(after: null), static left => left[0].Sequence > 1);
+        await Polling.Until(
+            "a feed is trimmed", () => nodes.Smr.Client("notes.1").ReadEvents(after: null), static left => left[0].Sequence > 1);
 
         Task Round() => Task.WhenAll(expected.Select(aggregate => Run(aggregate.Key, aggregate.Value, [.. Commands()])).ToList());
 
@@ -201,7 +203,8 @@ public class ArchiveTests
         nodes.Start();
         for (var number = 1; number <= 20; number++)
             await nodes.Send("a", new Write($"{number} {Large}"));
-        await Polling.Until("the feed is trimmed", () => nodes.Smr.Client("notes.1").ReadEvents(null), static left => left[0].Sequence > 10);
+        await Polling.Until(
+            "the feed is trimmed", () => nodes.Smr.Client("notes.1").ReadEvents(null), static left => left[0].Sequence > 10);
         await nodes.Stop("n1");
         nodes.Adjust = static settings => settings;
         nodes.Start("n1");

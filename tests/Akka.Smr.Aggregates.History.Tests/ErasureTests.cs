@@ -37,7 +37,8 @@ public class ErasureTests
             [(4L, new AggregateErased()), (5L, new Written("again"))],
             (await nodes.EventsOf("jane")).Select(static one => (one.SequenceNr, one.Event)));
 
-        async Task<IEnumerable<object>> Events(Source<EventEnvelope, NotUsed> query) => (await nodes.All(query)).Select(static one => one.Event);
+        async Task<IEnumerable<object>> Events(Source<EventEnvelope, NotUsed> query) =>
+            (await nodes.All(query)).Select(static one => one.Event);
     }
 
     [Fact]
@@ -103,13 +104,15 @@ public class ErasureTests
         var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
 
         Assert.False(report.IsComplete);
-        Assert.Contains(report.Remaining, static text => text.StartsWith("The feed of notes.1 keeps the events from 1", StringComparison.Ordinal));
+        Assert.Contains(
+            report.Remaining, static text => text.StartsWith("The feed of notes.1 keeps the events from 1", StringComparison.Ordinal));
         Assert.Contains(report.Remaining, static text => text.StartsWith("The member n3 of notes.1", StringComparison.Ordinal));
         Assert.Equal(2, (await shard.ReadEvents(after: 0)).Count);
 
         nodes.Start("n3");
         Assert.True((await shard.CommitEvents("mailer", 2)).IsDone);
-        await Polling.Until("the purge is complete", () => nodes.Retry(() => nodes.History.Purge(nodes.Deadline)), static next => next.IsComplete);
+        await Polling.Until(
+            "the purge is complete", () => nodes.Retry(() => nodes.History.Purge(nodes.Deadline)), static next => next.IsComplete);
         await Assert.ThrowsAsync<SmrEventsGoneException>(() => shard.ReadEvents(after: 0));
     }
 }

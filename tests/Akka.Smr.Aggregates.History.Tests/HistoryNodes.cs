@@ -81,7 +81,8 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
             {
                 return await call();
             }
-            catch (AkkaException failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException && !Deadline.IsCancellationRequested)
+            catch (AkkaException failure)
+                when (failure is SmrRejectedException or SmrUnknownOutcomeException && !Deadline.IsCancellationRequested)
             {
                 await timer.WaitForNextTickAsync();
             }

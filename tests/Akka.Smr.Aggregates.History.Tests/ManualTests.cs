@@ -38,7 +38,8 @@ public sealed class ManualTests : IDisposable
         await host.StartAsync();
         using var deadline = new CancellationTokenSource(Polling.DefaultTimeout);
         var (system, cancellation) = (host.Services.GetRequiredService<ActorSystem>(), deadline.Token);
-        await Polling.Until("the region has started", () => Smr.Get(system).Region("orders").Plan(), static plan => plan.Value?.Slices.Count > 0);
+        await Polling.Until(
+            "the region has started", () => Smr.Get(system).Region("orders").Plan(), static plan => plan.Value?.Slices.Count > 0);
 
         // The longest id and the largest event need the journal's slower paths.
         var (orders, longId) = (host.Services.GetRequiredService<ActorRegistry>().Get<Order>(), new string('é', 5000));
@@ -50,7 +51,8 @@ public sealed class ManualTests : IDisposable
         var events = history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf("4711"), 0, long.MaxValue);
 
         Assert.Equal(new Written(new string('x', 65_000)), await Only(events));
-        Assert.Equal(new Written("long", longId), await Only(history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf(longId), 0, 9)));
+        Assert.Equal(
+            new Written("long", longId), await Only(history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf(longId), 0, 9)));
 
         await history.Erase("4711", cancellation);
         var report = await history.Purge(cancellation);

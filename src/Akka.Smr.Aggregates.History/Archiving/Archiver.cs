@@ -82,7 +82,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     {
         var last = batch[^1];
         var changed = last.Places
-            .Select(at => new ArchivePosition { Feed = at.Key, Offset = at.Value, Timestamp = last.PlaceTimestamps.GetValueOrDefault(at.Key) })
+            .Select(at =>
+                new ArchivePosition { Feed = at.Key, Offset = at.Value, Timestamp = last.PlaceTimestamps.GetValueOrDefault(at.Key) })
             .Except(_state.Positions);
         var events = batch.ConvertAll(read => new ArchivedEvent
         {

@@ -30,7 +30,8 @@ internal sealed class RegionArchive(Smr smr, string region)
     /// <summary>Returns an id or tag as the journal stores it. One that is too long ends with its hash instead.</summary>
     public static string Storable(string name) => Encoding.UTF8.GetByteCount(name) <= Limits.NameBytes
         ? name
-        : $"{string.Concat(name.EnumerateRunes().Take(KeptCharacters))}#{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}";
+        : $"{string.Concat(name.EnumerateRunes().Take(KeptCharacters))}#"
+            + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
     /// <summary>Returns the value of a request that has succeeded, and throws otherwise.</summary>
     public static async Task<T> ValueOf<T>(Task<SmrResult<T>> request, CancellationToken cancellation)

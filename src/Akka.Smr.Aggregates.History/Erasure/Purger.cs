@@ -49,7 +49,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         var leader = known.Members.FirstOrDefault(member => member.Name == known.Leader)
             ?? throw new SmrRejectedException(SmrRejection.NoLeader, $"The group {group.Group} has no leader. Purge again later.");
         var status = await group.StatusOf(leader, cancellation).ConfigureAwait(false);
-        var failures = await Task.WhenAll(status.Members.Select(member => Compact(group, member, status.LastLogIndex))).ConfigureAwait(false);
+        var failures = await Task.WhenAll(status.Members.Select(member => Compact(group, member, status.LastLogIndex)))
+            .ConfigureAwait(false);
         _remaining.AddRange(failures.OfType<string>());
     }
 

@@ -110,7 +110,8 @@ internal sealed partial class JournalMachine
                     Timestamp = SnapshotRow.Parser.ParseFrom(row.Value).Timestamp,
                 })
             : (after is null ? _streams.Range(query.MaxRows) : _streams.Range(after.PersistenceId, query.MaxRows))
-                .Select(static row => new NumberKey { PersistenceId = row.Key, SequenceNr = StreamRow.Parser.ParseFrom(row.Value).Highest });
+                .Select(static row =>
+                    new NumberKey { PersistenceId = row.Key, SequenceNr = StreamRow.Parser.ParseFrom(row.Value).Highest });
         var bytes = 0;
         return new Keys { Items = { keys.TakeWhile(key => (bytes += key.CalculateSize() + RowOverheadBytes) <= query.MaxBytes) } };
     }

@@ -56,7 +56,8 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, Cancellati
 
     public async Task<TransferredSnapshot?> LoadSnapshot(SnapshotKey key) =>
         await _snapshots.Load(RangeOf(key)).WaitAsync(cancellation).ConfigureAwait(false) is { Row: var row }
-            ? new TransferredSnapshot(key with { Timestamp = row.Timestamp }, row.Payload.Serializer, row.Payload.Manifest, row.Payload.Data.Memory)
+            ? new TransferredSnapshot(
+                key with { Timestamp = row.Timestamp }, row.Payload.Serializer, row.Payload.Manifest, row.Payload.Data.Memory)
             : null;
 
     public async Task<long> Begin() => ((HeadRow)(await Execute(new BeginImport()).ConfigureAwait(false))!).LastOffset;
@@ -83,7 +84,8 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, Cancellati
     public async Task PutSnapshot(TransferredSnapshot snapshot)
     {
         var key = snapshot.Key;
-        var row = new SnapshotRow { Timestamp = key.Timestamp, Payload = PayloadOf(snapshot.SerializerId, snapshot.Manifest, snapshot.Payload) };
+        var row =
+            new SnapshotRow { Timestamp = key.Timestamp, Payload = PayloadOf(snapshot.SerializerId, snapshot.Manifest, snapshot.Payload) };
         await client.Blobs.StageIfLarge(row, row.Payload).AsTask().WaitAsync(cancellation).ConfigureAwait(false);
         var put = new PutSnapshot { PersistenceId = Name(key.PersistenceId), SequenceNr = key.SequenceNr, Row = row };
         await Execute(new ImportRows { Snapshot = put }).ConfigureAwait(false);
@@ -122,7 +124,7 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, Cancellati
             Payload = PayloadOf(one.SerializerId, one.Manifest, one.Payload),
         }
         : throw new JournalTransferException(
-            $"The event at offset {one.Offset} has the sequence number {one.SequenceNr}, but numbers start at 1. Correct or delete its row.");
+            $"The event at offset {one.Offset} has the sequence number {one.SequenceNr}, but numbers start at 1. Correct its row.");
 
     private static TransferredEvent EventOf(long offset, EventRow row) => new(
         offset, row.PersistenceId, row.SequenceNr, row.Timestamp, row.Writer, row.Payload.Serializer, row.Payload.Manifest,

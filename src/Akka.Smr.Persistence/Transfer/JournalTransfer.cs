@@ -65,7 +65,8 @@ internal sealed class JournalTransfer(ITransferEnd source, ITransferEnd target, 
             }
 
             after = upTo;
-            Report(_progress with { Offset = Math.Min(upTo, _progress.LastOffset), VerifiedEvents = _progress.VerifiedEvents + page.Count });
+            var verified = _progress.VerifiedEvents + page.Count;
+            Report(_progress with { Offset = Math.Min(upTo, _progress.LastOffset), VerifiedEvents = verified });
         }
     }
 

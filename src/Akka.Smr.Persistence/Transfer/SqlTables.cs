@@ -88,7 +88,7 @@ public sealed record SqlTables
         Config Section(string path) => config.HasPath(path)
             ? config.GetConfig(path)
             : throw new ConfigurationException(
-                $"The configuration has no section {path}. Pass the id of the SQL plugin, or use SqlTables.Default for the default tables.");
+                $"The configuration has no section {path}. Pass the id of the SQL plugin, or use SqlTables.Default.");
     }
 
     private static Config MappingOf(Config plugin)

@@ -27,13 +27,15 @@ internal sealed class SqlTransfer
 
     public JournalClient Client { get; }
 
-    public async Task<JournalTransferProgress> Run(bool finishes, IProgress<JournalTransferProgress>? progress, CancellationToken cancellation)
+    public async Task<JournalTransferProgress> Run(
+        bool finishes, IProgress<JournalTransferProgress>? progress, CancellationToken cancellation)
     {
         if (Interlocked.Exchange(ref _isRunning, 1) == 1)
             throw new InvalidOperationException("Another call is using the connection. Await it before the next Copy or Finish.");
         try
         {
-            ITransferEnd sql = await SqlEnd.Open(Client.System, _connection, _tables, Client.Group.Group, cancellation).ConfigureAwait(false);
+            ITransferEnd sql = await SqlEnd.Open(Client.System, _connection, _tables, Client.Group.Group, cancellation)
+                .ConfigureAwait(false);
             ITransferEnd journal = new JournalEnd(Client, isTarget: _isImport, cancellation);
             var transfer = new JournalTransfer(
                 _isImport ? sql : journal, _isImport ? journal : sql, hasSnapshots: _tables.Snapshots is not null, Reporter(progress));
@@ -47,7 +49,8 @@ internal sealed class SqlTransfer
 
     private Action<JournalTransferProgress> Reporter(IProgress<JournalTransferProgress>? progress)
     {
-        var (log, clock) = (Logging.GetLogger(Client.System, _isImport ? typeof(JournalImport) : typeof(JournalExport)), Client.System.Scheduler);
+        var log = Logging.GetLogger(Client.System, _isImport ? typeof(JournalImport) : typeof(JournalExport));
+        var clock = Client.System.Scheduler;
         var loggedAt = clock.MonotonicClock;
         return next =>
         {

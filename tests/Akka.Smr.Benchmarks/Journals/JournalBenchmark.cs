@@ -16,7 +16,8 @@ internal static class JournalBenchmark
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "postgres", "actors", "clients", "compile", "seconds", "runs", "tag-seconds", "transport", "folder");
+        var options = new Options(
+            words, "postgres", "actors", "clients", "compile", "seconds", "runs", "tag-seconds", "transport", "folder");
         var actors = options.Number("actors", 1000);
         if (actors < 2 * Recoveries)
             throw new ArgumentException($"--actors is {actors}, but the recoveries need at least {2 * Recoveries}.");

@@ -34,7 +34,8 @@ internal sealed class JournalNode(NodeOptions options) : ClusterShardingNode(opt
     public static string[] PostgresSettings(string connection) =>
     [
         .. NodeConfiguration.SharedPostgres(connection),
-        "akka.persistence.journal.sql { replay-batch-size = 1000, plugin-dispatcher = akka.persistence.dispatchers.default-plugin-dispatcher }",
+        "akka.persistence.journal.sql.replay-batch-size = 1000",
+        "akka.persistence.journal.sql.plugin-dispatcher = akka.persistence.dispatchers.default-plugin-dispatcher",
         $"akka.persistence.query.journal.sql {{ connection-string = \"{connection}\", provider-name = \"PostgreSQL.15\" }}",
     ];
 

@@ -4,7 +4,7 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Smr.Persistence.Tests.Transfer;
 
-/// <summary>An ordinary persistent actor whose state is the list of its texts. Each command replies with the last sequence number.</summary>
+/// <summary>A persistent actor whose state is the list of its texts. Each command replies with the last sequence number.</summary>
 internal sealed class Diary : UntypedPersistentActor
 {
     private List<string> _texts = [];

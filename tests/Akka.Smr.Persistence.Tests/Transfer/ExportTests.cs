@@ -83,7 +83,8 @@ public class ExportTests
         const string Writers = "SELECT group_concat(writer_uuid) FROM journal";
         Assert.Equal(await journals.Events(Replicated), await other.Events(Replicated));
         Assert.Equal(await journals.Execute(Writers), await other.Execute(Writers));
-        Assert.Equal(2, ((string)(await other.Execute(Writers))!).Split(',').Distinct().Count(static writer => Guid.TryParse(writer, out _)));
+        Assert.Equal(
+            2, ((string)(await other.Execute(Writers))!).Split(',').Distinct().Count(static writer => Guid.TryParse(writer, out _)));
     }
 
     [Fact]

@@ -39,7 +39,8 @@ public class TransferManualTests
         await using var other = await TwoJournals.Start();
         await source.Run(TwoJournals.Replicated, "a", new Diary.Add(["a1"]), new Diary.Save());
 
-        await JournalExport.ToSql(source.System, source.Connection, SqlTables.Default with { SnapshotConnection = other.Connection }).Finish();
+        await JournalExport.ToSql(source.System, source.Connection, SqlTables.Default with { SnapshotConnection = other.Connection })
+            .Finish();
         await source.Execute("DROP TABLE snapshot");
         var withoutSnapshots = SqlTables.FromConfig(source.System.Settings.Config, snapshotPluginId: null);
         await JournalImport.FromSql(other.System, source.Connection, withoutSnapshots).Finish();
@@ -51,7 +52,8 @@ public class TransferManualTests
     [Fact]
     public void Examples_are_the_code_that_runs_here()
     {
-        var page = File.ReadAllText(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/operations/journal-import-export.md"));
+        var page = File.ReadAllText(
+            Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/operations/journal-import-export.md"));
         var examples = Regex.Matches(page, "```csharp(.*?)```", RegexOptions.Singleline);
 
         Assert.NotEmpty(examples);

@@ -63,7 +63,8 @@ internal sealed class TwoJournals : IAsyncDisposable
 
         // The tables come from the plugins' sections without their defaults, as in an application that has dropped the package.
         Tables = SqlTables.FromConfig(config);
-        System = ActorSystem.Create("shop", config.WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(ReplicatedJournal.DefaultConfig));
+        System = ActorSystem.Create(
+            "shop", config.WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(ReplicatedJournal.DefaultConfig));
     }
 
     /// <summary>The default tables, and those of the older plugins, with tags in a column and highest numbers in a table.</summary>

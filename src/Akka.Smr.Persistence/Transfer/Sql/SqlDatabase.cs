@@ -65,7 +65,9 @@ internal sealed class SqlDatabase
     public async Task<SqlTable> Table(Config mapping, string key, string suffix = "")
     {
         var name = mapping.GetString($"{key}.table-name") + suffix;
-        var quoted = IsPostgres && mapping.GetString("schema-name") is { Length: > 0 } schema ? $"{Quote(schema)}.{Quote(name)}" : Quote(name);
+        var quoted = IsPostgres && mapping.GetString("schema-name") is { Length: > 0 } schema
+            ? $"{Quote(schema)}.{Quote(name)}"
+            : Quote(name);
         var columns = await Query(
             IsPostgres
                 ? "SELECT attname::text FROM pg_attribute WHERE attrelid = to_regclass(@p0) AND attnum > 0 AND NOT attisdropped"

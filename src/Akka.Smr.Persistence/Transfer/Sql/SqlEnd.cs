@@ -8,7 +8,8 @@ namespace Akka.Smr.Persistence.Transfer.Sql;
 /// An export removes rows that its source lacks, so it must never run on other data. It starts only on empty tables, and keeps its source
 /// and its last offset in a table of its own until it is complete.
 /// </remarks>
-internal sealed class SqlEnd(SqlDatabase database, SqlEvents events, SqlSnapshots? snapshots, SqlTable export, string journal) : ITransferEnd
+internal sealed class SqlEnd(SqlDatabase database, SqlEvents events, SqlSnapshots? snapshots, SqlTable export, string journal)
+    : ITransferEnd
 {
     private long _copied;
 
@@ -32,8 +33,8 @@ internal sealed class SqlEnd(SqlDatabase database, SqlEvents events, SqlSnapshot
 
     public Task<long> LastOffset() => events.LastOffset();
 
-    public async Task<string> Fingerprint() =>
-        $"{await events.Fingerprint().ConfigureAwait(false)} {(snapshots is null ? "" : await snapshots.Fingerprint().ConfigureAwait(false))}";
+    public async Task<string> Fingerprint() => await events.Fingerprint().ConfigureAwait(false)
+        + (snapshots is null ? "" : $" {await snapshots.Fingerprint().ConfigureAwait(false)}");
 
     public Task<IReadOnlyList<TransferredEvent>> ReadEvents(long after, long upTo) => events.Read(after, upTo);
 

@@ -8,7 +8,8 @@ namespace Akka.Smr.Persistence.Transfer.Sql;
 /// That plugin keeps the highest number of an id in a row that is marked as deleted, and optionally in a metadata table. An export writes
 /// such rows with negative offsets, which no event has and no reader sees.
 /// </remarks>
-internal sealed class SqlEvents(SqlDatabase database, SqlTable events, SqlTable tags, SqlTable metadata, string separator, ActorSystem system)
+internal sealed class SqlEvents(
+    SqlDatabase database, SqlTable events, SqlTable tags, SqlTable metadata, string separator, ActorSystem system)
 {
     private const int PageRows = 1000;
     private const int PageBytes = 8 << 20;
@@ -51,10 +52,12 @@ internal sealed class SqlEvents(SqlDatabase database, SqlTable events, SqlTable 
     {
         var issued = database.IsPostgres
             ? await database.Scalar(
-                "SELECT pg_sequence_last_value(pg_get_serial_sequence(@p0, @p1)::regclass)", events.ToString(), events.ColumnName("ordering"))
-                .ConfigureAwait(false)
+                "SELECT pg_sequence_last_value(pg_get_serial_sequence(@p0, @p1)::regclass)",
+                events.ToString(),
+                events.ColumnName("ordering")).ConfigureAwait(false)
             : await HasSqliteSequences().ConfigureAwait(false)
-                ? await database.Scalar("SELECT seq FROM sqlite_sequence WHERE name = @p0 COLLATE NOCASE", events.Name).ConfigureAwait(false)
+                ? await database.Scalar("SELECT seq FROM sqlite_sequence WHERE name = @p0 COLLATE NOCASE", events.Name)
+                    .ConfigureAwait(false)
                 : 0;
         return Math.Max(issued, await LastRow().ConfigureAwait(false));
     }
@@ -192,7 +195,9 @@ internal sealed class SqlEvents(SqlDatabase database, SqlTable events, SqlTable 
     private object[] RowOf(TransferredEvent one, bool isDeleted)
     {
         List<object> row =
-            [one.Offset, one.PersistenceId, one.SequenceNr, one.Timestamp, one.SerializerId, one.Manifest, one.Payload.ToArray(), isDeleted];
+        [
+            one.Offset, one.PersistenceId, one.SequenceNr, one.Timestamp, one.SerializerId, one.Manifest, one.Payload.ToArray(), isDeleted,
+        ];
         if (KeepsWriters)
             row.Add(one.Writer);
         if (!events.Has("tags"))

@@ -64,7 +64,8 @@ internal sealed class SqlSnapshots(SqlDatabase database, SqlTable table, ActorSy
     {
         var key = snapshot.Key;
         await Remove(key).ConfigureAwait(false);
-        object[] row = [key.PersistenceId, key.SequenceNr, key.Timestamp, snapshot.SerializerId, snapshot.Manifest, snapshot.Payload.ToArray()];
+        object[] row =
+            [key.PersistenceId, key.SequenceNr, key.Timestamp, snapshot.SerializerId, snapshot.Manifest, snapshot.Payload.ToArray()];
         await database.Insert(table, Columns, [row]).ConfigureAwait(false);
     });
 
