@@ -152,9 +152,29 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
         }
     }
 
+    /// <summary>Searches a copy, because the node locks its database. A copy that a write has torn counts as a match.</summary>
     private static bool HasRowWith(FileInfo file, byte[] bytes)
     {
-        using var connection = new SqliteConnection($"Data Source={file.FullName};Mode=ReadOnly;Pooling=false");
+        var folder = Directory.CreateTempSubdirectory("smr-history-copy-");
+        try
+        {
+            foreach (var part in file.Directory!.GetFiles("events.db*"))
+                part.CopyTo(Path.Combine(folder.FullName, part.Name));
+            return HasRowWith(Path.Combine(folder.FullName, file.Name), bytes);
+        }
+        catch (SqliteException)
+        {
+            return true;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static bool HasRowWith(string database, byte[] bytes)
+    {
+        using var connection = new SqliteConnection($"Data Source={database};Pooling=false");
         connection.Open();
         return Values("SELECT name FROM sqlite_master WHERE type = 'table'")
             .SelectMany(table => Values($"SELECT * FROM \"{table}\""))

@@ -17,7 +17,7 @@ internal sealed class Diary : UntypedPersistentActor
 
     protected override void OnCommand(object message)
     {
-        _waiting = message is ISnapshotResponse or IJournalResponse ? _waiting : Sender;
+        _waiting = message is Save or Forget or ForgetSnapshots ? Sender : _waiting;
         switch (message)
         {
             case Add add:

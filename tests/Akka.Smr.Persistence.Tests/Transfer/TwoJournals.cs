@@ -18,7 +18,7 @@ internal sealed class TwoJournals : IAsyncDisposable
     public const string Sql = "sql";
     public const string Replicated = "smr";
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-transfer-");
