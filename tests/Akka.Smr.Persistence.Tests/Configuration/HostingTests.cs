@@ -1,0 +1,88 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Persistence;
+using Akka.Persistence.Log.Tests;
+using Akka.Persistence.Query;
+using Akka.Smr.Persistence.Hosting;
+using Akka.Smr.Persistence.Tests.Queries;
+using Akka.Smr.Persistence.Tests.Support;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Smr.Persistence.Tests.Configuration;
+
+/// <summary>Tests the Akka.Hosting extensions.</summary>
+public sealed class HostingTests
+{
+    [Fact]
+    public async Task Actors_use_the_journal_and_its_adapters_and_recover_from_the_data_folder()
+    {
+        using var folder = new TemporaryFolder();
+        await Run(Configure, system => new Incarnation(system, "a").Persist("one two"));
+        await Run(Configure, async system =>
+        {
+            var actor = new Incarnation(system, "a");
+            await actor.Recovered;
+            Assert.Equal(["v1:ONE", "v1:TWO"], actor.Events);
+            var tagged = system.ReadJournalFor<SmrReadJournal>(SmrReadJournal.Identifier).CurrentEventsByTag("words", Offset.NoOffset());
+            Assert.Equal(2, (await tagged.RunWith(Sink.Seq<EventEnvelope>(), system.Materializer())).Count);
+
+            var persistence = Akka.Persistence.Persistence.Instance.Apply(system);
+            Assert.Equal(PersistenceHealthStatus.Healthy, (await persistence.CheckJournalHealthAsync("")).Status);
+            Assert.Equal(PersistenceHealthStatus.Healthy, (await persistence.CheckSnapshotStoreHealthAsync("")).Status);
+        });
+
+        void Configure(AkkaConfigurationBuilder akka) => akka.WithReplicatedJournal(journal =>
+        {
+            journal.DataFolder = folder.Path;
+            journal.WithEventAdapter<WordAdapter>(typeof(string));
+        });
+    }
+
+    [Fact]
+    public Task Options_apply_if_an_earlier_start_up_task_uses_the_journal() => Run(
+        akka => akka.StartActors((system, _) => new Incarnation(system, "a").Persist("early"))
+            .WithReplicatedJournal(journal => (journal.InMemory, journal.NodeName) = (true, "first")),
+        async system => Assert.Equal("first", (await ReplicatedJournal.Get(system).Client().Status()).Node));
+
+    [Fact]
+    public Task Named_journal_does_not_replace_the_default_plugin() => Run(
+        akka => akka.WithReplicatedJournal("audit", journal => journal.InMemory = true),
+        async system =>
+        {
+            var audit = JournalPluginIds.Of("audit");
+            await new Incarnation(system, "default").Persist("event");
+            await new Incarnation(system, "audited", audit).Persist("event");
+            var ids = system.ReadJournalFor<SmrReadJournal>(audit.ReadJournal).CurrentPersistenceIds();
+            Assert.Equal(["audited"], await ids.RunWith(Sink.Seq<string>(), system.Materializer()));
+            ReplicatedJournal.Get(system);
+            Assert.Equal("audit", Assert.Single(Smr.Get(system).Groups).Name);
+        });
+
+    [Fact]
+    public void Invalid_options_are_refused()
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "invalid").WithReplicatedJournal();
+        Assert.Contains("already been added", Assert.Throws<InvalidOperationException>(() => akka.WithReplicatedJournal()).Message);
+        Assert.Throws<ArgumentException>(() => new ReplicatedJournalOptions().WithEventAdapter<string>(typeof(string)));
+        Assert.Throws<ArgumentException>(() => new ReplicatedJournalOptions().WithEventAdapter<WordAdapter>());
+    }
+
+    private static async Task Run(Action<AkkaConfigurationBuilder> configure, Func<ActorSystem, Task> test)
+    {
+        using var host = new HostBuilder().ConfigureServices(services => services.AddAkka(
+            "hosted", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)))).Build();
+        await host.StartAsync().WaitAsync(SingleNode.Timeout);
+        try
+        {
+            await test(host.Services.GetRequiredService<ActorSystem>()).WaitAsync(SingleNode.Timeout);
+        }
+        finally
+        {
+            await host.StopAsync();
+        }
+    }
+}

@@ -1,0 +1,10 @@
+using Akka.Persistence.Log.Tests.Contracts;
+using Akka.Smr.Persistence.Tests.Support;
+
+namespace Akka.Smr.Persistence.Tests.Contracts;
+
+/// <summary>Runs the contract tests against the replicated journal.</summary>
+public sealed class ReplicatedJournalContractTests() : JournalContract(SingleNode.Configuration);
+
+/// <summary>Runs the contract tests against the replicated snapshot store.</summary>
+public sealed class ReplicatedSnapshotStoreContractTests() : SnapshotStoreContract(SingleNode.Configuration);
