@@ -77,6 +77,9 @@ public sealed record RegionSettings
     /// </summary>
     public AggregateStorage State { get; init; }
 
+    /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
+    public string History { get; init; } = "";
+
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
     internal bool BootstrapsWithCommands { get; init; }
 
