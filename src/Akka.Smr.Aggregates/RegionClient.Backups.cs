@@ -10,6 +10,7 @@ public sealed partial class RegionClient
     /// running. The backup is one consistent cut, also during a split or merge: it has every command that was acknowledged before the call,
     /// and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the cut is
     /// fixed; see <see cref="BackupSettings.MaxPause"/>. Restore the file with <see cref="RegionSettings.RestoreFrom"/>.
+    /// The file also holds every region with which this one has shared a transaction, in the same cut.
     /// </summary>
     /// <param name="file">
     /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.
@@ -42,9 +43,9 @@ public sealed partial class RegionClient
 
     /// <summary>
     /// Resumes the timers and effects of all shards of a restored region, and allows splits and merges again. It is idempotent, and is done
-    /// only when every shard has been restored and has resumed.
+    /// only when every shard has been restored and has resumed. It is rejected if a transaction with another region is partly applied.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
-        new RegionBackup(_coordinator, _groups).Resume(cancellationToken);
+        new RegionBackup(_coordinator, _groups).Resume(acceptsPartialTransactions: false, cancellationToken);
 }

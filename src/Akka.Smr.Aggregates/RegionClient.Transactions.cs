@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 
 namespace Akka.Smr.Aggregates;
@@ -12,4 +13,12 @@ public sealed partial class RegionClient
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<SmrResult<TransactionReport>> GetTransactions(CancellationToken cancellationToken = default) =>
         TransactionSurvey.Read(_coordinator, _groups, cancellationToken);
+
+    /// <summary>
+    /// Like <see cref="ResumeAfterRestore"/>, but goes on although the regions were restored to different moments, or although one of them
+    /// cannot be read. <b>Transactions between them may stay partly applied.</b> A warning names the shards and the time.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<bool>> ResumeWithPartialTransactions(CancellationToken cancellationToken = default) =>
+        new RegionBackup(_coordinator, _groups).Resume(acceptsPartialTransactions: true, cancellationToken);
 }

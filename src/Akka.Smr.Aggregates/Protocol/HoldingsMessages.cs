@@ -32,7 +32,12 @@ internal readonly record struct HandoverPosition(TransferBatchId Decided, long C
 /// <param name="IsUnconfirmed">See <see cref="SliceOwnership.IsUnconfirmed"/>.</param>
 internal sealed record Holdings(
     HandoverPosition Position, IReadOnlyList<int> Owners, int OutgoingTo, IReadOnlyList<int> OutgoingSlices, bool IsUnconfirmed)
-    : IRegionMessage;
+    : IRegionMessage
+{
+    /// <summary>See <see cref="SliceOwnership.Transactions"/>.</summary>
+    [OmittedWhileEmpty]
+    public Transactions.TransactionClock? Transactions { get; init; }
+}
 
 /// <summary>
 /// Ends a shard's part in a recovery. The shard discards its copies of other shards' slices, starts its missing slices empty, and returns

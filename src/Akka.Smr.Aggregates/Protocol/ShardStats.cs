@@ -11,4 +11,9 @@ internal sealed record GetShardStats : IRegionMessage;
 /// <param name="Bytes">The approximate serialized size of the aggregates and their sessions.</param>
 /// <param name="Commands">The number of commands that this replica has run since it started. The rate is computed from two replies.</param>
 /// <param name="At">The group's cluster time.</param>
-internal sealed record ShardStats(int Slices, long Aggregates, long Bytes, long Commands, TimeSpan At) : IRegionMessage;
+internal sealed record ShardStats(int Slices, long Aggregates, long Bytes, long Commands, TimeSpan At) : IRegionMessage
+{
+    /// <summary>The number of aggregates that transactions have locked.</summary>
+    [OmittedWhileEmpty]
+    public int Locks { get; init; }
+}

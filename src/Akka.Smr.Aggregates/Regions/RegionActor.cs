@@ -26,6 +26,7 @@ internal sealed class RegionActor : UntypedActor
     private readonly PlanWatch _watch;
     private readonly ReplicaReconciler? _reconciler;
     private readonly ShardStatsCollector? _stats;
+    private readonly SuspendedLockSweep _sweep;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly RoutingTable _routes;
     private readonly RegionMetrics _metrics;
@@ -53,6 +54,7 @@ internal sealed class RegionActor : UntypedActor
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
+        _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
     }
 
@@ -113,6 +115,7 @@ internal sealed class RegionActor : UntypedActor
                 _watch.Poll(Plan);
                 _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
+                _sweep.StartIfSuspended(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
                 _replicas?.TendDisk(Context, Plan);
                 break;
@@ -130,6 +133,8 @@ internal sealed class RegionActor : UntypedActor
                 ScheduleExpiry();
                 break;
             case RequestCompleted completed when _reconciler?.OnReply(completed) == true || _stats?.OnReply(completed) == true:
+                break;
+            case RequestCompleted completed when _sweep.OnReply(completed, Now):
                 break;
             case RequestCompleted completed:
                 if (_watch.OnReply(completed, Plan) is { } plan)

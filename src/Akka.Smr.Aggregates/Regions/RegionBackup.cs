@@ -11,7 +11,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Backs up a region as if all its groups had crashed at the same moment. Handovers survive such a crash, so they need not be stopped: the
 /// restored region continues them. The plan at that moment is known because it has the same version before and after the cut.
 /// </summary>
-internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
+internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups groups)
 {
     private const int CutAttempts = 5;
 
@@ -25,12 +25,16 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
         BackupWriter.Logged(coordinator.System, "a stream", Write(destination, options, cancellationToken));
 
     /// <summary>Resumes the timers and effects of all shards, and then the splits and merges.</summary>
-    public async Task<SmrResult<bool>> Resume(CancellationToken cancellationToken)
+    /// <param name="acceptsPartialTransactions">True to resume although transactions are partly applied.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<SmrResult<bool>> Resume(bool acceptsPartialTransactions, CancellationToken cancellationToken)
     {
         RegionPlan plan;
         try
         {
             plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false);
+            if (plan.IsSuspended)
+                await VerifyTransactions(plan, acceptsPartialTransactions, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected)
         {
@@ -63,22 +67,37 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups)
 
     private async Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken)
     {
-        for (var number = 1; ; number++)
+        List<RegionBackup> regions = [this];
+        for (var failures = 0; ;)
         {
-            var plan = await ReadPlan("back up", cancellationToken).ConfigureAwait(false);
-            using var attempt = new BackupAttempt(ShardsOf(plan), options, cancellationToken);
+            var plans = await Task.WhenAll(regions.Select(region => region.ReadPlan("back up", cancellationToken))).ConfigureAwait(false);
+            var shards = regions.Zip(plans).SelectMany(static one => one.First.ShardsOf(one.Second));
+            using var attempt = new BackupAttempt([.. shards], options, cancellationToken);
+            var partners = new List<string>();
             try
             {
                 await attempt.CutTogether().ConfigureAwait(false);
-                if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
-                    throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
+                foreach (var (region, plan) in regions.Zip(plans))
+                {
+                    if ((await region.ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
+                        throw region.Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
+                    partners.AddRange(await region.ReadPartners(plan, cancellationToken).ConfigureAwait(false));
+                }
             }
-            catch (SmrRejectedException rejected) when (number < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
+            catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
             {
                 continue;
             }
 
-            return await attempt.Write(destination, groups.Settings.Name, RestoredPlan.Save(plan)).ConfigureAwait(false);
+            // The cut is made again with the regions that share transactions with those in it.
+            if (partners.Except(regions.Select(static region => region.Region)).ToList() is [_, ..] missing)
+            {
+                regions.AddRange(missing.Select(PartnerOf));
+                continue;
+            }
+
+            var others = regions.Zip(plans).Skip(1).ToDictionary(static one => one.First.Region, static one => RestoredPlan.Save(one.Second));
+            return await attempt.Write(destination, Region, RestoredPlan.Save(plans[0]), others.Count > 0 ? others : null).ConfigureAwait(false);
         }
     }
 

@@ -14,6 +14,7 @@ internal sealed class RegionMetrics(string region, string node)
     private readonly KeyValuePair<string, object?>[] _tags = [new("smr.region", region), new("smr.node", node)];
     private volatile RegionPlan _plan = new();
     private volatile IReadOnlyList<ShardLoad> _loads = [];
+    private volatile IReadOnlyList<(int Shard, int Count)> _locks = [];
     private volatile int _buffered;
 
     static RegionMetrics()
@@ -32,6 +33,9 @@ internal sealed class RegionMetrics(string region, string node)
             static region => region._buffered);
         OfShard("smr.shard.aggregates", "{aggregate}", "Aggregates in a shard, as last measured.", static load => load.Aggregates);
         OfShard("smr.shard.size", "By", "The estimated serialized size of a shard, as last measured.", static load => load.Bytes);
+        Gauges.Define(
+            "smr.shard.locks", "{lock}", "Aggregates of a shard that transactions have locked, as last measured.",
+            static regions => regions.SelectMany(static each => each._locks.Select(locks => each.Measure(locks.Shard, locks.Count))));
     }
 
     /// <summary>This node's name.</summary>
@@ -45,6 +49,13 @@ internal sealed class RegionMetrics(string region, string node)
     {
         get => _plan;
         set => _plan = value;
+    }
+
+    /// <summary>The last measured number of locks in the shards of which this node is the preferred leader.</summary>
+    public IReadOnlyList<(int Shard, int Count)> Locks
+    {
+        get => _locks;
+        set => _locks = value;
     }
 
     /// <summary>Records the last measurements of the shards of which this node is the preferred leader.</summary>
@@ -61,11 +72,13 @@ internal sealed class RegionMetrics(string region, string node)
         Gauges.Define(name, unit, description, regions => regions.Select(each => new Measurement<long>(read(each), each._tags)));
 
     private static void OfShard(string name, string unit, string description, Func<ShardLoad, long> read) =>
-        Gauges.Define(name, unit, description, regions => regions.SelectMany(each => each._loads.Select(load => each.Measure(load, read))));
+        Gauges.Define(
+            name, unit, description,
+            regions => regions.SelectMany(each => each._loads.Select(load => each.Measure(load.Shard, read(load)))));
 
-    private Measurement<long> Measure(ShardLoad load, Func<ShardLoad, long> read)
+    private Measurement<long> Measure(int shard, long value)
     {
-        KeyValuePair<string, object?>[] tags = [.. _tags, new("smr.group", Routing.RegionGroups.NameOf(region, load.Shard))];
-        return new Measurement<long>(read(load), tags);
+        KeyValuePair<string, object?>[] tags = [.. _tags, new("smr.group", Routing.RegionGroups.NameOf(region, shard))];
+        return new Measurement<long>(value, tags);
     }
 }

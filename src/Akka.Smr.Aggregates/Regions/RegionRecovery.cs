@@ -17,7 +17,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <item>Each shard keeps exactly the slices of which it has the latest copy, and returns to service. The plan adopts the result.</item>
 /// </list>
 /// </remarks>
-internal sealed class RegionRecovery(
+internal sealed partial class RegionRecovery(
     SmrClient coordinator, RegionGroups groups, IProgress<string>? progress, CancellationToken cancellationToken)
 {
     private readonly RecoveryCalls _calls = new(coordinator, groups, cancellationToken);
@@ -83,6 +83,7 @@ internal sealed class RegionRecovery(
         var slices = new SliceReconciliation(_calls.Plan, holdings);
         ThrowUnlessAccepted(options, [.. slices.Losses.Where(loss => !begun.AbandonedShards.Contains(loss.Key))
             .Select(static loss => (loss.Key, $"had the latest copy of {loss.Value} slices and has lost it"))]);
+        await CheckTransactions(holdings, options).ConfigureAwait(false);
         var findings = new RecordFindings(
             [.. holdings.Where(static pair => pair.Value.IsUnconfirmed).Select(static pair => pair.Key)], slices.Doubts)
         {

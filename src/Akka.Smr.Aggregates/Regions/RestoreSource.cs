@@ -84,15 +84,15 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
         try
         {
             var archive = BackupArchive.Open(settings.RestoreFrom);
-            if (archive.Manifest.Region != settings.Name)
+            if (archive.Manifest.PlanOf(settings.Name) is not { } plan)
             {
                 throw new InvalidDataException(archive.Manifest.Region is { } region
                     ? $"It is a backup of the region \"{region}\", and can be restored only under that name."
                     : "It is the backup of a single group. Take a region's backup with RegionClient.Backup.");
             }
 
-            PackedPlan.Read(archive.Manifest.Plan);
-            return _seed = new BackupSeed(archive.Id, archive.Manifest.Plan);
+            PackedPlan.Read(plan);
+            return _seed = new BackupSeed(archive.Id, plan);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException
             or SerializationException)

@@ -78,6 +78,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
             return;
         var report = new ShardStatsReport(settings.NodeName, settings.Growth, [.. _loads]);
         Metrics.Measured([.. _loads]);
+        Metrics.Locks = [.. _samples.Select(static sample => (sample.Key, sample.Value.Locks))];
         _loads.Clear();
         Ask(coordinator, report, report);
     }

@@ -43,7 +43,10 @@ internal sealed partial class HandoverParticipant
         [.. Enumerable.Range(0, Slices.Count).Select(ShardOf)],
         Ownership.OutgoingBatch?.To ?? 0,
         [.. Ownership.OutgoingBatch?.Slices.Keys ?? []],
-        Ownership.IsUnconfirmed);
+        Ownership.IsUnconfirmed)
+    {
+        Transactions = Ownership.Transactions,
+    };
 
     public object Assign(AssignSlices command)
     {

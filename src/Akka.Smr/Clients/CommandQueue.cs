@@ -13,6 +13,14 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
     /// <summary>True if commands are waiting for the proxy's session to be opened.</summary>
     public bool NeedsSession => !session.IsOpen && Head(_unnumbered) is not null;
 
+    /// <summary>
+    /// True if a command that the leader has deferred keeps the window from moving, while the sender of a later command holds locks. The
+    /// former may be waiting for the latter.
+    /// </summary>
+    public bool BlocksLockHolder(PendingRequest deferred) =>
+        deferred.Kind == RequestKind.OwnSession && deferred.SessionId == session.Id && deferred.Sequence == session.LowWater + 1
+        && !session.HasRoom && _unnumbered.UnorderedItems.Any(static queued => queued.Element is { HoldsLocks: true, IsAnswered: false });
+
     public override void Enqueue(PendingRequest request)
     {
         if (request.Kind == RequestKind.OwnSession && request.Sequence == 0)

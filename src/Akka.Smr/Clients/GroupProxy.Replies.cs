@@ -21,6 +21,9 @@ internal sealed partial class GroupProxy
 
         foreach (var id in batch.Deferred)
         {
+            // Later commands continue in a new session. Only a repeated notification counts, which bounds the rate of new sessions.
+            if (_inflight.FindDeferred(id) is { } deferred && _commands.BlocksLockHolder(deferred))
+                _session.Abandon();
             if (_inflight.Defer(id) is not { IsAbandoned: false } waiting)
                 continue;
             waiting.Deadline = now + ReplyTimeoutOf(waiting.Queue);

@@ -12,6 +12,9 @@ internal interface IEntityMessage
     /// <summary>The message for the entity.</summary>
     object Message { get; }
 
+    /// <summary>True if its sender holds locks, for which earlier commands of the same proxy may be waiting.</summary>
+    bool HoldsLocks => false;
+
     /// <summary>Returns the envelope to send to the state machine, as a command or as a query.</summary>
     object For(MessageKind kind);
 }

@@ -58,6 +58,9 @@ internal sealed class InflightTable
         batch.Queue.InflightBatches.Remove(batch);
     }
 
+    /// <summary>Returns the request of an attempt that is deferred and has no answer yet; otherwise null.</summary>
+    public PendingRequest? FindDeferred(long id) => _open.GetValueOrDefault(id) is { IsDeferred: true } attempt ? attempt.Request : null;
+
     /// <summary>Marks an attempt as deferred and returns its batch. Returns null if the attempt is already answered.</summary>
     public InflightBatch? Defer(long id)
     {

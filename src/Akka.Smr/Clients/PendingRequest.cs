@@ -43,6 +43,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The user's message, until it is serialized.</summary>
     public object? Message { get; private set; } = message;
 
+    /// <inheritdoc cref="IEntityMessage.HoldsLocks" />
+    public bool HoldsLocks { get; } = message is IEntityMessage { HoldsLocks: true };
+
     /// <summary>The kind that the caller expects. With <see cref="MessageKind.None"/>, the message's type decides.</summary>
     public MessageKind Intent { get; } = intent;
 

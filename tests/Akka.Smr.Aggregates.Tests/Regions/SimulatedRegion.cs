@@ -51,6 +51,9 @@ internal sealed class SimulatedRegion
     /// <summary>Receives the events that the nodes publish, each with the node's name.</summary>
     public Action<string, SmrEvent>? Observer { get; init; }
 
+    /// <summary>Is called at each start of a node, for example to start another region.</summary>
+    public Action<ActorSystem>? OnStart { get; init; }
+
     /// <summary>Every effect attempt that the default handler received.</summary>
     public List<EffectCall> Calls { get; } = [];
 
@@ -68,6 +71,7 @@ internal sealed class SimulatedRegion
         var settings = RegionSettings.Create(Name, system.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
         _refs[node] = Smr.Get(system).StartAggregates(
             settings, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
+        OnStart?.Invoke(system);
         Action<object> onQuarantined = _ => _quarantined.Enqueue((node, system));
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));

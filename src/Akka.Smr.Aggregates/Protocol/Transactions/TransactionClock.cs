@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -30,6 +31,10 @@ internal sealed record TransactionClock
 
     /// <summary>Returns the region of a shard's group. A region's name has no dot.</summary>
     public static string RegionOf(string group) => group.Split('.')[0];
+
+    /// <summary>Returns the number of a shard's group; zero for none.</summary>
+    public static int ShardOf(string group) =>
+        int.TryParse(group.AsSpan(group.IndexOf('.') + 1), CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     /// <summary>Returns the clock after an entry, or after the arrival of slices.</summary>
     public TransactionClock Advance(long stamp, long fence, IReadOnlyList<Dependency> dependencies)

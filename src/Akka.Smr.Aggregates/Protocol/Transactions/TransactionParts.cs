@@ -46,4 +46,8 @@ internal readonly record struct Ticket(AggregateAddress Aggregate, long Stamp);
 /// <summary>States that an entry of one shard relies on the log of another shard, up to a stamp.</summary>
 /// <param name="Group">The name of the other shard's group.</param>
 /// <param name="Stamp">The stamp of its entry.</param>
-internal readonly record struct Dependency(string Group, long Stamp);
+internal readonly record struct Dependency(string Group, long Stamp)
+{
+    /// <summary>States only that a shard shares a transaction with a region. It names group 0, which has no stamps.</summary>
+    public static Dependency OnRegion(string region) => new($"{region}.0", 1);
+}

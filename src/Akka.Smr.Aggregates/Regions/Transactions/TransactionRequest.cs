@@ -9,6 +9,9 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
 {
     public const int MaxSteps = 64;
 
+    // Every event carries the name. The limit in sessions.max-name-bytes is usually lower.
+    private const int MaxSessionLength = 512;
+
     /// <summary>The caller's session; null for none.</summary>
     public string? Session { get; init; }
 
@@ -41,6 +44,9 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
             ? TransactionResults.Rejected(
                 SmrRejection.TooLarge, $"The transaction has {Steps.Count} steps, but the limit is {MaxSteps}. Split it into several.")
         : Session is "" ? TransactionResults.Rejected(SmrRejection.InvalidSession, "The session name must not be empty.")
+        : Session?.Length > MaxSessionLength
+            ? TransactionResults.Rejected(
+                SmrRejection.InvalidSession, $"The session's name has {Session.Length} characters, but the limit is {MaxSessionLength}.")
         : Session is not null && Sequence < 1
             ? TransactionResults.Rejected(
                 SmrRejection.InvalidSession, $"A session's sequence number must be at least 1, but was {Sequence}.")

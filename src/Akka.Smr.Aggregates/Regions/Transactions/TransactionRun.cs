@@ -20,7 +20,7 @@ internal sealed class TransactionRun(
     ITransactionHost host, TransactionRequest request, TimeSpan lockTimeout, TimeSpan requestTimeout, Action<TransactionResult> answer)
 {
     // A lock outlasts the wait of its attempt by this much before its shard asks the home, so that an attempt without waits is not aborted.
-    private static readonly TimeSpan ResolveGrace = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ResolveGrace = TimeSpan.FromSeconds(1);
 
     private readonly List<(string Region, Participant Steps)> _parts = request.InLockOrder();
     private readonly TimeSpan _deadline = host.Now + lockTimeout;
@@ -89,6 +89,7 @@ internal sealed class TransactionRun(
             Stamp = host.LastStamp,
             Transaction = _id,
             Wait = Wait,
+            Dependencies = region == Home.Region ? [] : [Dependency.OnRegion(Home.Region)],
         };
         host.Send(region, prepare, session: null, result => OnPrepared(new AggregateAddress(region, steps.Id), steps.Steps[0].Index, result));
     }
@@ -128,6 +129,7 @@ internal sealed class TransactionRun(
             Stamp = host.LastStamp,
             Transaction = _id,
             Wait = Wait,
+            HoldsLocks = _locks.Count > 0,
             Tickets = changing.ConvertAll(static held => held.Ticket),
             Dependencies = changing.ConvertAll(
                 static held => new Dependency(RegionGroups.NameOf(held.Ticket.Aggregate.Region, held.Reply.Shard), held.Ticket.Stamp)),

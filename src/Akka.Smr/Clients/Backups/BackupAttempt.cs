@@ -76,7 +76,8 @@ internal sealed class BackupAttempt : IDisposable
     }
 
     /// <summary>Copies the groups one after the other, and writes the manifest last.</summary>
-    public async Task<BackupInfo> Write(Stream destination, string? region, byte[] plan)
+    public async Task<BackupInfo> Write(
+        Stream destination, string? region, byte[] plan, IReadOnlyDictionary<string, byte[]>? otherPlans = null)
     {
         var writer = new BackupArchiveWriter(destination, _id, _cancellationToken);
         var (total, done) = (_sources.Sum(static source => source.TotalBytes), 0L);
@@ -94,7 +95,7 @@ internal sealed class BackupAttempt : IDisposable
             }
         }
 
-        return await writer.Finish(new BackupManifest(_utcTicks, region, plan, groups)).ConfigureAwait(false);
+        return await writer.Finish(new BackupManifest(_utcTicks, region, plan, groups) { OtherPlans = otherPlans }).ConfigureAwait(false);
     }
 
     public void Dispose() => _sources.ForEach(static source => source.Release());

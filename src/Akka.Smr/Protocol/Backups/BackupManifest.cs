@@ -20,6 +20,13 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
         RespectRequiredConstructorParameters = true,
     };
 
+    /// <summary>The plans of the regions that share transactions with this one, by name; null for none. Their groups are listed too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, byte[]>? OtherPlans { get; init; }
+
+    /// <summary>Returns the plan of a region; null if the backup does not have that region.</summary>
+    public byte[]? PlanOf(string region) => region == Region ? Plan : OtherPlans?.GetValueOrDefault(region);
+
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
     /// <summary>Throws <see cref="InvalidDataException"/> for bytes that <see cref="Encode"/> did not write.</summary>

@@ -1,0 +1,39 @@
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <content>Stops a recovery that would leave a transaction partly applied.</content>
+internal sealed partial class RegionRecovery
+{
+    /// <summary>Runs while the recovered shards are out of service, so their clocks are those at which their logs have ended.</summary>
+    private async Task CheckTransactions(SortedDictionary<int, Holdings> holdings, RecoveryOptions options)
+    {
+        var recovered = holdings.Where(static shard => shard.Value.IsUnconfirmed).Select(static shard => shard.Key).ToList();
+        if (recovered.Count == 0)
+            return;
+        var clocks = holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero);
+        var audit = await TransactionAudit.Of(coordinator.System, new RegionClocks(Region, clocks, []), cancellationToken).ConfigureAwait(false);
+        var losses = audit.Losses(audit).FindAll(loss => loss.Region == Region && recovered.Contains(loss.Shard));
+        var unaccepted = (audit.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
+        if (unaccepted.Count > 0)
+        {
+            var cause = audit.Obstacle is { } obstacle
+                ? $"may leave transactions partly applied. {obstacle} Recover that region, and then this one again."
+                : $"would leave transactions partly applied: {string.Join("; ", losses)}. Restore a backup instead.";
+            throw new SmrRejectedException(
+                SmrRejection.InvalidChange,
+                $"The recovery of the region \"{Region}\" has stopped, because it {cause} To go on and correct the aggregates yourself, "
+                + $"recover again and name the shards {string.Join(", ", unaccepted.Order())} in "
+                + $"RecoveryOptions.{nameof(RecoveryOptions.AcceptLossOfShards)}, or with the tool's --accept-loss-of.");
+        }
+
+        // The clock passes the lost stamps, so that no ticket is issued twice and the loss is not reported again.
+        foreach (var loss in losses)
+        {
+            progress?.Report($"{Region}: {loss}. That loss was accepted.");
+            await _calls.Execute<bool>(loss.Shard, new ConfirmTransactions(loss.Stamp)).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Routing;
+
+namespace Akka.Smr.Aggregates.Regions.Transactions;
+
+/// <summary>
+/// Finds the shards that a restore or a recovery has left without their part of a transaction. Each shard records the greatest stamp of
+/// every other shard on which it has acted: the home on a lock, a participant on the commit, and the home again on the participant's
+/// receipt. Stamps increase along a log, so a shard whose clock is below such a record has lost that entry.
+/// </summary>
+internal sealed class TransactionAudit
+{
+    private readonly List<RegionClocks> _regions;
+
+    private TransactionAudit(List<RegionClocks> regions, string? obstacle) => (_regions, Obstacle) = (regions, obstacle);
+
+    /// <summary>Names a region that shares transactions with this one and cannot be read, with the cause; null if there is none.</summary>
+    public string? Obstacle { get; }
+
+    /// <summary>Reads the other regions of this node. One of them may remember a transaction of which this region has lost every trace.</summary>
+    public static async Task<TransactionAudit> Of(ActorSystem system, RegionClocks own, CancellationToken cancellationToken)
+    {
+        var (regions, obstacle, partners) = (new List<RegionClocks> { own }, (string?)null, own.Partners.ToList());
+        foreach (var other in partners.Union(RegionExtension.Of(system).Names).Where(name => name != own.Region))
+        {
+            try
+            {
+                regions.Add(await RegionClocks.Read(system, other, cancellationToken).ConfigureAwait(false));
+            }
+            catch (SmrRejectedException unreadable)
+            {
+                obstacle ??= partners.Contains(other)
+                    ? $"It shares transactions with the region \"{other}\", with which it cannot be compared. {unreadable.Message}"
+                    : null;
+            }
+        }
+
+        return new TransactionAudit(regions, obstacle);
+    }
+
+    /// <summary>Returns each shard that lacks an entry on which a shard relies, where at least one of the two is in this region.</summary>
+    /// <param name="later">The same regions, read after this audit. A shard that is in service may have advanced meanwhile.</param>
+    public List<Loss> Losses(TransactionAudit later)
+    {
+        var own = _regions[0].Region;
+        var losses =
+            from region in _regions
+            from shard in region.Shards
+            from dependency in shard.Value.Dependencies
+            let target = later._regions.Find(other => other.Region == TransactionClock.RegionOf(dependency.Key))
+            let number = TransactionClock.ShardOf(dependency.Key)
+            where target is not null && number > 0 && (region.Region == own || target.Region == own) && !target.Abandoned.Contains(number)
+                && (target.Shards.GetValueOrDefault(number)?.Stamp ?? 0) < dependency.Value
+            select new Loss(target.Region, number, dependency.Value, RegionGroups.NameOf(region.Region, shard.Key));
+        return [.. losses.GroupBy(static loss => (loss.Region, loss.Shard)).Select(static same => same.MaxBy(static loss => loss.Stamp)!)];
+    }
+
+    /// <summary>A shard that lacks a part of a transaction.</summary>
+    /// <param name="Region">The shard's region.</param>
+    /// <param name="Shard">The shard's number.</param>
+    /// <param name="Stamp">The greatest stamp that it lacks.</param>
+    /// <param name="Witness">The group of a shard that has another part of that transaction.</param>
+    internal sealed record Loss(string Region, int Shard, long Stamp, string Witness)
+    {
+        public override string ToString() => FormattableString.Invariant(
+            $"{RegionGroups.NameOf(Region, Shard)} lacks its part of transactions up to {new DateTime(Stamp):u} that {Witness} has applied");
+    }
+}
