@@ -11,9 +11,10 @@ public sealed class ContentTests(Feed feed)
 {
     private static readonly string[] DependentPackageNames =
     [
+        "Akka.Smr.Aggregates.History",
         "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination",
         "Akka.Smr.Coordination.Etcd",
-        "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.TestKit",
+        "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.Sqlite", "Akka.Smr.TestKit",
     ];
 
     /// <summary>The packages that depend on the plugin.</summary>

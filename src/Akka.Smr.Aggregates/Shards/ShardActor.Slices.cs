@@ -29,10 +29,12 @@ internal sealed partial class ShardActor
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
         DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Advance);
         DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
+        DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
         DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
         DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
         DeclareShardCommand<AssignSlices>(_slices.Assign);
+        DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
         _api.Declare(new Handler<GetHoldings>(_ => _slices.Describe(), isQuery: true));
         _api.DeclareSuccession(_slices.OnSuccession);
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
@@ -59,6 +61,9 @@ internal sealed partial class ShardActor
         var sessions = _api.Sessions;
         var bytes = _store.EstimateBytes() + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         return new ShardStats(
-            Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands + _decider.Applied, Apply.ClusterTime);
+            Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands + _decider.Applied, Apply.ClusterTime)
+        {
+            Locks = TransactionTimers().Count(static timer => timer.IsOfLock),
+        };
     }
 }

@@ -107,18 +107,18 @@ internal static class TransactionsBenchmark
     private sealed record Bank(string Name, Deployment Nodes)
     {
         /// <summary>Runs a load with its clients spread evenly over the nodes.</summary>
-        public Task<BankSample[]> Run(BankLoad load) => Task.WhenAll(Nodes.Nodes.Select((node, i) =>
-            node.Ask<BankSample>(new NodeRequest(Verb.Bank, Bank: load with { Clients = (load.Clients + i) / Nodes.Nodes.Count }))));
+        public Task<BankSample[]> Run(BankLoad load) =>
+            OnEachNode(node => load with { Clients = (load.Clients + node) / Nodes.Nodes.Count });
 
         /// <summary>Sends one request to each account, a share of them from each node. Returns the sum of the balances read.</summary>
         public async Task<long> Visit(BankLoad load)
         {
-            var samples = await Task.WhenAll(Nodes.Nodes.Select((node, i) => node.Ask<BankSample>(new NodeRequest(Verb.Bank, Bank: load with
+            var samples = await OnEachNode(node => load with
             {
-                FirstAccount = load.FirstAccount + FirstOf(i),
-                Accounts = FirstOf(i + 1) - FirstOf(i),
+                FirstAccount = load.FirstAccount + FirstOf(node),
+                Accounts = FirstOf(node + 1) - FirstOf(node),
                 Duration = PassTimeout,
-            }))));
+            });
             var answered = samples.Sum(static sample => sample.Latencies.Total);
             return answered == load.Accounts
                 ? samples.Sum(static sample => sample.Sum)
@@ -126,5 +126,8 @@ internal static class TransactionsBenchmark
 
             int FirstOf(int node) => load.Accounts * node / Nodes.Nodes.Count;
         }
+
+        private Task<BankSample[]> OnEachNode(Func<int, BankLoad> loadOf) =>
+            Task.WhenAll(Nodes.Nodes.Select((node, i) => node.Ask<BankSample>(new NodeRequest(Verb.Bank) { Bank = loadOf(i) })));
     }
 }

@@ -5,6 +5,7 @@ using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Serialization;
 
@@ -17,6 +18,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     internal const int Id = 4110;
 
     // Manifests are stored in logs, snapshots and feeds. Never reuse one.
+    internal const string ArchivedEvent = "u1";
     private const string Command = "c1";
     private const string Query = "q1";
     private const string Timer = "t1";
@@ -103,6 +105,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Event => EventCodec.Read(bytes, system.Serialization),
                 [TransactionMessageCodec.ManifestPrefix, ..]
                     when TransactionMessageCodec.Read(bytes, manifest, system.Serialization) is { } message => message,
+                ArchivedEvent => EventCodec.Upcast(
+                    UserPayload.Decode(system.Serialization, bytes) ?? throw ProtoReader.Malformed("an event is missing")),
                 Part => PartCodec.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),

@@ -61,6 +61,9 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["confirm-transactions-1"] = typeof(ConfirmTransactions),
         ["inspect-1"] = typeof(InspectAggregate),
         ["inspected-1"] = typeof(AggregateReport),
+        ["erase-1"] = typeof(EraseAggregate),
+        ["erased-1"] = typeof(AggregateErased),
+        ["purge-feed-1"] = typeof(PurgeFeed),
         ["holdings-1"] = typeof(SliceOwnership),
         ["begin-recovery-1"] = typeof(BeginRecovery),
         ["place-shards-1"] = typeof(PlaceShards),
@@ -71,6 +74,12 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),
         ["assign-slices-1"] = typeof(AssignSlices),
+        ["transfer-page-1"] = typeof(TransferPage),
+        ["move-to-disk-1"] = typeof(MoveToDisk),
+        ["get-disk-status-1"] = typeof(GetDiskStatus),
+        ["disk-status-1"] = typeof(DiskStatus),
+        ["upgrade-rows-1"] = typeof(UpgradeRows),
+        ["disk-layout-1"] = typeof(DiskLayout),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);

@@ -12,11 +12,17 @@ internal static class KnownKeys
 {
     // Groups are checked individually, dispatcher keys are defined by Akka.NET, and user names are arbitrary.
     private static readonly string[] OpenSections =
-        ["akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.coordination.etcd.users"];
+    [
+        "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.dispatchers.tables",
+        "akka.smr.coordination.etcd.users",
+    ];
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOtherPackages =
-        ["akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.region", "akka.smr.regions"];
+    [
+        "akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.persistence", "akka.smr.region",
+        "akka.smr.regions",
+    ];
 
     /// <summary>
     /// Throws <see cref="ConfigurationException"/> for the first key of a section that is not in its package's reference configuration.
