@@ -17,7 +17,8 @@ public sealed class AggregateTransaction
     private readonly TransactionRequest _request;
     private readonly Func<TransactionRequest, CancellationToken, Task<TransactionResult>> _commit;
 
-    internal AggregateTransaction(TransactionRequest request, Func<TransactionRequest, CancellationToken, Task<TransactionResult>> commit) =>
+    internal AggregateTransaction(
+        TransactionRequest request, Func<TransactionRequest, CancellationToken, Task<TransactionResult>> commit) =>
         (_request, _commit) = (request, commit);
 
     /// <summary>Adds a command. If its handler refuses it or throws, the transaction fails and no step has any effect.</summary>

@@ -73,8 +73,9 @@ public static class SmrTransactionExtensions
         static async Task<SmrResult<AggregateVersion>> Convert(Task<TransactionResult> reading)
         {
             var read = await reading.ConfigureAwait(false);
-            var version = read.IsDone ? read.Versions[0] : default;
-            return new() { Outcome = read.Outcome, Value = version, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
+            return read.IsDone
+                ? new() { Value = read.Versions[0] }
+                : new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
         }
     }
 

@@ -19,14 +19,17 @@ internal sealed partial class RegionBackup
         return regions.Find(region) is not null
             ? new RegionBackup(Smr.Get(coordinator.System).Client(RegionGroups.NameOf(region, 0)), regions.GroupsOf(region))
             : throw Rejected(
-                "back up", $"It shares transactions with another region, and both must be saved together. {RegionExtension.NotStarted(region)}");
+                "back up",
+                $"It shares transactions with another region, and both must be saved together. {RegionExtension.NotStarted(region)}");
     }
 
     /// <summary>Returns the regions with which this one has shared a transaction. After a cut, they include all that it concerns.</summary>
     private async Task<IEnumerable<string>> ReadPartners(RegionPlan plan, CancellationToken cancellationToken) =>
         (await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false)).Partners;
 
-    /// <summary>Compares a restored region with the others, and lets it take part in transactions. Throws if one is partly applied.</summary>
+    /// <summary>
+    /// Compares a restored region with the others, and lets it take part in transactions. Throws if one is partly applied.
+    /// </summary>
     private async Task VerifyTransactions(RegionPlan plan, bool acceptsLoss, CancellationToken cancellationToken)
     {
         var (own, first) = await Audit().ConfigureAwait(false);

@@ -96,8 +96,10 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
                 continue;
             }
 
-            var others = regions.Zip(plans).Skip(1).ToDictionary(static one => one.First.Region, static one => RestoredPlan.Save(one.Second));
-            return await attempt.Write(destination, Region, RestoredPlan.Save(plans[0]), others.Count > 0 ? others : null).ConfigureAwait(false);
+            var others =
+                regions.Zip(plans).Skip(1).ToDictionary(static one => one.First.Region, static one => RestoredPlan.Save(one.Second));
+            return await attempt.Write(destination, Region, RestoredPlan.Save(plans[0]), others.Count > 0 ? others : null)
+                .ConfigureAwait(false);
         }
     }
 

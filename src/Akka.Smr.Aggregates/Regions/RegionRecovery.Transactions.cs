@@ -14,9 +14,11 @@ internal sealed partial class RegionRecovery
         if (recovered.Count == 0)
             return;
         var clocks = holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero);
-        var audit = await TransactionAudit.Of(coordinator.System, new RegionClocks(Region, clocks, []), cancellationToken).ConfigureAwait(false);
+        var audit =
+            await TransactionAudit.Of(coordinator.System, new RegionClocks(Region, clocks, []), cancellationToken).ConfigureAwait(false);
         var losses = audit.Losses(audit).FindAll(loss => loss.Region == Region && recovered.Contains(loss.Shard));
-        var unaccepted = (audit.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
+        var unaccepted =
+            (audit.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
         if (unaccepted.Count > 0)
         {
             var cause = audit.Obstacle is { } obstacle

@@ -16,28 +16,25 @@ internal sealed partial class ShardActor
     private void DeclareTransactions(ShardOptions options)
     {
         var system = ((IInternalActor)this).ActorContext.System;
-        var (steps, handlers) = (new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization), _definition.Handlers);
+        var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization);
         _api.DeclareDecider(new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system));
-        _api.Declare(new TransactionMessageHandler<ReadSteps>(handlers, read => Read(read, steps), isQuery: true));
-        _api.Declare(new TransactionMessageHandler<QueryDespiteLock>(
-            handlers, query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
-        _api.Declare(new TransactionMessageHandler<TransactionMessage>(handlers, RunUndecided, isQuery: false));
+        _api.Declare(new Handler<ReadSteps>(read => Read(read, steps), isQuery: true));
+        _api.Declare(new Handler<QueryDespiteLock>(
+            query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
+        DeclareShardCommand<TransactionMessage>(RunUndecided);
         _api.Declare(new Handler<GetTransactions>(_ => ListTransactions(options.Number), isQuery: true));
         DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
         _api.DeclareSuccession(_slices.RequireVerification);
     }
 
     /// <summary>Runs only in a shard that still replicates commands.</summary>
-    private object RunUndecided(TransactionMessage message)
-    {
-        _pending.Clear();
-        return Enter(message.Id) ?? (object)new TransactionReply(ReplyStatus.Unavailable)
+    private object RunUndecided(TransactionMessage message) =>
+        Enter(message.Id) ?? (object)new TransactionReply(ReplyStatus.Unavailable)
         {
             Attempt = message.Attempt,
             Detail = "The region still replicates commands, as version 1.0.0 does, and transactions need decisions. Upgrade all nodes, "
                 + "and call RegionClient.ReplicateDecisions.",
         };
-    }
 
     private object Read(ReadSteps read, StepRunner steps)
     {

@@ -41,6 +41,9 @@ internal sealed class AccountRegions
             Aggregate = aggregate ?? Props.Create<Account>(),
             OnStart = vault is null ? null : StartVault,
         }.StartAll();
+        if (vault is not null)
+            world.RunUntil(() => Nodes.Nodes.All(node => RegionExtension.Find(world[node].System, Vault)!.Plan.IsFounded), Long);
+        world.RunFor(TimeSpan.FromSeconds(2));
     }
 
     public SimulatedRegion Nodes { get; }
@@ -110,7 +113,9 @@ internal sealed class AccountRegions
         }
     }
 
-    /// <summary>Asserts that no replica of a shard has stopped, for example because it has computed another state than its leader.</summary>
+    /// <summary>
+    /// Asserts that no replica of a shard has stopped, for example because it has computed another state than its leader.
+    /// </summary>
     public void AssertHealthy()
     {
         _world.RunFor(TimeSpan.FromSeconds(1));
@@ -136,6 +141,7 @@ internal sealed record ManualAttempt(AccountRegions Regions, PrepareSteps Prepar
         new CommitSteps([new(Prepare.Home.Id, [new Step(1, StepKind.Command, command)])])
         {
             Attempt = Prepare.Attempt,
+            HoldsLocks = true,
             Transaction = Prepare.Transaction,
             Tickets = [new Ticket(new AggregateAddress(AccountRegions.Orders, Prepare.Id), Locked.Stamp)],
             Dependencies = [new Dependency($"{AccountRegions.Orders}.{Locked.Shard}", Locked.Stamp)],
@@ -143,6 +149,9 @@ internal sealed record ManualAttempt(AccountRegions Regions, PrepareSteps Prepar
         Prepare.Home.Region);
 
     /// <summary>Ends the lock. It applies the step if <see cref="Commit"/> was called.</summary>
-    public void Finish() => Regions.Step(
-        new FinishLock(Prepare.Id, Locked.Stamp, IsCommitted: _committed is not null) { Attempt = Prepare.Attempt, Stamp = _committed?.Stamp ?? 0 });
+    public void Finish() => Regions.Step(new FinishLock(Prepare.Id, Locked.Stamp, IsCommitted: _committed is not null)
+    {
+        Attempt = Prepare.Attempt,
+        Stamp = _committed?.Stamp ?? 0,
+    });
 }

@@ -40,7 +40,8 @@ public sealed class LockTests
             var seen = bank.Await(bank.On().ReadTogether((Orders, Ann, new GetBalance()), (Orders, Bob, new GetBalance()))).Versions;
             var one = bank.On("n1").Transaction().Execute(Orders, Ann, new Withdraw(1)).Expect(Orders, Bob, seen[1]).Commit();
             var other = bank.On("n2").Transaction().Execute(Orders, Bob, new Withdraw(1)).Expect(Orders, Ann, seen[0]).Commit();
-            Assert.Equal([(false, true), (true, false)], new[] { one, other }.Select(bank.Await).Select(static r => (r.IsDone, r.IsConflict)).Order());
+            var outcomes = new[] { one, other }.Select(bank.Await).Select(static result => (result.IsDone, result.IsConflict));
+            Assert.Equal([(false, true), (true, false)], outcomes.Order());
             bank.Settle();
             bank.AssertHealthy();
         });
@@ -88,7 +89,8 @@ public sealed class LockTests
             world.RunFor(TimeSpan.FromSeconds(2));
 
             Assert.Equal([30], bank.Balances(Ann));
-            Assert.Equal(cancels && commits ? "manual" : null, bank.Nodes.Events().Single(static one => one.Event is Released).TransactionId);
+            Assert.Equal(
+                cancels && commits ? "manual" : null, bank.Nodes.Events().Single(static one => one.Event is Released).TransactionId);
         });
 
     [Fact]

@@ -26,14 +26,14 @@ public sealed class TransactionBackupTests : IDisposable
             world["n2"].Clock.Jump(TimeSpan.FromMinutes(10));
             world.Network.All.Delay(Latency.LongTail(TimeSpan.FromMilliseconds(3), TimeSpan.FromMilliseconds(3)));
             Task<BackupInfo>? backup = null;
-            for (var i = 0; backup is not { IsCompleted: true }; i++)
+            for (var i = 0; i < 100; i++)
             {
                 _ = bank.Transfer(random.Pick(ids), random.Pick(ids), 1, bank.On(random.Pick(bank.Nodes.Nodes)).Transaction()).Commit();
                 world.RunFor(TimeSpan.FromMilliseconds(5));
                 backup ??= i == 40 ? bank.On().Region(Orders).Backup(PathOf("busy")) : null;
             }
 
-            bank.Await(backup);
+            bank.Await(backup!);
         });
 
         SimulatedWorld.Run(2, world =>

@@ -8,7 +8,9 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
-/// <summary>Transactions under repeated messages, dead callers, unreachable homes, handovers and deployments. Runs on simulated nodes.</summary>
+/// <summary>
+/// Transactions under repeated messages, dead callers, unreachable homes, handovers and deployments. Runs on simulated nodes.
+/// </summary>
 public sealed class TransactionFailureTests
 {
     [Fact]
@@ -53,8 +55,7 @@ public sealed class TransactionFailureTests
     [Trait("Category", "Slow")]
     public void Participant_keeps_its_lock_while_the_home_is_gone_for_an_hour_and_then_commits() => SimulatedWorld.Run(3, world =>
     {
-        var bank = new AccountRegions(world, "beacon-interval = 30 s\naway-after = 2 m\ngroup.raft.heartbeat-interval = 500 ms\n"
-            + "group.raft.election-timeout = 3 s\ngroup.request-timeout = 20 s", vault: "");
+        var bank = new AccountRegions(world, "beacon-interval = 30 s\naway-after = 2 m\ngroup.raft.heartbeat-interval = 200 ms", vault: "");
         bank.Fill(30, Ann);
         var attempt = bank.Lock(Ann, new Withdraw(10), new AggregateAddress(Vault, Bob), resolveAfterSeconds: 20);
         Assert.Equal(ReplyStatus.Done, attempt.Commit(new Deposit(10)).Status);
@@ -89,10 +90,10 @@ public sealed class TransactionFailureTests
                 world.RunFor(TimeSpan.FromSeconds(15));
             }
 
-            bank.Nodes.Ask<int>(Abe, new Count(5));
-            var attempt = bank.Lock(Abe, new Count(-1), home: Bob, resolveAfterSeconds: 120);
-            var aborted = bank.Lock(Ann, new Count(-1), home: Bea, resolveAfterSeconds: 100);
+            Assert.All([Ann, Abe], id => bank.Nodes.Ask<int>(id, new Count(5)));
+            var (aborted, attempt) = (bank.Lock(Ann, new Count(-1), home: Bea, 60), bank.Lock(Abe, new Count(-1), home: Bob, 60));
             Reshape(bank, static admin => admin.Split(1));
+            Assert.Equal([(Ann, 1), (Abe, 3)], bank.Report().Open.Select(static open => (open.AggregateId, open.Shard)));
             Deploy<CounterV2>();
             var committed = attempt.Commit(new Count(1));
             Assert.Equal(ReplyStatus.Done, committed.Status);
@@ -102,7 +103,7 @@ public sealed class TransactionFailureTests
 
             Assert.Equal(new CountV3(4, 100, "2"), bank.Nodes.Ask<CountV3>(Abe, new GetCount()));
             Assert.Equal(new CountV3(1, 1, "2"), bank.Nodes.Ask<CountV3>(Bob, new GetCount()));
-            Assert.Equal(new CountV3(0, 0, "3"), bank.Nodes.Ask<CountV3>(aborted.Prepare.Id, new GetCount()));
+            Assert.Equal(new CountV3(5, 100, "2"), bank.Nodes.Ask<CountV3>(aborted.Prepare.Id, new GetCount()));
             var events = bank.Nodes.Events().Where(static one => one.AggregateId == Abe).ToList();
             Assert.Equal([(1, 0), (2, committed.Stamp)], events.Select(static one => (one.Sequence, one.Stamp)));
             Assert.Equal(1, Assert.Single(events[1].Follows).Shard);
@@ -127,7 +128,8 @@ public sealed class TransactionFailureTests
         // The calls after the first find the account empty.
         var results = bank.Nodes.Nodes.Select(node => Transfer(node, 7)).ToList().ConvertAll(bank.Await);
         results.Add(bank.Await(Transfer("n2", 7)));
-        Assert.All(results, result => Assert.Equal((true, results[0].Stamp, 0, 10), (result.IsDone, result.Stamp, result.Reply<int>(0), result.Reply<int>(1))));
+        Assert.All(results, result => Assert.Equal(
+            (true, results[0].Stamp, 0, 10), (result.IsDone, result.Stamp, result.Reply<int>(0), result.Reply<int>(1))));
 
         Assert.Equal("only 0 left", bank.Await(Transfer("n1", 9)).Detail);
         bank.Fill(10, Ann);
@@ -152,7 +154,8 @@ public sealed class TransactionFailureTests
         world.RunFor(TimeSpan.FromSeconds(15));
 
         Assert.Equal([20, 11], bank.Commit(Transfer("n2")).Replies);
-        Assert.Equal([20, 11], bank.Await(bank.On("n2").ReadTogether((Orders, Ann, new GetBalance()), (Vault, Bob, new GetBalance()))).Replies);
+        Assert.Equal(
+            [20, 11], bank.Await(bank.On("n2").ReadTogether((Orders, Ann, new GetBalance()), (Vault, Bob, new GetBalance()))).Replies);
     });
 
     private static void Reshape(AccountRegions bank, Func<RegionClient, Task<SmrResult<RegionPlan>>> change)

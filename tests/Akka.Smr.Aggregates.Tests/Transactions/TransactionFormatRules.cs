@@ -77,7 +77,8 @@ public sealed class TransactionFormatRules(OneSystem one)
         }
     }
 
-    private InMemoryShard NewShard() => new(one.System, Actor.Props.Create<Account>(), new ShardOptions { MaxActive = 0 }) { Decides = true };
+    private InMemoryShard NewShard() =>
+        new(one.System, Actor.Props.Create<Account>(), new ShardOptions { MaxActive = 0 }) { Decides = true };
 
     private static byte[] RecordOf(InMemoryShard shard) =>
         shard.Save().Select(part => shard.Copy.Codec.Decode(part)).OfType<ShardPart>().Single().Aggregates[0].Item2.ToArray();

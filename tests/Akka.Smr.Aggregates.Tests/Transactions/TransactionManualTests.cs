@@ -22,7 +22,8 @@ public sealed class TransactionManualTests
             if (instrument.Name == "smr.transaction.duration")
                 listener.EnableMeasurementEvents(instrument);
         };
-        listener.SetMeasurementEventCallback<double>((_, _, tags, _) => measured.Enqueue(string.Join(' ', tags.ToArray().Select(tag => tag.Value))));
+        listener.SetMeasurementEventCallback<double>(
+            (_, _, tags, _) => measured.Enqueue(string.Join(' ', tags.ToArray().Select(tag => tag.Value))));
         listener.Start();
         using var system = ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
             akka {
@@ -47,7 +48,8 @@ public sealed class TransactionManualTests
     {
         var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "transactions.md"));
         var code = File.ReadAllText(Path.Combine(Folder(), "..", "Manual", "Transfers.cs"));
-        var bodies = code.Split("\n    {\n")[1..].Select(static rest => rest[8..rest.IndexOf("\n    }\n", StringComparison.Ordinal)]).ToList();
+        var bodies =
+            code.Split("\n    {\n")[1..].Select(static rest => rest[8..rest.IndexOf("\n    }\n", StringComparison.Ordinal)]).ToList();
 
         Assert.Equal(2, bodies.Count);
         Assert.All(bodies, body => Assert.Contains(

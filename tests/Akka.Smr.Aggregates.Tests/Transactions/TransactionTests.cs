@@ -48,6 +48,10 @@ public sealed class TransactionTests
             Assert.Throws<InvalidOperationException>(() => refused.Reply<int>(0));
         }
 
+        var none = bank.On().Transaction();
+        Assert.Contains("is a query", bank.Await(none.Execute(Orders, Bob, new GetBalance()).Commit()).Detail, StringComparison.Ordinal);
+        Assert.Contains("is a command", bank.Await(none.Query(Orders, Bob, new Deposit(1)).Commit()).Detail, StringComparison.Ordinal);
+        Assert.Contains("no handler", bank.Await(none.Execute(Orders, Bob, new Add(1)).Commit()).Detail, StringComparison.Ordinal);
         Assert.Equal([5, 5, 5], bank.Balances(Ann, Abe, Bob));
         world.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal((3, 0, 0), (bank.Nodes.Events().Count, bank.Nodes.Calls.Count, bank.Report().Locks));
@@ -108,7 +112,8 @@ public sealed class TransactionTests
         Assert.Equal(before, bank.Nodes.StatusOf(1, "n1").LastLogIndex);
         Assert.Equal([5, 0], bank.Await(bank.On().ReadTogether((Orders, Bob, new GetBalance()), (Orders, Abe, new GetBalance()))).Replies);
         bank.Settle();
-        Assert.Equal(1, bank.Await(bank.On().Client("orders.1").Query<Protocol.ShardStats>(new Protocol.GetShardStats())).Value!.Aggregates);
+        Assert.Equal(
+            1, bank.Await(bank.On().Client("orders.1").Query<Protocol.ShardStats>(new Protocol.GetShardStats())).Value!.Aggregates);
     });
 
     [Fact]
@@ -171,8 +176,6 @@ public sealed class TransactionTests
         bank.Commit(many);
         AssertRejected(many.Execute(Orders, Bob, new Deposit(1)), SmrRejection.TooLarge, "65 steps");
         AssertRejected(deposit.Execute(Orders, Bob, new Remind(new string('x', 9000))), SmrRejection.TooLarge, "max-command-bytes");
-        AssertRejected(deposit.Execute(Orders, Bob, new GetBalance()), SmrRejection.NotHandled, "Step 1");
-        AssertRejected(deposit.Query(Orders, Bob, new Deposit(1)), SmrRejection.NotHandled, "is a command");
         AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction("s", 0)), SmrRejection.InvalidSession, "at least 1");
         AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction(new string('s', 300), 1)), SmrRejection.InvalidSession, "max-name");
         Assert.Throws<InvalidOperationException>(() => { _ = deposit.Execute("unknown", Bob, new Deposit(1)).Commit(); });
@@ -197,7 +200,8 @@ public sealed class TransactionTests
         SimulatedWorld.Run(9, world =>
         {
             var bank = new AccountRegions(world, $"transactions.commit-wait = {wait}");
-            var leaders = Array.ConvertAll([1, 2], shard => bank.Nodes.Nodes.Single(node => bank.Nodes.StatusOf(shard, node).Role == "Leader"));
+            var leaders =
+                Array.ConvertAll([1, 2], shard => bank.Nodes.Nodes.Single(node => bank.Nodes.StatusOf(shard, node).Role == "Leader"));
             world[leaders[0]].Clock.Jump(TimeSpan.FromSeconds(4));
 
             var first = bank.Commit(bank.Transfer(Ann, Abe, 0, bank.On("n1").Transaction()));
@@ -215,7 +219,8 @@ public sealed class TransactionTests
         var settings = RegionSettings.Create(Vault, world[client].System.Settings.Config);
         bank.On(client).StartAggregatesProxy(settings);
 
-        var result = bank.Await(bank.On(client).Transaction().Execute(Orders, Ann, new Deposit(1)).Execute(Vault, Bob, new Deposit(1)).Commit());
+        var result =
+            bank.Await(bank.On(client).Transaction().Execute(Orders, Ann, new Deposit(1)).Execute(Vault, Bob, new Deposit(1)).Commit());
 
         Assert.Equal(SmrOutcome.Rejected, result.Outcome);
         Assert.Contains("has not started the region \"vault\"", result.Detail, StringComparison.Ordinal);
@@ -225,7 +230,8 @@ public sealed class TransactionTests
     public void Region_that_replicates_commands_rejects_transactions_until_it_has_switched() => SimulatedWorld.Run(11, world =>
     {
         var region = new SimulatedRegion(world, 3) { Aggregate = Props.Create<Account>(), BootstrapsWithCommands = true }.StartAll();
-        var both = Smr.Get(world["n1"].System).Transaction("s", 1).Execute(Orders, Ann, new Deposit(1)).Execute(Orders, Bob, new Deposit(2));
+        var both =
+            Smr.Get(world["n1"].System).Transaction("s", 1).Execute(Orders, Ann, new Deposit(1)).Execute(Orders, Bob, new Deposit(2));
 
         var early = world.RunUntil(both.Commit(), Long);
         Assert.Equal(SmrOutcome.Rejected, early.Outcome);

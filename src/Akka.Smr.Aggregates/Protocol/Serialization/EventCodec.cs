@@ -55,7 +55,8 @@ internal static class EventCodec
     }
 
     /// <summary>Returns a published event with the id and stamp of its transaction, and with other positions in earlier feeds.</summary>
-    public static byte[] InTransaction(ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows)
+    public static byte[] InTransaction(
+        ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows)
     {
         var head = UserPayload.HeadOf(published.Span);
         var writer = new ProtoWriter(ExpectedHeaderBytes + published.Length);
@@ -183,3 +184,6 @@ internal static class EventCodec
         return position;
     }
 }
+
+/// <summary>Stands for a user's event that was not deserialized.</summary>
+internal sealed record SerializedEvent(byte[] Body);

@@ -10,7 +10,8 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// <param name="request">The queries.</param>
 /// <param name="readWithLocks">Runs the request as a transaction instead.</param>
 /// <param name="answer">Receives the result, unless <paramref name="readWithLocks"/> is called.</param>
-internal sealed class ConsistentRead(ITransactionHost host, TransactionRequest request, Action readWithLocks, Action<TransactionResult> answer)
+internal sealed class ConsistentRead(
+    ITransactionHost host, TransactionRequest request, Action readWithLocks, Action<TransactionResult> answer)
 {
     private const int MaxConflicts = 3;
 
@@ -50,7 +51,7 @@ internal sealed class ConsistentRead(ITransactionHost host, TransactionRequest r
         {
             readWithLocks();
         }
-        else if (_parts.Count == 1 || _previous?.Select(VersionOf).SequenceEqual(steps.Select(VersionOf)) == true)
+        else if (_parts.Count == 1 || _previous?.Zip(steps, IsSame).All(static same => same) == true)
         {
             Answer(new TransactionReply(ReplyStatus.Done) { Results = steps });
         }
@@ -65,7 +66,8 @@ internal sealed class ConsistentRead(ITransactionHost host, TransactionRequest r
         }
     }
 
-    private static AggregateVersion VersionOf(StepResult step) => step.Version;
+    // A reply may also depend on timers, which the version does not cover.
+    private static bool IsSame(StepResult one, StepResult other) => one.Version == other.Version && one.Reply.SequenceEqual(other.Reply);
 
     // An aggregate without events may have been created and ended between two rounds.
     private bool CanBeValidated(List<StepResult> steps) =>

@@ -33,7 +33,9 @@ internal static class LockResolution
             onResult?.Invoke(result);
         });
 
-    /// <summary>Commits the locks that an outcome names, releases the other known ones, and finally has the home's record removed.</summary>
+    /// <summary>
+    /// Commits the locks that an outcome names, releases the other known ones, and finally has the home's record removed.
+    /// </summary>
     public static void Complete(ITransactionHost host, AggregateAddress home, TransactionReply outcome, IReadOnlyList<Ticket> locks)
     {
         foreach (var ticket in locks)

@@ -31,7 +31,8 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
         return read.Value is { IsFounded: true } plan
             ? await Read(regions.GroupsOf(region), plan, cancellationToken).ConfigureAwait(false)
             : throw new SmrRejectedException(
-                SmrRejection.Unavailable, $"The plan of the region \"{region}\" cannot be read. {read.Detail ?? "It has not started yet."}");
+                SmrRejection.Unavailable,
+                $"The plan of the region \"{region}\" cannot be read. {read.Detail ?? "It has not started yet."}");
     }
 
     /// <inheritdoc cref="Read(ActorSystem, string, CancellationToken)" />

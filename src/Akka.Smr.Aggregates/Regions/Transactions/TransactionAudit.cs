@@ -18,7 +18,9 @@ internal sealed class TransactionAudit
     /// <summary>Names a region that shares transactions with this one and cannot be read, with the cause; null if there is none.</summary>
     public string? Obstacle { get; }
 
-    /// <summary>Reads the other regions of this node. One of them may remember a transaction of which this region has lost every trace.</summary>
+    /// <summary>
+    /// Reads the other regions of this node. One of them may remember a transaction of which this region has lost every trace.
+    /// </summary>
     public static async Task<TransactionAudit> Of(ActorSystem system, RegionClocks own, CancellationToken cancellationToken)
     {
         var (regions, obstacle, partners) = (new List<RegionClocks> { own }, (string?)null, own.Partners.ToList());
@@ -63,7 +65,7 @@ internal sealed class TransactionAudit
     /// <param name="Witness">The group of a shard that has another part of that transaction.</param>
     internal sealed record Loss(string Region, int Shard, long Stamp, string Witness)
     {
-        public override string ToString() => FormattableString.Invariant(
-            $"{RegionGroups.NameOf(Region, Shard)} lacks its part of transactions up to {new DateTime(Stamp):u} that {Witness} has applied");
+        public override string ToString() =>
+            $"{RegionGroups.NameOf(Region, Shard)} lacks its part of transactions of {Witness}, up to {new DateTime(Stamp):u}";
     }
 }

@@ -41,7 +41,8 @@ internal static class TransactionResults
                 IsConflict = reply.Status == ReplyStatus.Conflict,
                 Detail = reply.Detail,
             },
-            _ => Rejected(reply.Status == ReplyStatus.Locked ? SmrRejection.Overloaded : SmrRejection.Unavailable, reply.Detail, reply.Step),
+            ReplyStatus.Locked => Rejected(SmrRejection.Overloaded, reply.Detail, reply.Step),
+            _ => Rejected(SmrRejection.Unavailable, reply.Detail, reply.Step),
         };
 
     private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)

@@ -4,8 +4,8 @@ using Akka.Smr.Aggregates.Routing;
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
 /// <summary>
-/// Drives one call of a transaction. It prepares the aggregates in lock order, and then asks the home to run the remaining steps and commit.
-/// It holds no state that the outcome depends on, so it may stop at any point: the shards then resolve their locks themselves.
+/// Drives one call of a transaction. It prepares the aggregates in lock order, and then asks the home to run the remaining steps and
+/// commit. It holds no state that the outcome depends on, so it may stop at any point: the shards then resolve their locks themselves.
 /// </summary>
 /// <remarks>
 /// A transaction in a caller's session has a session of its own at the home. Every call uses its numbers from 1 upwards, and goes on to the
@@ -91,7 +91,8 @@ internal sealed class TransactionRun(
             Wait = Wait,
             Dependencies = region == Home.Region ? [] : [Dependency.OnRegion(Home.Region)],
         };
-        host.Send(region, prepare, session: null, result => OnPrepared(new AggregateAddress(region, steps.Id), steps.Steps[0].Index, result));
+        host.Send(
+            region, prepare, session: null, result => OnPrepared(new AggregateAddress(region, steps.Id), steps.Steps[0].Index, result));
     }
 
     private void OnPrepared(AggregateAddress aggregate, int step, in SmrResult<object?> result)
@@ -202,8 +203,8 @@ internal sealed class TransactionRun(
             return;
         }
 
-        var outcome = (cause ?? new TransactionReply(ReplyStatus.Unavailable)) with { Attempt = _attempt };
-        host.Send(Home.Region, new RecordOutcome(Home.Id, outcome), session, result =>
+        var outcome = cause ?? new TransactionReply(ReplyStatus.Unavailable);
+        host.Send(Home.Region, new RecordOutcome(Home.Id, outcome) { Attempt = _attempt }, session, result =>
         {
             _number++;
             if (result.Value is not TransactionReply recorded)

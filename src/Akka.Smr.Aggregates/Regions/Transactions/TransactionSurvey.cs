@@ -13,7 +13,8 @@ internal static class TransactionSurvey
         SmrClient coordinator, RegionGroups groups, CancellationToken cancellationToken)
     {
         var region = groups.Settings.Name;
-        var read = await PlanRequest.Ask<RegionPlan>(coordinator, new ShowPlan(), MessageKind.Query, cancellationToken).ConfigureAwait(false);
+        var read =
+            await PlanRequest.Ask<RegionPlan>(coordinator, new ShowPlan(), MessageKind.Query, cancellationToken).ConfigureAwait(false);
         if ((read.Value ?? RegionExtension.Find(coordinator.System, region)?.Plan) is not { } plan || !(read.IsDone || plan.IsFounded))
             return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
 

@@ -53,5 +53,6 @@ internal sealed record AggregateLock(
 /// <param name="Tickets">The locks whose changes are committed.</param>
 internal sealed record CommitRecord(AttemptId Attempt, string Transaction, long Stamp, IReadOnlyList<Ticket> Tickets)
 {
-    public TransactionReply AsReply(int shard) => new(ReplyStatus.Done) { Attempt = Attempt, Stamp = Stamp, Shard = shard, Tickets = Tickets };
+    public TransactionReply AsReply(int shard) =>
+        new(ReplyStatus.Done) { Attempt = Attempt, Stamp = Stamp, Shard = shard, Tickets = Tickets };
 }

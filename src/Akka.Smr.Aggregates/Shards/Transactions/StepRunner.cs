@@ -54,7 +54,8 @@ internal sealed class StepRunner(
 
             if (refusal is null)
                 continue;
-            outcome.Failure = new TransactionReply(status) { Step = step.Index, Detail = refusal.Length > 1024 ? refusal[..1024] : refusal };
+            outcome.Failure =
+                new TransactionReply(status) { Step = step.Index, Detail = refusal.Length > 1024 ? refusal[..1024] : refusal };
             break;
         }
 
@@ -64,6 +65,8 @@ internal sealed class StepRunner(
     /// <summary>Runs a query on a record. Returns its reply, or else the reason why it is refused.</summary>
     public object? Query(string id, object query, AggregateRecord? record, out string? refusal)
     {
+        if ((refusal = MissingHandler(query, isQuery: true)) is not null)
+            return null;
         var offsets = slices.OffsetsOf(Slices.Of(id));
         apply.Shift = (offsets.Index, offsets.Ticks);
         var turn = new RecordingTurn(id, record?.Metadata ?? default, apply);
@@ -88,6 +91,14 @@ internal sealed class StepRunner(
         }
     }
 
+    private string? MissingHandler(object message, bool isQuery) => aggregate.Definition.Handlers.Find(message.GetType()) switch
+    {
+        null => $"{aggregate.GetType().Name} declares no handler for {message.GetType()} in its active version.",
+        { IsQuery: true } when !isQuery => $"{message.GetType()} is a query. Add it with Query instead of Execute.",
+        { IsQuery: false } when isQuery => $"{message.GetType()} is a command. Add it to a transaction with Execute.",
+        _ => null,
+    };
+
     private bool IsAsync(object command) => aggregate.Definition.Handlers.Find(command.GetType()) is AsyncHandler;
 
     /// <summary>Runs a step and adds its result. Returns null, or the reason why it is refused.</summary>
@@ -111,6 +122,8 @@ internal sealed class StepRunner(
 
     private object? Decide(Step step, IAsyncDecision? started, StepsOutcome outcome, out string? refusal)
     {
+        if ((refusal = MissingHandler(step.Message!, isQuery: false)) is not null)
+            return null;
         if (started is null && IsAsync(step.Message!))
         {
             refusal = $"The handler of {step.Message!.GetType().Name} is asynchronous, so it must be the only command for the aggregate "

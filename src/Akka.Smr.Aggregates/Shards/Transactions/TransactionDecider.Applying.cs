@@ -54,7 +54,8 @@ internal sealed partial class TransactionDecider
         {
             if (part.CommittedAt > 0 && open.Lock is { HasChanges: true } held)
             {
-                staged.Applied = ([.. held.Changes.Select(static bytes => AggregateChange.Decode(bytes))], held.Transaction, part.CommittedAt);
+                staged.Applied =
+                    ([.. held.Changes.Select(static bytes => AggregateChange.Decode(bytes))], held.Transaction, part.CommittedAt);
                 record = held.Staged;
             }
 
@@ -112,7 +113,9 @@ internal sealed partial class TransactionDecider
             _tells[change.Id] = (taken.Ticket, later);
         if (!change.Unlocks)
             return change.Lock is null ? part.Tells : null;
-        return _tells.Remove(change.Id, out var kept) && change.CommittedAt > 0 && kept.Ticket == part.Before.Lock?.Ticket ? kept.Tells : null;
+        return _tells.Remove(change.Id, out var kept) && change.CommittedAt > 0 && kept.Ticket == part.Before.Lock?.Ticket
+            ? kept.Tells
+            : null;
     }
 
     private void UpdateTimers(StagedPart part)

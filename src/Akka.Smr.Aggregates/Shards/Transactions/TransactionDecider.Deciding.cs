@@ -86,6 +86,8 @@ internal sealed partial class TransactionDecider
             return Unchanged(message, prepared, new(ReplyStatus.Aborted) { Fence = Fence });
         if (prepared.After?.Transactions?.Lock is { } held)
             return Unchanged(message, prepared, LockedBy(held, message.Participants[^1]));
+        if (message.Participants.Count > 1 && message.Participants.Any(one => steps.AsyncCommandOf(one) is not null))
+            return Unchanged(message, prepared, new(ReplyStatus.Separate));
 
         // Waiting for another lock here would take the locks out of their order.
         var records = new AggregateRecord?[message.Participants.Count];
@@ -93,14 +95,14 @@ internal sealed partial class TransactionDecider
         for (var i = 0; i < records.Length - 1; i++)
         {
             if (!TryFindOther(message.Participants[i].Id, prepared, out records[i], out var hasWaiting) || hasWaiting
-                || records[i]?.Transactions?.Lock is not null || steps.AsyncCommandOf(message.Participants[i]) is not null)
+                || records[i]?.Transactions?.Lock is not null)
                 return Unchanged(message, prepared, new(ReplyStatus.Separate));
         }
 
         var (parts, results) = (new List<(StepsOutcome Outcome, AggregateRecord?)>(records.Length), message.Results.ToList());
         foreach (var (i, record) in records.Index())
         {
-            var outcome = steps.Run(message.Participants[i], record?.WithoutTransactions(), i == records.Length - 1 ? started : null);
+            var outcome = steps.Run(message.Participants[i], record?.WithoutTransactions(), started);
             if (outcome.Failure is { } failure)
                 return Unchanged(message, prepared, failure);
             parts.Add((outcome, record));
@@ -151,7 +153,8 @@ internal sealed partial class TransactionDecider
     {
         var parts = (prepared.After?.Transactions ?? OpenTransactions.None).Describe(timer.Id, timer.IsOfLock, options.Number);
         var report = new PendingTell(Target: null, $"/system/smr-region-{options.Region}", new OverdueTransactions([.. parts]));
-        return new DecisionDraft([], Reply: null, prepared) { Staged = new Staged(new AggregateChange(timer.Id), null, 0) { Tells = [report] } };
+        var staged = new Staged(new AggregateChange(timer.Id), null, 0) { Tells = [report] };
+        return new DecisionDraft([], Reply: null, prepared) { Staged = staged };
     }
 
     /// <summary>Finds another aggregate than the addressed one. Returns false if the shard does not serve it.</summary>
@@ -181,11 +184,11 @@ internal sealed partial class TransactionDecider
     }
 
     private DecisionDraft Unchanged(TransactionMessage message, Prepared prepared, TransactionReply reply) =>
-        new([], message is RecordOutcome ? reply : reply with { Attempt = message.Attempt, Shard = options.Number }, prepared);
+        new([], reply with { Attempt = message.Attempt, Shard = options.Number }, prepared);
 
     private DecisionDraft Draft(
-        TransactionMessage message, Prepared prepared, TransactionChange change, List<(StepsOutcome Outcome, AggregateRecord? Before)> parts,
-        TransactionReply reply)
+        TransactionMessage message, Prepared prepared, TransactionChange change,
+        List<(StepsOutcome Outcome, AggregateRecord? Before)> parts, TransactionReply reply)
     {
         var (staged, own) = (new StagedTransaction(change), prepared.After);
         var (others, required) = (new List<(CommandTarget, object)>(), new List<RequiredMessage>());

@@ -25,7 +25,8 @@ internal sealed partial class TransactionDecider(
 {
     public bool MustDecide(ReadOnlyMemory<byte> command) => commands.MustDecide(command);
 
-    public CommandTarget? TargetOf(object command) => command is TransactionMessage message ? TargetOf(message.Id) : commands.TargetOf(command);
+    public CommandTarget? TargetOf(object command) =>
+        command is TransactionMessage message ? TargetOf(message.Id) : commands.TargetOf(command);
 
     public object Prepare(object command, object? speculation, ISpeculations others) =>
         command is CommitSteps { Participants.Count: > 1 } or ForgetCommits { Commits.Count: > 1 }
@@ -54,7 +55,7 @@ internal sealed partial class TransactionDecider(
         };
 
     public bool IsAsync(object command) => command is TransactionMessage
-        ? command is StepsMessage message && steps.AsyncCommandOf(message.Participants[^1]) is not null
+        ? command is StepsMessage { Participants: [var only] } && steps.AsyncCommandOf(only) is not null
         : commands.IsAsync(command);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken)

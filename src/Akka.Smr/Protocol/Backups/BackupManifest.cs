@@ -20,7 +20,7 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>The plans of the regions that share transactions with this one, by name; null for none. Their groups are listed too.</summary>
+    /// <summary>The plans of the other regions in the backup, by name; null for none. They share transactions with this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, byte[]>? OtherPlans { get; init; }
 

@@ -41,7 +41,9 @@ internal sealed partial class DecisionPipeline
             return true;
         }
 
-        if (command.Timer is null && !WillRun(command, isPredictable))
+        // The verdict of a session may depend on a parked command, such as the one that opens the session.
+        var willRun = command.Timer is not null || WillRun(command, isPredictable);
+        if (!willRun && queue.Parked is null)
         {
             SendUndecided(command);
             return true;
@@ -50,6 +52,12 @@ internal sealed partial class DecisionPipeline
         if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared
             || TryPark(queue, command, message, prepared))
             return true;
+        if (!willRun)
+        {
+            SendUndecided(command);
+            return true;
+        }
+
         if (command.Handler is null && Runner.Decider.IsAsync(message))
         {
             // The handler may use its state in calls to other systems, so it never gets speculative state.

@@ -19,7 +19,9 @@ internal sealed partial class DecisionPipeline : ISpeculations
     (object? Speculation, bool HasWaiting) ISpeculations.Of(string entity) =>
         _queues.TryGetValue(entity, out var queue) ? (queue.Speculation, queue.Waiting.Count > 0) : (null, false);
 
-    /// <summary>Parks a command that must wait for a lock, or drops it if its sender has given up. Returns false if it can be decided.</summary>
+    /// <summary>
+    /// Parks a command that must wait for a lock, or drops it if its sender has given up. Returns false if it can be decided.
+    /// </summary>
     private bool TryPark(EntityQueue queue, PendingCommand command, object message, object prepared)
     {
         if (Runner.Decider.WaitOf(message, prepared) is not { } wait || Clock - command.ArrivedAt >= wait)
@@ -75,7 +77,8 @@ internal sealed partial class DecisionPipeline : ISpeculations
 
     private void AddParkedWaiters(List<long> deferred, bool repeats)
     {
-        deferred.AddRange(repeats ? _locked.SelectMany(static queue => queue.Parked!).Select(static one => one.Proposal.Waiter) : _newlyParked);
+        deferred.AddRange(
+            repeats ? _locked.SelectMany(static queue => queue.Parked!).Select(static one => one.Proposal.Waiter) : _newlyParked);
         _newlyParked.Clear();
     }
 

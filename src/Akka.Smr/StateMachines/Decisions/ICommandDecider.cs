@@ -63,7 +63,9 @@ internal interface ICommandDecider
 [ExtensionApi]
 internal interface ISpeculations
 {
-    /// <summary>Returns an entity's speculation, and whether it has undecided commands. Those rely on its state not being changed.</summary>
+    /// <summary>
+    /// Returns an entity's speculation, and whether it has undecided commands. Those rely on its state not being changed.
+    /// </summary>
     (object? Speculation, bool HasWaiting) Of(string entity);
 }
 
