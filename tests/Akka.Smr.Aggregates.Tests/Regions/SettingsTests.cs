@@ -29,6 +29,8 @@ public sealed class SettingsTests
     [InlineData("growth.merge-after = 7 h", "MergeAfter = 07:00:00")]
     [InlineData("growth.min-shards = 7", "MinShards = 7, MaxShards = 256")]
     [InlineData("growth.max-shards = 7", "MaxShards = 7")]
+    [InlineData("transactions.lock-timeout = 7 s", "LockTimeout = 00:00:07")]
+    [InlineData("transactions.commit-wait = 7 s", "CommitWait = 00:00:07")]
     [InlineData("group.retry-interval = 7 ms", "RetryInterval = 00:00:00.0070000")]
     [InlineData("group.raft.sleep-after = 7 m", "SleepAfter = 00:07:00")]
     public void Every_key_is_read_for_one_region_and_for_all(string line, string expected)
