@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
@@ -43,7 +44,7 @@ public sealed class OpenTransactionTests : IAsyncLifetime
             {"locks":1,"commits":0,"stale_shards":[],"unreachable_shards":[],"open":[{"id":"checkout/7","phase":"locked",
             "aggregate":"order <b>1</b>","shard":1,"home_region":"vaults","home_id":"main","steps":2}]}
             """.ReplaceLineEndings(""),
-            System.Text.RegularExpressions.Regex.Unescape(view.ToJsonString()));
+            Regex.Unescape(view.ToJsonString()));
 
         _gate.SetResult();
         Assert.True((await _commit).IsDone);
@@ -60,7 +61,6 @@ public sealed class OpenTransactionTests : IAsyncLifetime
         await tab.Shows("1 lock and 0 unconfirmed commits.");
         await tab.Shows(Locked);
         await tab.Shows("Locked until main of vaults decides");
-        if (Environment.GetEnvironmentVariable("SHOT") is { } shot) await tab.Page.ScreenshotAsync(new() { Path = shot });
         _gate.SetResult();
         await tab.Shows("No open transaction was found.");
 

@@ -9,6 +9,7 @@ namespace Akka.Smr.Aggregates.Tests.Serializability;
 
 /// <summary>
 /// Runs transactions across two simulated regions during crashes, pauses, partitions, slow disks, clock jumps, splits, merges and moves.
+/// Under an even seed, the aggregates are on disk.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class TransactionNemesisTests(ITestOutputHelper output)
@@ -21,7 +22,7 @@ public sealed class TransactionNemesisTests(ITestOutputHelper output)
     [MemberData(nameof(Seeds))]
     public void List_append_history_is_strictly_serializable(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
-        var regions = new TwoRegions(world, Props.Create<NumberList>(), SettingsOf(seed));
+        var regions = new TwoRegions(world, Props.Create<NumberList>(), isOnDisk: seed % 2 == 0);
         var workload = new ListAppendWorkload(world, regions);
         workload.Start();
         RunNemesis(regions);
@@ -32,14 +33,12 @@ public sealed class TransactionNemesisTests(ITestOutputHelper output)
     [MemberData(nameof(Seeds))]
     public void Bank_has_the_same_total_in_every_read_and_applies_each_transfer_once(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
-        var regions = new TwoRegions(world, Props.Create<Account>(), SettingsOf(seed + 1));
+        var regions = new TwoRegions(world, Props.Create<Account>(), isOnDisk: seed % 2 == 0);
         var workload = new BankWorkload(world, regions);
         workload.Start();
         RunNemesis(regions);
         output.WriteLine(workload.StopAndVerify());
     });
-
-    private static string SettingsOf(ulong seed) => "";
 
     private static void RunNemesis(TwoRegions regions)
     {

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Observability;
@@ -22,8 +24,8 @@ internal sealed class TwoRegions
     private readonly List<string> _replicaFaults = [];
     private readonly HashSet<string> _layouts = [];
 
-    /// <summary>Starts the nodes, and waits until both regions have bootstrapped.</summary>
-    public TwoRegions(SimulatedWorld world, Props aggregate, string more)
+    /// <summary>Starts the nodes, and waits until both regions have bootstrapped, and have moved to disk if they should.</summary>
+    public TwoRegions(SimulatedWorld world, Props aggregate, bool isOnDisk)
     {
         (_world, _random) = (world, world.RandomOf("two regions"));
         var settings = $$"""
@@ -31,7 +33,7 @@ internal sealed class TwoRegions
             awake-aggregates = {{_random.Pick([1, 1000])}}
             transactions.lock-timeout = {{_random.Pick([300, 1000, 3000])}} ms
             group { max-command-bytes = 16000, digest-interval-entries = 100, raft { snapshot-after-entries = 100, trailing-entries = 20 } }
-            {{more}}
+            state = {{(isOnDisk ? "disk" : "memory")}}
             """;
         var members = string.Join(", ", Enumerable.Range(1, 3).Select(static node => $"\"n{node}=akka.tcp://sim@n{node}:2552\""));
         Nodes = new SimulatedRegion(world, nodes: 4, settings, $"akka.smr.regions.{Names[1]} {{\nmembers = [{members}]\n{settings}\n}}")
@@ -43,6 +45,8 @@ internal sealed class TwoRegions
         _faults = new NemesisFaultInjector(world, node => Nodes.Start(node.Name), () => _random.Pick(Nodes.Nodes));
         Nodes.StartAll();
         Until("both regions have started", () => Names.All(name => PlanOf(name).IsFounded));
+        if (isOnDisk)
+            Until("all shards are on disk", () => Names.All(IsOnDisk));
     }
 
     public SimulatedRegion Nodes { get; }
@@ -120,6 +124,13 @@ internal sealed class TwoRegions
         if (plan.IsFounded)
             _layouts.Add($"{name} {string.Join(',', plan.Slices)}");
         return plan;
+    }
+
+    private bool IsOnDisk(string name)
+    {
+        var (plan, groups) = (PlanOf(name), RegionExtension.Of(First.System).GroupsOf(name));
+        return plan.Slices.Distinct().All(shard =>
+            _world.RunUntil(groups.ClientOf(shard, plan).Query<DiskStatus>(new GetDiskStatus()), Long).Value?.IsOnDisk == true);
     }
 
     private void Reshape(string name, int turn)
