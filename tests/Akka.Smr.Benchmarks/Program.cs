@@ -1,7 +1,9 @@
 using Akka.Smr.Benchmarks;
+using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
+using Akka.Smr.Benchmarks.Transactions;
 
 // Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
@@ -15,6 +17,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["groups"] = GroupsBenchmark.Run,
     ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,
+    ["journal"] = JournalBenchmark.Run,
     ["load"] = LoadBenchmark.Run,
     ["local"] = LocalBenchmark.Run,
     ["micro"] = MicroBenchmarks.Run,
@@ -25,6 +28,8 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
+    ["tables"] = TablesBenchmark.Run,
+    ["transactions"] = TransactionsBenchmark.Run,
     ["transports"] = TransportsBenchmark.Run,
 };
 

@@ -72,11 +72,22 @@ public sealed record RegionSettings
     /// </summary>
     public int AwakeAggregates { get; init; }
 
+    /// <summary>
+    /// The place where the shards keep their aggregates. The region moves to disk when all its nodes have that setting, and stays there.
+    /// </summary>
+    public AggregateStorage State { get; init; }
+
+    /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
+    public string History { get; init; } = "";
+
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
     internal bool BootstrapsWithCommands { get; init; }
 
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();
+
+    /// <summary>The settings of transactions.</summary>
+    public TransactionSettings Transactions { get; init; } = new();
 
     /// <summary>The group settings of each shard. The region sets the name, members and bootstrap mode itself.</summary>
     /// <remarks>Of the limits in <see cref="GroupSettings.Feed"/>, only those that were set explicitly apply.</remarks>

@@ -33,6 +33,7 @@ internal static class RegionSettingsParser
             Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
             RestoreFrom = reader.FilePath("restore-from"),
+            History = reader.Text("history"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
@@ -44,7 +45,9 @@ internal static class RegionSettingsParser
             ReplaceAfter = reader.Time("replace-after"),
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
+            State = reader.Choice<AggregateStorage>("state"),
             Growth = Growth(reader.Section("growth")),
+            Transactions = Transactions(reader.Section("transactions")),
             Group = OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"))),
         };
     }
@@ -58,6 +61,9 @@ internal static class RegionSettingsParser
         MinShards = reader.Count("min-shards"),
         MaxShards = reader.Count("max-shards"),
     };
+
+    private static TransactionSettings Transactions(SettingsReader reader) =>
+        new() { LockTimeout = reader.Time("lock-timeout"), CommitWait = reader.Time("commit-wait") };
 
     /// <summary>Clears the settings inherited from akka.smr.group that do not apply to the groups of a region.</summary>
     private static GroupSettings OfRegion(GroupSettings group) => group with

@@ -73,12 +73,15 @@ internal static class RegionSettingsValidator
             $"it must exceed away-after, {ValidationErrors.Show(settings.AwayAfter)}, and be at most 30 d");
         errors.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         errors.Between("awake-aggregates", settings.AwakeAggregates, 0, 10_000_000);
+        errors.Require(Enum.IsDefined(settings.State), "state", settings.State, "it must be memory or disk");
         errors.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         errors.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
         errors.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);
         errors.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         errors.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
         errors.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
+        errors.Between("transactions.lock-timeout", settings.Transactions.LockTimeout, TimeSpan.Zero, TransactionSettings.Limit);
+        errors.Between("transactions.commit-wait", settings.Transactions.CommitWait, TimeSpan.Zero, TransactionSettings.Limit);
         errors.Throw();
         GroupSettingsValidator.Check(settings.Group, $"{path}.group");
     }

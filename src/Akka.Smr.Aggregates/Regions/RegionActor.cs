@@ -3,6 +3,8 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
@@ -24,6 +26,7 @@ internal sealed class RegionActor : UntypedActor
     private readonly PlanWatch _watch;
     private readonly ReplicaReconciler? _reconciler;
     private readonly ShardStatsCollector? _stats;
+    private readonly SuspendedLockSweep _sweep;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly RoutingTable _routes;
     private readonly RegionMetrics _metrics;
@@ -51,6 +54,7 @@ internal sealed class RegionActor : UntypedActor
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
+        _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
     }
 
@@ -111,7 +115,9 @@ internal sealed class RegionActor : UntypedActor
                 _watch.Poll(Plan);
                 _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
+                _sweep.StartIfSuspended(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
+                _replicas?.TendDisk(Context, Plan);
                 break;
             case ShardDataCleaner.CleanupCompleted cleanup:
                 _replicas!.OnCleanupCompleted(cleanup.IsClean, Plan);
@@ -128,11 +134,20 @@ internal sealed class RegionActor : UntypedActor
                 break;
             case RequestCompleted completed when _reconciler?.OnReply(completed) == true || _stats?.OnReply(completed) == true:
                 break;
+            case RequestCompleted completed when _sweep.OnReply(completed, Now):
+                break;
             case RequestCompleted completed:
                 if (_watch.OnReply(completed, Plan) is { } plan)
                     ApplyPlan(plan, isFromLeader: completed.About is NodeHeartbeat);
                 if (completed.About is NodeHeartbeat)
                     _replicas?.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
+                break;
+            case RouteUnordered route:
+                Route(route.Slice, route.Message, route.Completion, isUnordered: true);
+                break;
+            case OverdueTransactions overdue:
+                RegionExtension.Of(Context.System).TransactionDriverFor(_settings.Name)
+                    .Tell(new TransactionDriver.Resolve(_settings.Name, overdue.Parts));
                 break;
             case Overdue:
                 RejectOverdue();
@@ -176,11 +191,17 @@ internal sealed class RegionActor : UntypedActor
             return;
         }
 
+        Route(Slices.Of(id), payload, SenderCompletion, isUnordered: false);
+    }
+
+    private void Route(int slice, object payload, RequestCompletion? completion, bool isUnordered)
+    {
         var now = Now;
-        var request = new RoutedRequest(Self, SenderCompletion)
+        var request = new RoutedRequest(Self, completion)
         {
             Number = ++_requestCount,
-            Slice = Slices.Of(id),
+            Slice = slice,
+            IsUnordered = isUnordered,
             Message = payload,
             Deadline = now + _settings.Group.RequestTimeout,
             Span = _span

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -35,24 +36,30 @@ internal sealed partial class ShardActor : StateMachineBase
         : base(pending.Accept)
     {
         (_aggregate, _definition, _pending) = (aggregate, aggregate.Definition, pending);
+        _options = options = options with { Upgrades = options.Upgrades ?? [] };
         _api = new StateMachineApi(this);
         _api.DeclareHostedType(aggregate.GetType());
         var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition, _api.Losses);
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
-        pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed);
+        pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
+        {
+            Table = new ShardTable(_api),
+            RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
+        };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
-        _api.DeclareDecider(_decider);
         _api.Losses.IsSourceChecked = () => _slices.IsSourceChecked;
         DeclareHandovers();
+        DeclareTransactions(options);
+        DeclareDisk();
         DeclareHandlers();
         DeclareState(codec, options);
     }
 
     /// <summary>The total number of aggregates and the number of active ones.</summary>
-    public (int All, int Awake) Count => (_store.Count, _store.ActiveCount);
+    public (long All, int Awake) Count => (_store.Count, _store.ActiveCount);
 
     /// <summary>See <see cref="Definitions.DefinitionChecks"/>.</summary>
     public IReadOnlyList<string> DefinitionWarnings { get; }
@@ -61,12 +68,12 @@ internal sealed partial class ShardActor : StateMachineBase
     public Exception? PassivationFailure { get; private set; }
 
     /// <summary>The state of an aggregate.</summary>
-    public object? StateOf(string id) => _store.Find(id) is { } record ? record.State : StateCopy.Of(_definition.Initial);
+    public object? StateOf(string id) => _store.Find(id) is { Exists: true } record ? record.State : StateCopy.Of(_definition.Initial);
 
     /// <summary>For tests: applies events to an aggregate without a command and without publishing them.</summary>
     public void ApplyGiven(string id, IEnumerable<object> events)
     {
-        var record = _store.Find(id);
+        var record = _store.Find(id)?.WithoutTransactions();
         var (sequence, metadata) = (record?.Sequence ?? 0, record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null));
         EnterAggregate(record, new AggregateTurn(id, metadata, Apply));
         try
@@ -92,7 +99,7 @@ internal sealed partial class ShardActor : StateMachineBase
         {
             ImportedTypes = [.. _definition.ImportedTypes],
         });
-        _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, RunQuery, isQuery: true));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, query => RunQuery(query, ignoresLock: false), isQuery: true));
         _api.Declare(new AggregateEnvelopeHandler<AggregateTimer>(handlers, OnTimer, isQuery: false));
         _api.Declare(
             new AggregateEnvelopeHandler<AggregateEffectResult>(
@@ -110,14 +117,16 @@ internal sealed partial class ShardActor : StateMachineBase
         command =>
         {
             _pending.Clear();
-            return run(command);
+            var reply = run(command);
+            ReportDisk();
+            return reply;
         },
         isQuery: false));
 
     private void DeclareState(AggregateRecordCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
-            () => OwnershipParts.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)).Concat(ShardParts.Of(_store.EndedImports.View())),
+            () => OwnershipParts.Concat<IShardPart>(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View())),
             () =>
             {
                 _store.Clear();
@@ -126,7 +135,8 @@ internal sealed partial class ShardActor : StateMachineBase
             part => RestorePart(part, static record => record.ToArray()));
         _api.DeclareDigest(destination =>
         {
-            ShardParts.Digest(_store.View(), codec, _definition, destination);
+            ShardParts.Digest(_store.InOrder(), codec, _definition, destination);
+            DigestLayout(destination);
             foreach (var ownership in OwnershipParts)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership));
         });
@@ -188,7 +198,7 @@ internal sealed partial class ShardActor : StateMachineBase
         _pending.Remove(turn.Id, turn.Metadata.LastImported);
     }
 
-    private object? RunQuery(AggregateQuery query)
+    private object? RunQuery(AggregateQuery query, bool ignoresLock)
     {
         if (Enter(query.Id) is { } redirect)
             return redirect with { IsQuery = true };
@@ -197,6 +207,9 @@ internal sealed partial class ShardActor : StateMachineBase
         if (query.Message is InspectAggregate)
             return Inspect(query.Id);
         var record = _store.Find(query.Id);
+        if (record is { HasPendingChanges: true } && !ignoresLock)
+            return Locked(query.Id);
+        record = record?.WithoutTransactions();
         EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, Apply, _api));
         if (record is not null)
             _aggregate.State = StateCopy.Of(record.State);
@@ -256,10 +269,17 @@ internal sealed partial class ShardActor : StateMachineBase
             return;
         }
 
+        if (part is DiskLayout layout)
+        {
+            _store.Restore(layout);
+            ReportDisk();
+            return;
+        }
+
         foreach (var (id, record) in ((ShardPart)part).Aggregates)
             _store.Add(id, keep(record.Span));
         foreach (var ended in ((ShardPart)part).EndedImports)
-            _store.EndedImports.Add(ended);
+            _store.EndedImports.Restore(ended);
     }
 
     /// <summary>Round-trips the initial state, so that a state that cannot be deserialized is detected at start-up.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Smr.Aggregates.Shards.Disk;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -9,6 +10,12 @@ internal sealed record ShardOptions
     /// The maximum number of active aggregates, which may be zero. All others are kept serialized. Replicas may use different values.
     /// </summary>
     public int MaxActive { get; init; } = 1000;
+
+    /// <summary>The name of the shard's region.</summary>
+    public string Region { get; init; } = "";
+
+    /// <summary>Returns true if another region was started on this node, at least as a proxy.</summary>
+    public Func<Actor.ActorSystem, string, bool> IsRegionStarted { get; init; } = static (_, _) => true;
 
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
@@ -23,4 +30,10 @@ internal sealed record ShardOptions
     /// logged once.
     /// </summary>
     public ConcurrentDictionary<string, bool> LoggedWarnings { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>Receives the shard's reports once it is on disk; null for a shard outside a region.</summary>
+    public DiskSignals? Signals { get; init; }
+
+    /// <summary>The codecs that the versions of one state machine share. The newest version creates it and passes it on.</summary>
+    public Dictionary<int, AggregateRecordCodec>? Upgrades { get; init; }
 }

@@ -33,6 +33,7 @@ internal sealed partial class MachineHost
         var (succession, work) = (request.Succession, _entries.ScheduledWork);
         succession.SuspendsScheduledWork |= work.HasPendingWork;
         _versions.CurrentOrNull?.Definition.OnSuccession?.Invoke(succession);
+        _versions.Rows?.Accept();
         work.SetSuspended(succession.SuspendsScheduledWork);
         work.Feed.Load(work.Feed.State.ContinueAfterRestore(request.IsAvailable, succession.UtcMicroseconds, out var closed));
         if (request.Configuration.Sessions is { } agreed)
@@ -45,6 +46,7 @@ internal sealed partial class MachineHost
             ? _indexGap with { UpTo = request.At.Index.Value - 1 }
             : new RestoreIndexGap(last.Index.Value, request.At.Index.Value - 1) { AfterTerm = last.Term.Value };
         _entries.SkipTo(request.At);
+        _foundsGroup = true;
 
         // The receipts for the last commands may be lost with the earlier group. The snapshot makes their results final.
         _entries.Results.Reset(expectsReceipts: false);

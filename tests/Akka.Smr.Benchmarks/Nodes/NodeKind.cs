@@ -15,9 +15,15 @@ internal enum NodeKind
     /// <summary>A node of Akka.Cluster.Sharding.</summary>
     ClusterSharding,
 
+    /// <summary>A node of Akka.Cluster.Sharding that also reads its journal.</summary>
+    Journal,
+
     /// <summary>A node of Kommander's log.</summary>
     Kommander,
 
     /// <summary>A node of DotNext's log.</summary>
     DotNext,
+
+    /// <summary>A node of a region of accounts, or a silo if the build is the Orleans node.</summary>
+    Bank,
 }

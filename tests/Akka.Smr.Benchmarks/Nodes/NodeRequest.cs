@@ -1,4 +1,5 @@
 using Akka.Smr.Benchmarks.Load;
+using Akka.Smr.Benchmarks.Transactions;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
@@ -36,6 +37,9 @@ internal enum Verb
     /// <summary>Fill the slots of <see cref="NodeRequest.Workload"/> with one command. Answered by true on success.</summary>
     Fill,
 
+    /// <summary>Do the work in <see cref="NodeRequest.Journal"/>. Answered by its measurements.</summary>
+    Journal,
+
     /// <summary>Take a snapshot. Answered by true, at once.</summary>
     TakeSnapshot,
 
@@ -57,10 +61,18 @@ internal enum Verb
 
     /// <summary>Answered by true if this node of Kommander leads a partition.</summary>
     LeadsAny,
+
+    /// <summary>Run <see cref="NodeRequest.Bank"/>. Answered by a <see cref="BankSample"/> when all clients have stopped.</summary>
+    Bank,
 }
 
 /// <inheritdoc cref="Verb"/>
-internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0);
+internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0)
+{
+    public Journals.JournalWork? Journal { get; init; }
+
+    public BankLoad? Bank { get; init; }
+}
 
 /// <summary>The status of a node's replica, which the benchmarks poll.</summary>
 internal sealed record NodeStatus(string Role, string? Leader, long Term, long Commit, long Applied, long Snapshot, bool IsHealthy)

@@ -4,6 +4,8 @@ using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Serialization;
 
@@ -16,6 +18,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     internal const int Id = 4110;
 
     // Manifests are stored in logs, snapshots and feeds. Never reuse one.
+    internal const string ArchivedEvent = "u1";
     private const string Command = "c1";
     private const string Query = "q1";
     private const string Timer = "t1";
@@ -57,6 +60,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEffectResult => EffectResultManifest,
         AggregateEvent => Event,
         EventSample => Sample,
+        TransactionMessage message => TransactionMessageCodec.ManifestOf(message),
+        TransactionReply => TransactionMessageCodec.ReplyManifest,
         ShardPart => Part,
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
@@ -73,6 +78,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             {
                 AggregateEnvelope envelope => AggregateEnvelopeCodec.Write(envelope, system.Serialization),
                 AggregateEvent aggregateEvent => EventCodec.Write(aggregateEvent, system.Serialization),
+                TransactionMessage message => TransactionMessageCodec.Write(message, system.Serialization),
+                TransactionReply reply => TransactionReplyCodec.Write(reply),
                 ShardPart part => PartCodec.Write(part),
                 ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
                 AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
@@ -96,6 +103,10 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Command or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
+                [TransactionMessageCodec.ManifestPrefix, ..]
+                    when TransactionMessageCodec.Read(bytes, manifest, system.Serialization) is { } message => message,
+                ArchivedEvent => EventCodec.Upcast(
+                    UserPayload.Decode(system.Serialization, bytes) ?? throw ProtoReader.Malformed("an event is missing")),
                 Part => PartCodec.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),

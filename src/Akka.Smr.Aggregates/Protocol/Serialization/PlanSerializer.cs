@@ -7,6 +7,7 @@ using Akka.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Transactions;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -55,8 +56,14 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["piece-1"] = typeof(TransferChunk),
         ["refuse-leg-1"] = typeof(RejectTransferBatch),
         ["receipt-1"] = typeof(TransferAck),
+        ["get-transactions-1"] = typeof(GetTransactions),
+        ["transactions-1"] = typeof(ShardTransactions),
+        ["confirm-transactions-1"] = typeof(ConfirmTransactions),
         ["inspect-1"] = typeof(InspectAggregate),
         ["inspected-1"] = typeof(AggregateReport),
+        ["erase-1"] = typeof(EraseAggregate),
+        ["erased-1"] = typeof(AggregateErased),
+        ["purge-feed-1"] = typeof(PurgeFeed),
         ["holdings-1"] = typeof(SliceOwnership),
         ["begin-recovery-1"] = typeof(BeginRecovery),
         ["place-shards-1"] = typeof(PlaceShards),
@@ -67,6 +74,12 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),
         ["assign-slices-1"] = typeof(AssignSlices),
+        ["transfer-page-1"] = typeof(TransferPage),
+        ["move-to-disk-1"] = typeof(MoveToDisk),
+        ["get-disk-status-1"] = typeof(GetDiskStatus),
+        ["disk-status-1"] = typeof(DiskStatus),
+        ["upgrade-rows-1"] = typeof(UpgradeRows),
+        ["disk-layout-1"] = typeof(DiskLayout),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Protocol.Backups;
@@ -18,6 +19,13 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };
+
+    /// <summary>The plans of the other regions in the backup, by name; null for none. They share transactions with this one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, byte[]>? OtherPlans { get; init; }
+
+    /// <summary>Returns the plan of a region; null if the backup does not have that region.</summary>
+    public byte[]? PlanOf(string region) => region == Region ? Plan : OtherPlans?.GetValueOrDefault(region);
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
@@ -68,6 +76,10 @@ internal sealed record ManifestGroup(
     /// <summary>The number of chunks in <see cref="Events"/>.</summary>
     public long Chunks { get; init; }
 
+    /// <summary>The pages of a state on disk, each after its length (int32); null unless the snapshot is a <see cref="TableMarker"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupSection? Tables { get; init; }
+
     public GroupBackupInfo Describe()
     {
         var header = BackupHeader.Read(Header, out _);
@@ -78,7 +90,7 @@ internal sealed record ManifestGroup(
             Index = header.Last.Value,
             Term = Term,
             IsConfirmed = IsConfirmed,
-            SnapshotBytes = Snapshot.Bytes,
+            SnapshotBytes = Snapshot.Bytes + (Tables?.Bytes ?? 0),
             LogBytes = Log.Bytes,
             EventBytes = Events.Bytes,
             LastEvent = LastEvent,

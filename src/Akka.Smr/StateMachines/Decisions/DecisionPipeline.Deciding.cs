@@ -13,8 +13,13 @@ internal sealed partial class DecisionPipeline
     private void Advance(EntityQueue queue)
     {
         while (queue.Waiting.First?.Value is { } command && TryDecide(queue, command))
+        {
             queue.Waiting.RemoveFirst();
-        if (queue is { InFlight: 0, Waiting.Count: 0 } && _queues.GetValueOrDefault(queue.Entity) == queue)
+            if (queue.IsUnlocked)
+                Unpark(queue);
+        }
+
+        if (queue is { InFlight: 0, Waiting.Count: 0, Parked: null } && _queues.GetValueOrDefault(queue.Entity) == queue)
             _queues.Remove(queue.Entity);
     }
 
@@ -36,14 +41,23 @@ internal sealed partial class DecisionPipeline
             return true;
         }
 
-        if (command.Timer is null && !WillRun(command, isPredictable))
+        // The verdict of a session may depend on a parked command, such as the one that opens the session.
+        var willRun = command.Timer is not null || WillRun(command, isPredictable);
+        if (!willRun && queue.Parked is null)
         {
             SendUndecided(command);
             return true;
         }
 
-        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared)
+        if (ReadCommand(command) is not { } message || Prepare(command, message, queue) is not { } prepared
+            || TryPark(queue, command, message, prepared))
             return true;
+        if (!willRun)
+        {
+            SendUndecided(command);
+            return true;
+        }
+
         if (command.Handler is null && Runner.Decider.IsAsync(message))
         {
             // The handler may use its state in calls to other systems, so it never gets speculative state.
@@ -114,7 +128,7 @@ internal sealed partial class DecisionPipeline
     {
         try
         {
-            return Runner.Decider.Prepare(message, queue.Speculation);
+            return Runner.Decider.Prepare(message, queue.Speculation, this);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
@@ -161,6 +175,9 @@ internal sealed partial class DecisionPipeline
             }
 
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
+            queue.IsUnlocked = draft is { Unlocks: true };
+            if (draft?.Others is { } others)
+                Join(command, others);
             Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
             return;
         }
