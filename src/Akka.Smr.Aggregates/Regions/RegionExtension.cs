@@ -79,6 +79,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
 
+        // The switch to disk cannot be undone, so a node that could not follow it must not vote for it.
+        if (actors is not null && settings.State == AggregateStorage.Disk)
+            smr.RequireTableStorage(settings.Group);
+
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
         var groups = new RegionGroups(smr, settings);

@@ -7,6 +7,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Storage.Tables;
 using Akka.Smr.Transport.Batching;
 using Akka.Smr.Transport.Liveness;
 
@@ -148,6 +149,9 @@ public sealed class Smr : IExtension
 
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
+
+    /// <summary>Throws a <see cref="ConfigurationException"/> if a group with these settings could not keep its state on disk.</summary>
+    internal void RequireTableStorage(GroupSettings settings) => TableStorages.For(_system, settings);
 
     internal void StartDeclaredGroups()
     {

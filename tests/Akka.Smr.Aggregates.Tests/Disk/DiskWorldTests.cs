@@ -16,6 +16,7 @@ namespace Akka.Smr.Aggregates.Tests.Disk;
 public sealed class DiskWorldTests : IDisposable
 {
     private const string SmallLog = "group { max-command-bytes = 8000, raft.snapshot-after-entries = 40, raft.trailing-entries = 10 }";
+    private const string Verbose = "akka.loglevel = INFO";
     private const string OnDisk = $"state = disk, awake-aggregates = 2, {SmallLog}";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-disk-");
@@ -27,7 +28,8 @@ public sealed class DiskWorldTests : IDisposable
         1,
         world =>
         {
-            var (logs, region) = (new NodeLogs(world), Filled(world, $"replace-after = 1 h, {SmallLog}"));
+            var (logs, region) = (new NodeLogs(world), new SimulatedRegion(world, 3, $"replace-after = 1 h, {SmallLog}", Verbose).StartAll());
+            AddToAll(region, 1, 1);
             var writer = new Writer(world, region, "written");
             writer.Send();
 
@@ -83,18 +85,18 @@ public sealed class DiskWorldTests : IDisposable
         3,
         world =>
         {
-            var region = new SimulatedRegion(world, 3, $"shards = 1, {OnDisk}") { Aggregate = Props.Create<CounterV1>() }.StartAll();
+            var region = new SimulatedRegion(world, 3, $"shards = 1, {OnDisk}", Verbose) { Aggregate = Props.Create<CounterV1>() };
+            region.StartAll();
             string[] ids = [.. Enumerable.Range(0, 100).Select(static number => $"counter-{number}")];
             Array.ForEach(ids, id => region.Ask<int>(id, new Count(5)));
 
             region.Aggregate = Props.Create<CounterV2>();
             region.RestartAll();
-            world.RunUntil(() => Upgraded() == 3, Long);
+            world.RunFor(TimeSpan.FromSeconds(20));
 
+            Assert.Equal(3, world.Trace.Lines.Count(static line => line.Contains("are upgraded to version 2", StringComparison.Ordinal)));
             Assert.All(ids, id => Assert.Equal(new CountV2(5, 100), region.Ask<CountV2>(id, new GetCount())));
             AssertHealthy(region);
-
-            int Upgraded() => world.Trace.Lines.Count(static line => line.Contains("are upgraded to version 2", StringComparison.Ordinal));
         },
         keepsText: true);
 
@@ -109,13 +111,16 @@ public sealed class DiskWorldTests : IDisposable
                 region.Ask<int>(id, new Add(place));
             world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(20)));
             region.RunAdmin(static admin => admin.Split(1));
-            while (world.RunUntil(ClientOf(world, 1).Query<Holdings>(new GetHoldings()), Long).Value?.OutgoingSlices.Contains(300) != true)
-                world.RunFor(TimeSpan.FromMilliseconds(10));
+            for (var end = world.Now + TimeSpan.FromMinutes(1); !IsMoving(); world.RunFor(TimeSpan.FromMilliseconds(10)))
+                Assert.InRange(world.Now, TimeSpan.Zero, end);
             world.RunUntil(region.Operator("n2").Backup(path), Long);
+
+            bool IsMoving() =>
+                world.RunUntil(ClientOf(world, 1).Query<Holdings>(new GetHoldings()), Long).Value?.OutgoingSlices.Contains(300) == true;
         });
 
         SmrBackups.Verify(path);
-        Assert.InRange(ShardReplayCheck.OfRegion<Ledger>(path).DecodedStates, 1, long.MaxValue);
+        Assert.InRange(ShardReplayCheck.OfRegion<Ledger>(path).DecodedStates, ids.Length / 2, long.MaxValue);
         SimulatedWorld.Run(5, world =>
         {
             var region = new SimulatedRegion(world, 3, $"{OnDisk}\nrestore-from = \"{path}\"").StartAll();

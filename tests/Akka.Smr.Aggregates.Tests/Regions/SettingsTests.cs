@@ -129,6 +129,22 @@ public sealed class SettingsTests
         await system.Terminate();
     }
 
+    [Fact]
+    public async Task Node_with_state_on_disk_and_no_folder_for_it_does_not_start_the_region()
+    {
+        var config = ConfigurationFactory.ParseString("""
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka.smr.node-name = n2
+            akka.smr.regions.orders { members = ["n1=akka.tcp://shop@127.0.0.1:1"], state = disk, group.journal-plugin-id = database }
+            """).WithFallback(SmrDefaults.Config);
+        var system = ActorSystem.Create("shop", config);
+
+        var refused = Assert.Throws<ConfigurationException>(() => Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>()));
+
+        Assert.Contains("tables.folder is empty", refused.Message, StringComparison.Ordinal);
+        await system.Terminate();
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("orders.1")]
