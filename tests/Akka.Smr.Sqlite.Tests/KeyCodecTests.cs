@@ -24,8 +24,8 @@ public sealed class KeyCodecTests
     [InlineData(typeof(double))]
     [InlineData(typeof(Tuple<int, int>))]
     [InlineData(typeof((string, DateTime)))]
-    public void Unsupported_key_type_is_refused_with_the_supported_ones(Type type) =>
-        Assert.Contains("Use string, long", Assert.Throws<NotSupportedException>(() => KeyCodec.For(type)).Message, StringComparison.Ordinal);
+    public void Unsupported_key_type_is_refused_with_the_supported_ones(Type type) => Assert.Contains(
+        "Use string, long", Assert.Throws<NotSupportedException>(() => KeyCodec.For(type)).Message, StringComparison.Ordinal);
 
     private static void Check<T>(params T[] ascending)
     {

@@ -59,7 +59,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
         (_applied, _confirmed) = (applied.UpTo, confirmed);
         if (applied.IsRestored)
         {
-            (_checkpoint, _storing, _stateAt, _host.TableDamage) = (null, null, applied.Position.At.Index, null);
+            (_checkpoint, _storing, _stateAt, _host.TableDamage) = (null, null, applied.Checkpoint?.At.Index ?? default, null);
             if (AreUnusable)
                 _host.Health.Recover();
             AreUnusable = false;

@@ -138,7 +138,7 @@ internal sealed partial class MachineHost
         ReportVersion();
         var feed = _entries.ScheduledWork.Feed.TakeUpdate();
         var restored = new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress, IsRestored = true };
-        _replica.Tell(WithResults(restored) with { Position = _entries.Position }, _self);
+        _replica.Tell(WithResults(restored) with { Checkpoint = _written is null ? null : _entries.Position }, _self);
         RunWaiting();
     }
 

@@ -59,8 +59,8 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
     /// <summary>True if a snapshot has replaced the state.</summary>
     public bool IsRestored { get; init; }
 
-    /// <summary>The position of the restored state. A state on disk may be ahead of <see cref="UpTo"/>.</summary>
-    public Position Position { get; init; }
+    /// <summary>The position of the tables that were opened, which may be ahead of <see cref="UpTo"/>; otherwise null.</summary>
+    public Position? Checkpoint { get; init; }
 }
 
 /// <summary>

@@ -48,7 +48,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
         ScheduledWork.Effects.Select(static effect => (effect.Id, effect.Message));
 
-    /// <summary>The rows on disk; see <see cref="DeclareRows"/>. Do not cache it in the constructor: all versions share one instance.</summary>
+    /// <summary>The rows on disk; see <see cref="DeclareRows"/>. Do not cache them in a constructor: all versions share them.</summary>
     public TableRows Rows => _definition.Rows ?? throw new InvalidOperationException("The state machine has not declared rows.");
 
     // Not cached: the definition's scheduled work is replaced by the instance that all versions of the state machine share.
@@ -85,8 +85,8 @@ internal sealed class StateMachineApi(StateMachineBase machine)
         _definition.Declare(new SnapshotInParts<TPart>(take, clear, restore));
 
     /// <summary>
-    /// Declares that the state machine has <see cref="Rows"/> on disk. Its declared snapshot is stored with each checkpoint, so it should be
-    /// small. Commands, the commit of a decision, upgrades, successions and the restore of a snapshot may write rows.
+    /// Declares that the state machine has <see cref="Rows"/> on disk. Its declared snapshot is stored with each checkpoint, so it should
+    /// be small. Commands, the commit of a decision, upgrades, successions and the restore of a snapshot may write rows.
     /// </summary>
     /// <param name="recordsIndexes">
     /// False if replicas may write the same row at different entries, as when each converts its own snapshot. Only the keys are then

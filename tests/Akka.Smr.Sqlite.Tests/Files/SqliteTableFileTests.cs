@@ -41,6 +41,32 @@ public sealed class SqliteTableFileTests : TableFileContract, IDisposable
         Assert.Equal(0, bytes.AsSpan().Count("secret"u8));
     }
 
+    /// <summary>Rows of mixed sizes make SQLite move them between pages, which must leave no copy behind.</summary>
+    [Fact]
+    public void No_replaced_value_stays_in_the_file_after_many_random_checkpoints()
+    {
+        var (random, live) = (new Random(1), new Dictionary<int, int>());
+        using (var files = FilesOf(1, kept: 1, cacheBytes: 8 << 20))
+        {
+            for (var (index, stamp) = (1, 0); index <= 60; index++)
+            {
+                var changes = new TableLayer();
+                foreach (var number in Enumerable.Range(0, 1000).Select(_ => random.Next(10_000)))
+                {
+                    var value = string.Concat(Enumerable.Repeat($"<{live[number] = ++stamp:000000}>", random.Next(1, number % 9 * 20 + 3)));
+                    var isRemoved = random.Next(4) == 0 && live.Remove(number);
+                    changes.Apply(isRemoved ? Removal(number) : TableRow.Create(KeySpace.Rows, KeyOf(number), Encoding.ASCII.GetBytes(value)));
+                }
+
+                files.Write(CheckpointOf(files, index, changes));
+            }
+        }
+
+        var text = File.ReadAllText(Assert.Single(_folder.Files).FullName, Encoding.Latin1);
+        var found = text.Split('<').Where(static part => part.Length > 6 && part[6] == '>' && part[..6].All(char.IsAsciiDigit));
+        Assert.Equal(0, found.Select(static part => int.Parse(part[..6], provider: null)).Except(live.Values).Count());
+    }
+
     [Fact]
     public void Flipped_byte_in_a_key_or_value_is_never_read_as_a_wrong_or_missing_row()
     {
@@ -48,7 +74,8 @@ public sealed class SqliteTableFileTests : TableFileContract, IDisposable
             files.Write(CheckpointOf(files, 1, Layer(Enumerable.Range(0, 200).Select(static i => Row(i, "value")))));
         var path = Assert.Single(_folder.Files).FullName;
         var intact = File.ReadAllBytes(path);
-        foreach (var (number, offset, bit) in new[] { (7, 8, 0x40), (7, 8, 0x10), (100, 4, 0x10), (100, 0, 0x80), (198, 30, 1), (0, 12, 2) })
+        (int, int, int)[] flips = [(7, 8, 0x40), (7, 8, 0x10), (100, 4, 0x10), (100, 0, 0x80), (198, 30, 1), (0, 12, 2)];
+        foreach (var (number, offset, bit) in flips)
         {
             var bytes = (byte[])intact.Clone();
             bytes[bytes.AsSpan().IndexOf((byte[])[.. KeyOf(number), .. Row(number, "value").Stored]) + offset] ^= (byte)bit;

@@ -118,7 +118,7 @@ public abstract class TableFileContract
         Assert.Equal(Show(model), Show(rows.Scan([], null, int.MaxValue)));
     }
 
-    /// <summary>Two sources take checkpoints at different entries. The copy changes between them, restarts, and is sometimes late.</summary>
+    /// <summary>Two sources take checkpoints at different entries. The copy changes between them, and is sometimes late.</summary>
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 4)]
@@ -151,7 +151,7 @@ public abstract class TableFileContract
             if (page.Summary is { } summary)
             {
                 Assert.Equal(BitConverter.GetBytes(summary.Index), target.Open(summary.Index));
-                Assert.Equal(Show(sources[source].File.Scan(KeySpace.Rows, KeyRange.All)), Show(target.File.Scan(KeySpace.Rows, KeyRange.All)));
+                Assert.Equal(RowsOf(sources[source]), RowsOf(target));
                 Advance(completed++ % 2 == 0 ? 6 : 40);
                 position = target.Copy(mustBeFull = false).Position;
             }
@@ -225,7 +225,10 @@ public abstract class TableFileContract
         return Convert.ToHexString(bytes.WrittenSpan);
     }
 
-    private static string[] Show(IEnumerable<TableRow> rows) => Show(rows.Select(static row => KeyValuePair.Create(row.Key, row.Value.ToArray())));
+    private static string[] RowsOf(TableFiles files) => Show(files.File.Scan(KeySpace.Rows, KeyRange.All));
+
+    private static string[] Show(IEnumerable<TableRow> rows) =>
+        Show(rows.Select(static row => KeyValuePair.Create(row.Key, row.Value.ToArray())));
 
     private static string[] Show(IEnumerable<KeyValuePair<byte[], byte[]>> rows) =>
         [.. rows.Select(static row => $"{Convert.ToHexString(row.Key)}={Convert.ToHexString(row.Value)}")];

@@ -51,7 +51,8 @@ public sealed class OperationsTests : IDisposable
                 Assert.Equal(3, group.Execute<long>(new Count()));
                 group.AssertConverged();
                 Assert.All(group.Running, node => Assert.Equal(rows, group.Rows(node)));
-                Assert.Equal(3, group.Await(group["n2"].ReadEvents(after: 0)).Count);
+                var events = group.Await(group["n2"].ReadEvents(after: 0));
+                Assert.Equal([new Counted(1), new Counted(2)], events.Take(2).Select(static published => published.Event));
             },
             $"restore-from = \"{BackupFile.Replace('\\', '/')}\"", seed: 2);
     }

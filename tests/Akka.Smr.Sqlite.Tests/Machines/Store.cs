@@ -95,8 +95,8 @@ public sealed class Store : TableStateMachine
 
     public static string KeyOf(int number) => FormattableString.Invariant($"row-{number:0000}");
 
-    public static string Show(IEnumerable<KeyValuePair<string, string>> rows) =>
-        string.Join(',', rows.Select(static row => $"{row.Key}={(row.Value.Length > 20 ? $"{row.Value[0]}*{row.Value.Length}" : row.Value)}"));
+    public static string Show(IEnumerable<KeyValuePair<string, string>> rows) => string.Join(
+        ',', rows.Select(static row => $"{row.Key}={(row.Value.Length > 20 ? $"{row.Value[0]}*{row.Value.Length}" : row.Value)}"));
 
     private string Run(Step step)
     {

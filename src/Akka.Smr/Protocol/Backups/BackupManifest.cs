@@ -69,7 +69,7 @@ internal sealed record ManifestGroup(
     /// <summary>The number of chunks in <see cref="Events"/>.</summary>
     public long Chunks { get; init; }
 
-    /// <summary>The pages of a state on disk, each after its length (int32); null unless the snapshot is a <see cref="TableMarker"/>.</summary>
+    /// <summary>The pages of a state on disk, each after its length (int32); null for a state in memory.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupSection? Tables { get; init; }
 

@@ -172,7 +172,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         _machine.Tell(new RestoreSnapshot(snapshot, _store));
         yield return static message => message is EntriesApplied;
 
-        _restored = ((EntriesApplied)_received!).Position;
+        _restored = ((EntriesApplied)_received!).Checkpoint ?? default;
         var feed = ((EntriesApplied)_received!).Feed?.State ?? FeedState.Empty;
         if (source.Backup is not { } backup)
         {

@@ -2,7 +2,7 @@ namespace Akka.Smr.Storage.Tables;
 
 /// <summary>
 /// Reads and writes the rows of one <see cref="KeySpace"/>, and verifies their checksums. A corrupt key misleads the engine's search, which
-/// then ends next to that key. So a read also verifies the rows on both sides of its range, and never mistakes such a row for a missing one.
+/// then ends next to that key. So a read also verifies the rows on both sides of its range, and does not take that row for missing.
 /// </summary>
 internal static class KeySpaces
 {

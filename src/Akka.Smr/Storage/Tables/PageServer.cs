@@ -35,8 +35,8 @@ internal sealed class PageServer(IActorContext context, ActorTimers timers, Grou
         for (var end = Math.Min(cached.Bytes.Length, offset + windowBytes); offset < end; offset += chunkBytes)
         {
             var part = cached.Bytes.AsMemory(offset, (int)Math.Min(chunkBytes, end - offset));
-            requester.Tell(
-                new TablePageChunk(request.Id, cached.Digest, cached.Bytes.Length, offset, part, offset + part.Length == end), context.Self);
+            var chunk = new TablePageChunk(request.Id, cached.Digest, cached.Bytes.Length, offset, part, offset + part.Length == end);
+            requester.Tell(chunk, context.Self);
         }
     }
 

@@ -65,7 +65,8 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
         {
             action();
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException or ConfigurationException)
+        catch (Exception failure)
+            when (failure is IOException or InvalidDataException or UnauthorizedAccessException or ConfigurationException)
         {
             _hasFailed = true;
             Context.Parent.Tell(new TablesFailed(failure.Message, failure is InvalidDataException));
@@ -227,7 +228,8 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
         }
         catch (InvalidDataException invalid)
         {
-            _log.Warning("Group {0}: the copy of the tables from {1} starts again: {2}", settings.Name, Sender.Path.Address, invalid.Message);
+            _log.Warning(
+                "Group {0}: the copy of the tables from {1} starts again: {2}", settings.Name, Sender.Path.Address, invalid.Message);
             _puller.RequestElsewhere(StartOver(), _copying.MinIndex);
             return;
         }
