@@ -21,11 +21,31 @@ internal sealed class Options
         }
     }
 
+    private Options(Options other) => _values = new(other._values, StringComparer.Ordinal);
+
+    /// <summary>Returns a copy with one option set.</summary>
+    public Options With(string name, string value) => new(this) { _values = { [name] = value } };
+
+    /// <summary>Returns the selected choices: all by default, and none for "none". Throws for an unknown choice.</summary>
+    public string[] Choices(string name, string[] known)
+    {
+        string[] chosen = Text(name) switch { null => known, "none" => [], var some => [.. some.Split(',').Distinct()] };
+        return chosen.Except(known).FirstOrDefault() is { } unknown
+            ? throw new ArgumentException($"--{name} has no choice {unknown}. Pass {string.Join(',', known)}, some of them, or none.")
+            : chosen;
+    }
+
     public string? Text(string name) => _values.GetValueOrDefault(name);
 
     public int Number(string name, int defaultValue) => _values.TryGetValue(name, out var value) ? Parse(value) : defaultValue;
 
-    public TimeSpan Seconds(string name, int defaultValue) => TimeSpan.FromSeconds(Number(name, defaultValue));
+    /// <summary>Returns a duration, which may have a fraction: <c>--seconds 0.5</c>.</summary>
+    public TimeSpan Seconds(string name, double defaultValue) =>
+        TimeSpan.FromSeconds(Text(name) is { } value ? double.Parse(value, CultureInfo.InvariantCulture) : defaultValue);
+
+    /// <summary>Returns lines of HOCON that are separated by semicolons; see <see cref="Nodes.NodeOptions.Settings"/>.</summary>
+    public string[] Settings(string name) =>
+        Text(name)?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     public int[] Numbers(string name, params int[] defaultValue) =>
         _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : defaultValue;

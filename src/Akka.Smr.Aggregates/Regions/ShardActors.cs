@@ -20,9 +20,14 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
-        var shared = new ShardOptions { MaxActive = settings.AwakeAggregates, Signals = new DiskSignals() };
+        var shared = new ShardOptions { Signals = new DiskSignals() };
         return new ShardActors(
-            (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, InitialShards = plan.InitialShards }),
+            (number, plan) => ShardMachine.Props(aggregate, shared with
+            {
+                Number = number,
+                InitialShards = plan.InitialShards,
+                MaxActive = settings.AwakeAggregatesAmong(plan.Slices.Distinct().Count()),
+            }),
             effects is null ? null : ShardMachine.Effects(effects))
         {
             Signals = shared.Signals,
