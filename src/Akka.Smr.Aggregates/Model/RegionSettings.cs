@@ -68,7 +68,8 @@ public sealed record RegionSettings
 
     /// <summary>
     /// The maximum number of active aggregates, which are kept as objects, per shard and node. Zero means 32,000 divided by the number of
-    /// shards when the replica starts, but at least 1,000.
+    /// shards when the replica starts, but at least 1,000. On disk it means 1,000, because a checkpoint
+    /// serializes the changed ones at once.
     /// </summary>
     public int AwakeAggregates { get; init; }
 
@@ -112,8 +113,9 @@ public sealed record RegionSettings
     internal IReadOnlyList<MemberAddress> CoordinatorMembers => [.. Members.Take(CoordinatorCount)];
 
     /// <summary>Returns the limit on active aggregates for a shard that starts while the region has this many shards.</summary>
-    internal int AwakeAggregatesAmong(int shards) =>
-        AwakeAggregates > 0 ? AwakeAggregates : Math.Max(MinAwakePerShard, AwakePerRegion / Math.Max(1, shards));
+    internal int AwakeAggregatesAmong(int shards) => AwakeAggregates > 0 ? AwakeAggregates
+        : State == AggregateStorage.Disk ? MinAwakePerShard
+        : Math.Max(MinAwakePerShard, AwakePerRegion / Math.Max(1, shards));
 
     /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>
