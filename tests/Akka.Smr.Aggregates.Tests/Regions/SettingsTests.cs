@@ -12,6 +12,7 @@ public sealed class SettingsTests
     [InlineData("members = [\"n7=akka.tcp://shop@10.0.0.7:1\"]", "n7")]
     [InlineData("expect-nodes = 7", "ExpectNodes = 7")]
     [InlineData("role = back", "Role = back")]
+    [InlineData("history = past", "History = past")]
     [InlineData("zone = rack7", "Zone = rack7")]
     [InlineData("zone-role = room-", "ZoneRole = room-")]
     [InlineData("shards = 7", "Shards = 7")]
