@@ -30,8 +30,11 @@ internal static class EventCodec
 
     private static readonly byte[] PayloadHead = UserPayload.HeadFor(AggregateSerializer.Id, AggregateSerializer.Event);
 
-    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization) =>
-        Write(head: [], UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second), @event);
+    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization) => Write(
+        head: [],
+        (@event.Event as SerializedEvent)?.Body
+            ?? UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second),
+        @event);
 
     /// <summary>Returns the <see cref="UserPayload"/> of an event whose user's event is already serialized as the given body.</summary>
     public static byte[] WritePayload(ReadOnlySpan<byte> body, AggregateEvent @event) => Write(PayloadHead, body, @event);
