@@ -12,6 +12,7 @@ public sealed class SettingsTests
     [InlineData("members = [\"n7=akka.tcp://shop@10.0.0.7:1\"]", "n7")]
     [InlineData("expect-nodes = 7", "ExpectNodes = 7")]
     [InlineData("role = back", "Role = back")]
+    [InlineData("history = past", "History = past")]
     [InlineData("zone = rack7", "Zone = rack7")]
     [InlineData("zone-role = room-", "ZoneRole = room-")]
     [InlineData("shards = 7", "Shards = 7")]
@@ -131,6 +132,22 @@ public sealed class SettingsTests
         var refused = Assert.Throws<ConfigurationException>(() => Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>()));
 
         Assert.Contains($"akka.smr.regions.orders.{key} = ", refused.Message, StringComparison.Ordinal);
+        await system.Terminate();
+    }
+
+    [Fact]
+    public async Task Node_with_state_on_disk_and_no_folder_for_it_does_not_start_the_region()
+    {
+        var config = ConfigurationFactory.ParseString("""
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka.smr.node-name = n2
+            akka.smr.regions.orders { members = ["n1=akka.tcp://shop@127.0.0.1:1"], state = disk, group.journal-plugin-id = database }
+            """).WithFallback(SmrDefaults.Config);
+        var system = ActorSystem.Create("shop", config);
+
+        var refused = Assert.Throws<ConfigurationException>(() => Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>()));
+
+        Assert.Contains("tables.folder is empty", refused.Message, StringComparison.Ordinal);
         await system.Terminate();
     }
 
