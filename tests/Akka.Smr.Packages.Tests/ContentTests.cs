@@ -13,7 +13,7 @@ public sealed class ContentTests(Feed feed)
     [
         "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination",
         "Akka.Smr.Coordination.Etcd",
-        "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.TestKit",
+        "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.Persistence", "Akka.Smr.Persistence.Hosting", "Akka.Smr.TestKit",
     ];
 
     /// <summary>The packages that depend on the plugin.</summary>

@@ -30,7 +30,7 @@ internal sealed class JournalWrite
     public string? PersistenceId => _writes.Count > 0 ? _writes[0].PersistenceId : null;
 
     /// <summary>Stores the events and replies to the actor. Any failure fails the whole request, which stops the actor.</summary>
-    public async Task Run(IActorRef journal)
+    public async Task Run(IActorRef journal, Lock replies)
     {
         Exception? failure = null;
         try
@@ -43,7 +43,9 @@ internal sealed class JournalWrite
             failure = failed;
         }
 
-        Reply(failure, journal);
+        // The actor sends its next request when it receives the first reply. That request's replies must not overtake the remaining ones.
+        lock (replies)
+            Reply(failure, journal);
     }
 
     private Serialized Serialize(AtomicWrite write, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)

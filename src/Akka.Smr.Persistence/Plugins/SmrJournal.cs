@@ -17,6 +17,7 @@ internal sealed class SmrJournal : WriteJournalBase
     private readonly JournalClient _client;
     private readonly EventReader _reader;
     private readonly OrderedCalls _calls = new();
+    private readonly Lock _replies = new();
     private readonly Func<IActorRef, Props>? _replayFilter;
     private readonly IActorRef _self = Context.Self;
     private readonly bool _publishes = Akka.Persistence.Persistence.Instance.Apply(Context.System).Settings.Internal.PublishPluginCommands;
@@ -35,7 +36,7 @@ internal sealed class SmrJournal : WriteJournalBase
         {
             case WriteMessages request:
                 var write = new JournalWrite(_client, request, AdaptToJournal);
-                _calls.Run(write.PersistenceId ?? "", () => write.Run(_self));
+                _calls.Run(write.PersistenceId ?? "", () => write.Run(_self, _replies));
                 return true;
             case ReplayMessages request:
                 var target = _replayFilter is null ? request.PersistentActor : Context.ActorOf(_replayFilter(request.PersistentActor));

@@ -154,7 +154,7 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
             }
             catch (Exception failure) when (isLive && IsTransient(failure) && !client.System.WhenTerminated.IsCompleted)
             {
-                if (isFirst)
+                if (isFirst && failure is not SmrRejectedException { Reason: SmrRejection.NodeLeaving })
                     client.System.Log.Warning("A live query waits until its journal is available. {0}", failure.Message);
                 _index = 0;
                 await client.Delay(RetryDelay).WaitAsync(cancellationToken).ConfigureAwait(false);
