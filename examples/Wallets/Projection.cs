@@ -6,7 +6,7 @@ using Akka.Streams.Dsl;
 
 namespace Wallets;
 
-/// <summary>An ordinary projection that sums all deposits. It does not deduplicate, so a missed or repeated event changes the sum.</summary>
+/// <summary>An ordinary projection that sums all deposits. A missed or repeated event would change the sum.</summary>
 internal sealed class Projection(ActorSystem system)
 {
     private readonly Lock _lock = new();

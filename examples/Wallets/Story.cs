@@ -62,7 +62,8 @@ internal sealed class Story(Node node, ActorSystem shop, Dictionary<string, Node
         var (projecting, acting) = (_projection.Run(stop.Token), action());
         await _customers.DepositDuring(acting);
         var paid = _customers.Paid;
-        var isExact = await Until(() => _projection.Total.Deposits >= paid.Deposits) && _projection.Total == paid && _customers.BalancesMatch;
+        var isExact = await Until(() => _projection.Total.Deposits >= paid.Deposits)
+            && _projection.Total == paid && _customers.BalancesMatch;
         await stop.CancelAsync();
         await projecting;
         Console.WriteLine(string.Create(

@@ -41,7 +41,7 @@ public static class ReplicatedJournalHostingExtensions
             (system, stateMachine, withDefaults) =>
                 new GroupStarter(name, group) { Adjust = withDefaults }.Start(system, stateMachine).GetAwaiter().GetResult()))
         {
-            throw new InvalidOperationException($"The replicated journal \"{name}\" has already been added. Give each journal its own name.");
+            throw new InvalidOperationException($"The journal \"{name}\" has already been added. Give each journal its own name.");
         }
 
         AkkaSmrHostingExtensions.Prepare(builder, name, group);

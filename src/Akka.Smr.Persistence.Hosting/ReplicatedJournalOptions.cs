@@ -81,7 +81,7 @@ public sealed class ReplicatedJournalOptions
         ArgumentNullException.ThrowIfNull(eventTypes);
         var adapter = typeof(TAdapter);
         if (!adapter.IsAssignableTo(typeof(IWriteEventAdapter)) && !adapter.IsAssignableTo(typeof(IReadEventAdapter)))
-            throw new ArgumentException($"{adapter} is not an event adapter. Implement IEventAdapter, IWriteEventAdapter or IReadEventAdapter.");
+            throw new ArgumentException($"{adapter} is not an event adapter. Implement IWriteEventAdapter or IReadEventAdapter.");
         if (eventTypes.Length == 0)
             throw new ArgumentException($"Name the types of the events to which {adapter} applies.", nameof(eventTypes));
         _adapters.Add($"smr-adapter-{_adapters.Count + 1}", (adapter, [.. eventTypes]));

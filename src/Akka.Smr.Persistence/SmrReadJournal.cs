@@ -55,7 +55,7 @@ public sealed class SmrReadJournal :
 
     /// <summary>Returns the present and future events with a tag.</summary>
     /// <param name="tag">The tag.</param>
-    /// <param name="offset">The <see cref="Sequence"/> offset after which to start, <see cref="NoOffset"/> or <see cref="FromEnd"/>.</param>
+    /// <param name="offset">The <see cref="Sequence"/> after which to start, <see cref="NoOffset"/> or <see cref="FromEnd"/>.</param>
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) => Events(RangeOfTag(tag, offset), isLive: true);
 
     /// <summary>Returns the present events with a tag, and completes.</summary>
@@ -63,7 +63,7 @@ public sealed class SmrReadJournal :
     public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) => Events(RangeOfTag(tag, offset), isLive: false);
 
     /// <summary>Returns all present and future events.</summary>
-    /// <param name="offset">The <see cref="Sequence"/> offset after which to start, <see cref="NoOffset"/> or <see cref="FromEnd"/>.</param>
+    /// <param name="offset">The <see cref="Sequence"/> after which to start, <see cref="NoOffset"/> or <see cref="FromEnd"/>.</param>
     public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => Events(From(offset, new QueryRange(Listing.All)), isLive: true);
 
     /// <summary>Returns all present events, and completes.</summary>

@@ -59,7 +59,8 @@ internal sealed class JournalGroups : IExtension
         }
 
         var stateMachine = Props.Create<JournalMachine>();
-        if (_system.Settings.Setup.Get<JournalStarters>() is { HasValue: true } setup && setup.Value.ByName.TryGetValue(name, out var start))
+        var setup = _system.Settings.Setup.Get<JournalStarters>();
+        if (setup.HasValue && setup.Value.ByName.TryGetValue(name, out var start))
             start(_system, stateMachine, WithDefaults);
         else if (IsMember(settings))
             smr.Start(settings, stateMachine);

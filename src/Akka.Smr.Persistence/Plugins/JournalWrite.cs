@@ -15,7 +15,7 @@ internal sealed class JournalWrite
     private readonly WriteMessages _request;
     private readonly List<Serialized> _writes = [];
 
-    /// <summary>Serializes the events at once, before the actor can change them. An atomic write that cannot be stored is rejected.</summary>
+    /// <summary>Serializes the events at once, before the actor can change them. A write that cannot be stored is rejected.</summary>
     public JournalWrite(JournalClient client, WriteMessages request, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)
     {
         (_client, _request) = (client, request);

@@ -93,7 +93,8 @@ internal sealed class SmrSnapshotStore : ActorBase
         if (await _snapshots.Load(range).ConfigureAwait(false) is not { } found)
             return new LoadSnapshotResult(null, request.ToSequenceNr);
         var metadata = new SnapshotMetadata(request.PersistenceId, found.SequenceNr, new DateTime(found.Row.Timestamp, DateTimeKind.Utc));
-        return new LoadSnapshotResult(new SelectedSnapshot(metadata, Payloads.Read(_client.System, found.Row.Payload)), request.ToSequenceNr);
+        var snapshot = new SelectedSnapshot(metadata, Payloads.Read(_client.System, found.Row.Payload));
+        return new LoadSnapshotResult(snapshot, request.ToSequenceNr);
     }
 
     private void Save(SaveSnapshot request)

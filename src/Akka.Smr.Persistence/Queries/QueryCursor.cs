@@ -44,8 +44,9 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
                 if (batch.Count == 0)
                     break;
                 yield return batch;
-                var read = rest.Value.Offsets.IndexOf(batch[^1].Offset) + 1;
-                rest = rest with { Value = new Page { Offsets = { rest.Value.Offsets.Skip(read) }, Rows = { rest.Value.Rows.Skip(read) } } };
+                var (offsets, rows) = (rest.Value.Offsets, rest.Value.Rows);
+                var read = offsets.IndexOf(batch[^1].Offset) + 1;
+                rest = rest with { Value = new Page { Offsets = { offsets.Skip(read) }, Rows = { rows.Skip(read) } } };
             }
         }
     }

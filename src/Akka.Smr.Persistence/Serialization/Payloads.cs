@@ -27,7 +27,9 @@ internal static class Payloads
                 Data = ByteString.CopyFrom(serializer.ToBinary(state.value)),
             };
         });
-        return payload.Data.Length <= maxBytes ? payload : throw TooLarge($"The serialized {value.GetType()}", payload.Data.Length, maxBytes);
+        return payload.Data.Length <= maxBytes
+            ? payload
+            : throw TooLarge($"The serialized {value.GetType()}", payload.Data.Length, maxBytes);
     }
 
     /// <summary>Deserializes a payload whose bytes have been loaded.</summary>
@@ -55,5 +57,6 @@ internal static class Payloads
 
     /// <summary>Returns the exception for a write that exceeds <c>max-write-bytes</c>.</summary>
     public static ArgumentException TooLarge(string subject, long bytes, int maxBytes) =>
-        new($"{subject} has {bytes} bytes, but the limit is {maxBytes}. Write less at once, or raise {JournalSettings.Path}.max-write-bytes.");
+        new($"{subject} has {bytes} bytes, but the limit is {maxBytes}. "
+            + $"Write less at once, or raise {JournalSettings.Path}.max-write-bytes.");
 }

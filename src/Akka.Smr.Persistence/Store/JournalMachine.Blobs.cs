@@ -7,7 +7,7 @@ namespace Akka.Smr.Persistence.Store;
 internal sealed partial class JournalMachine
 {
     private const string ExpiryTimer = "uploads";
-    private const string UploadExpired = "The staged parts of the write expired before it was complete. Nothing was stored. Write it again.";
+    private const string UploadExpired = "The parts of the write expired before it was complete. Nothing was stored. Write it again.";
 
     /// <summary>The time after its last part for which a blob can be claimed.</summary>
     private static readonly TimeSpan UploadLifetime = TimeSpan.FromMinutes(10);

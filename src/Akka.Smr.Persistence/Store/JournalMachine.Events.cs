@@ -38,7 +38,7 @@ internal sealed partial class JournalMachine
         foreach (var written in append.Events)
         {
             if (written.SequenceNr <= stream.Highest || written.SequenceNr == long.MaxValue)
-                return Fail($"Sequence numbers must increase and be below {long.MaxValue}, but {written.SequenceNr} follows {stream.Highest}.");
+                return Fail($"The sequence number {written.SequenceNr} must be above {stream.Highest} and below {long.MaxValue}.");
             if (!TryClaim(written.Payload.Blob))
                 return Fail(UploadExpired);
             var row = new EventRow(written)

@@ -55,7 +55,10 @@ internal sealed partial class JournalMachine
         Listing.All => [.. _events.Scan(from, to, limit, query.Backwards).Select(static row => (row.Key, row.Key, row.Value))],
         Listing.Ids => [.. _ids.Scan(from, to, limit, query.Backwards).Select(static row => (row.Key, row.Key, row.Value))],
         Listing.Tag => EventsAt(
-            [.. _tags.Scan((query.Name, from), (query.Name, to), limit, query.Backwards).Select(static row => (row.Key.Offset, row.Key.Offset))]),
+        [
+            .. _tags.Scan((query.Name, from), (query.Name, to), limit, query.Backwards)
+                .Select(static row => (row.Key.Offset, row.Key.Offset)),
+        ]),
         Listing.Stream => EventsAt(
         [
             .. _numbers.Scan((query.Name, from), (query.Name, to), limit, query.Backwards)
@@ -64,7 +67,7 @@ internal sealed partial class JournalMachine
         _ => throw new NotSupportedException($"This member does not know the listing {query.Listing}. Upgrade it."),
     };
 
-    /// <summary>Reads the events that index rows refer to. If they are close together, one scan is cheaper than a lookup for each.</summary>
+    /// <summary>Reads the events that index rows refer to. If they are close together, one scan replaces their lookups.</summary>
     private List<(long Position, long Offset, byte[] Row)> EventsAt(List<(long Position, long Offset)> index)
     {
         var span = index.Count > 1 ? index[^1].Offset - index[0].Offset + 1 : 0;

@@ -59,15 +59,15 @@ internal sealed partial class JournalMachine
             DeleteBlob(row.Payload.Blob);
         }
 
-        return rows.Count < SnapshotRows ? null : new Remaining { Range = new SnapshotRange(range) { MinSequenceNr = rows[^1].Number + 1 } };
+        return rows.Count < SnapshotRows
+            ? null
+            : new Remaining { Range = new SnapshotRange(range) { MinSequenceNr = rows[^1].Number + 1 } };
     }
 
-    private List<(long Number, SnapshotRow Row)> SnapshotsIn(SnapshotRange range, int limit, bool descending) =>
-        range.MinSequenceNr > range.MaxSequenceNr
-            ? []
-            : [
-                .. _snapshots
-                    .Scan((range.PersistenceId, range.MinSequenceNr), (range.PersistenceId, Numbers.After(range.MaxSequenceNr)), limit, descending)
-                    .Select(static row => (row.Key.Number, SnapshotRow.Parser.ParseFrom(row.Value))),
-            ];
+    private List<(long Number, SnapshotRow Row)> SnapshotsIn(SnapshotRange range, int limit, bool descending)
+    {
+        var (id, from, to) = (range.PersistenceId, range.MinSequenceNr, Numbers.After(range.MaxSequenceNr));
+        var rows = from < to ? _snapshots.Scan((id, from), (id, to), limit, descending) : [];
+        return [.. rows.Select(static row => (row.Key.Number, SnapshotRow.Parser.ParseFrom(row.Value)))];
+    }
 }

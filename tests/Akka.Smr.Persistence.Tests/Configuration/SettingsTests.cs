@@ -24,7 +24,8 @@ public sealed class SettingsTests
     public async Task Invalid_setting_is_refused_at_start(string setting, string message)
     {
         using var folder = new TemporaryFolder();
-        var config = ConfigurationFactory.ParseString($"{setting}\nakka.extensions = []").WithFallback(SingleNode.Configuration(folder.Path));
+        var config = ConfigurationFactory.ParseString($"{setting}\nakka.extensions = []")
+            .WithFallback(SingleNode.Configuration(folder.Path));
         var system = ActorSystem.Create("invalid", config);
         var failure = Record.Exception(() => ReplicatedJournal.Get(system));
         await system.Terminate();

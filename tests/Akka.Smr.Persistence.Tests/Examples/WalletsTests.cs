@@ -34,7 +34,8 @@ public sealed class WalletsTests
         using var timeout = new CancellationTokenSource(RunTimeout);
         try
         {
-            var (stdout, stderr) = (process.StandardOutput.ReadToEndAsync(timeout.Token), process.StandardError.ReadToEndAsync(timeout.Token));
+            var stdout = process.StandardOutput.ReadToEndAsync(timeout.Token);
+            var stderr = process.StandardError.ReadToEndAsync(timeout.Token);
             await process.WaitForExitAsync(timeout.Token);
             var output = await stdout;
             Assert.True(process.ExitCode == 0, output + await stderr);

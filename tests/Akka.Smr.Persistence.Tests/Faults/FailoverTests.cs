@@ -25,7 +25,7 @@ public sealed class FailoverTests
             {
                 var leader = journal.Leader;
                 var numbers = Enumerable.Range(round * writes, writes);
-                var pending = actors.SelectMany(actor => numbers.Select(number => actor.Persist(new Tagged($"{number}", ["all"])))).ToList();
+                var pending = actors.SelectMany(actor => numbers.Select(i => actor.Persist(new Tagged($"{i}", ["all"])))).ToList();
                 journal.World.RunUntil(random.Pick(pending), JournalWorld.Timeout);
                 if (random.Chance(0.5))
                     journal.World[leader].Kill();

@@ -113,8 +113,8 @@ public sealed class FencingTests
     public void Writer_is_fenced_if_its_own_writes_are_missing(string writer, long seen) => JournalWorld.Run(journal =>
     {
         Assert.Null(journal.Await(journal.Client("p1").Execute(Write(5, new Fence { Writer = "last", Seen = 0 }))));
-        var reply = journal.Await(journal.Client("p1").Execute(Write(seen + 1, new Fence { Writer = writer, Seen = seen, Continues = true })));
-        Assert.Equal(new Fenced { Highest = 5 }, reply);
+        var next = Write(seen + 1, new Fence { Writer = writer, Seen = seen, Continues = true });
+        Assert.Equal(new Fenced { Highest = 5 }, journal.Await(journal.Client("p1").Execute(next)));
 
         static Append Write(long number, Fence fence) =>
             new() { PersistenceId = "a", Fence = fence, Events = { new EventRow { SequenceNr = number, Payload = new Payload() } } };

@@ -35,7 +35,8 @@ public sealed class RollingUpdateTests : IDisposable
         {
             await AllUp();
             var region = ClusterSharding.Get(nodes[0]).ShardRegion("entity");
-            await Task.WhenAll(Enumerable.Range(0, Entities).Select(id => region.Ask<Done>(new ShardingEnvelope($"{id}", "start"), Timeout)));
+            await Task.WhenAll(
+                Enumerable.Range(0, Entities).Select(id => region.Ask<Done>(new ShardingEnvelope($"{id}", "start"), Timeout)));
             for (var node = 0; node < nodes.Length; node++)
             {
                 await CoordinatedShutdown.Get(nodes[node]).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(Timeout);

@@ -50,9 +50,9 @@ public sealed class ManualTests
     private static string[] Blocks(string page, string language)
     {
         var text = File.ReadAllText(Path.Combine(Path.GetDirectoryName(SourceFile())!, "..", "..", "..", page));
-        string[] blocks = [.. Regex.Matches(text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Select(match => match.Groups[1].Value)];
+        var blocks = Regex.Matches(text, $"```{language}\n(.*?)```", RegexOptions.Singleline);
         Assert.NotEmpty(blocks);
-        return blocks;
+        return [.. blocks.Select(match => match.Groups[1].Value)];
     }
 
     private static string Unindented(string code) => string.Join('\n', code.Split('\n').Select(line => line.Trim()));

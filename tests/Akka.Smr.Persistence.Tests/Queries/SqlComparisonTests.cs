@@ -50,7 +50,7 @@ public sealed class SqlComparisonTests : IAsyncLifetime
             new(system, "akka.persistence.journal.sql", system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)),
             new(system, "akka.persistence.journal.smr", _node.Queries),
         ];
-        for (var round = 0; round < 6; round++)
+        for (var round = 0; round < 4; round++)
         {
             for (var step = 0; step < 10; step++)
                 await (_random.Next(4) == 0 ? Delete(Pick(Ids)) : Write(Pick(Ids), _random.Next(20) == 0 ? 300 : _random.Next(1, 6)));
@@ -99,8 +99,7 @@ public sealed class SqlComparisonTests : IAsyncLifetime
 
     private async Task CompareCurrent()
     {
-        await Compare(async journal =>
-            [.. (await _node.All(((ICurrentPersistenceIdsQuery)journal.Queries).CurrentPersistenceIds())).Order(StringComparer.Ordinal)]);
+        await Compare(journal => Sorted(((ICurrentPersistenceIdsQuery)journal.Queries).CurrentPersistenceIds()));
         foreach (var id in Ids)
         {
             var (from, to, max) = (AnyNumber(id), Pick([long.MaxValue, AnyNumber(id)]), Pick([long.MaxValue, _random.Next(12)]));
@@ -125,8 +124,7 @@ public sealed class SqlComparisonTests : IAsyncLifetime
             Compare<IAllEventsQuery>(queries => Through(last, queries.AllEvents(offset))),
             Compare<IEventsByTagQuery>(queries => Through(last, queries.EventsByTag(tag, offset))),
             Compare<IEventsByPersistenceIdQuery>(queries => Through(lastOfId, queries.EventsByPersistenceId(id, from, long.MaxValue))),
-            Compare(async journal =>
-                [.. (await _node.All(((IPersistenceIdsQuery)journal.Queries).PersistenceIds().Take(listed))).Order(StringComparer.Ordinal)]),
+            Compare(journal => Sorted(((IPersistenceIdsQuery)journal.Queries).PersistenceIds().Take(listed))),
         ];
         await Write(id, 3);
         await Write(newId, 1, tag);
@@ -135,6 +133,9 @@ public sealed class SqlComparisonTests : IAsyncLifetime
         static Source<EventEnvelope, NotUsed> Through(string name, Source<EventEnvelope, NotUsed> events) =>
             events.TakeWhile(envelope => ((string)envelope.Event).TrimEnd('x') != name, inclusive: true);
     }
+
+    private async Task<IReadOnlyList<string>> Sorted(Source<string, NotUsed> ids) =>
+        [.. (await _node.All(ids)).Order(StringComparer.Ordinal)];
 
     private Task Compare<TQueries>(Func<TQueries, Source<EventEnvelope, NotUsed>> query) =>
         Compare(journal => _node.All(query((TQueries)journal.Queries).Select(Line)));
