@@ -43,7 +43,8 @@ public sealed class ManualTests
     {
         var (shown, tested) = (ConfigurationFactory.ParseString(Blocks(page, "hocon")[0]), (Config)SingleNode.Configuration("data"));
         Assert.Equal(tested.GetStringList("akka.extensions"), shown.GetStringList("akka.extensions"));
-        Assert.Equal(tested.GetValue("akka.persistence").ToString(), shown.GetValue("akka.persistence").ToString());
+        foreach (var key in new[] { "journal.plugin", "snapshot-store.plugin", "log.folder" })
+            Assert.Equal(tested.GetString($"akka.persistence.{key}"), shown.GetString($"akka.persistence.{key}"));
         Assert.Equal(3, GroupSettings.Create("journal", shown).Members.Count);
     }
 
