@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence;
 using Akka.Streams;
-using Akka.Streams.Dsl;
 
 namespace Wallets;
 

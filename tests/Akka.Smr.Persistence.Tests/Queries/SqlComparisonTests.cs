@@ -10,7 +10,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Queries;
 
 /// <summary>Runs the same random history on the replicated journal and on Akka.Persistence.Sql, and compares all reads.</summary>
-public sealed class SqlComparisonTests : IAsyncLifetime
+public sealed class SqlComparisonTests : IDisposable
 {
     private static readonly string[] Ids = ["a", "ab", "b", "é/😀", "A"];
     private static readonly string[] Tags = ["red", "red-2", "green", "grün"];
@@ -34,9 +34,7 @@ public sealed class SqlComparisonTests : IAsyncLifetime
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Soak.Seeds(3, 50))];
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public void Dispose() => _node.DisposeAsync().AsTask().Wait();
 
     [Theory]
     [MemberData(nameof(Seeds))]
