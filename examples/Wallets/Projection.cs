@@ -2,11 +2,10 @@ using Akka.Actor;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence;
 using Akka.Streams;
-using Akka.Streams.Dsl;
 
 namespace Wallets;
 
-/// <summary>An ordinary projection that sums all deposits. It does not deduplicate, so a missed or repeated event changes the sum.</summary>
+/// <summary>An ordinary projection that sums all deposits. A missed or repeated event would change the sum.</summary>
 internal sealed class Projection(ActorSystem system)
 {
     private readonly Lock _lock = new();
