@@ -17,6 +17,9 @@ internal sealed class DigestChain
     /// <summary>The size of a digest in bytes.</summary>
     public const int DigestBytes = SHA256.HashSizeInBytes;
 
+    /// <summary>After this many further entries, <see cref="Saved"/> no longer holds an entry's reply or events.</summary>
+    public const int MaxSavedEntries = (BlockBytes / RecordBytes) + 1;
+
     private const int BlockBytes = 4096;
 
     // A longer payload is represented by its hash, which bounds the size of a block.

@@ -55,6 +55,7 @@ internal sealed class TwoJournals : IAsyncDisposable
               query.journal.sql {
                 {{common}}
                 {{(_isLegacy ? "tag-read-mode = Csv" : "")}}
+                write-plugin = akka.persistence.journal.sql
                 refresh-interval = 20 ms
                 journal-sequence-retrieval { query-delay = 20 ms, max-tries = 2 }
               }
