@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>The snapshot part of a shard that keeps its aggregates on disk. It says which rows of the table belong to which slice.</summary>
+/// <summary>The snapshot part of a shard on disk. It says which rows of the table belong to which slice.</summary>
 /// <param name="NextSegment">The number of the next new segment. Numbers are never reused.</param>
 /// <param name="Segments">The segments of the slices that are stored here.</param>
 /// <param name="Incoming">The pages of a batch that is not decided yet; null for none.</param>

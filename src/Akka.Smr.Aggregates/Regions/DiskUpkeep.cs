@@ -91,9 +91,9 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
         {
             Notify(
                 LogLevel.WarningLevel,
-                $"it keeps its aggregates on disk and cannot switch back, so state = memory is ignored. Set akka.smr.regions.{_settings.Name}"
-                + ".state = disk. To have more aggregates in memory, raise awake-aggregates. To undo the switch, restore a backup from "
-                + "before it.");
+                "it keeps its aggregates on disk and cannot switch back, so state = memory is ignored. "
+                + $"Set akka.smr.regions.{_settings.Name}.state = disk. To have more aggregates in memory, raise awake-aggregates. "
+                + "To undo the switch, restore a backup from before it.");
         }
         else if (Hosted.Any(group => !_onDisk.Contains(group.Number)))
         {

@@ -146,8 +146,8 @@ internal sealed partial class AggregateStore
     }
 
     private string? FindOversized() => _slices.Values.SelectMany(static slice => slice)
-        .Where(static pair => (pair.Value is ActiveAggregate active ? active.Bytes : ((byte[])pair.Value).Length) > ShardTable.MaxRecordBytes)
-        .Select(static pair => $"The aggregate {pair.Key} exceeds the limit of {ShardTable.MaxRecordBytes} bytes on disk. Shrink or end it.")
+        .Where(static pair => ((pair.Value as byte[])?.Length ?? ((ActiveAggregate)pair.Value).Bytes) > ShardTable.MaxRecordBytes)
+        .Select(static pair => $"The aggregate {pair.Key} exceeds the limit of {ShardTable.MaxRecordBytes} bytes. Shrink or end it.")
         .FirstOrDefault();
 
     private long EstimateBytesOnDisk(AggregateRows rows)

@@ -42,7 +42,8 @@ internal sealed partial class ShardActor
         if (_store.Rows?.Layout is not { } layout)
             return;
         var incoming = layout.Incoming is { } pages ? pages with { Segments = WithoutSizes(pages.Segments) } : null;
-        destination.Write(JsonSerializer.SerializeToUtf8Bytes(layout with { Segments = WithoutSizes(layout.Segments), Incoming = incoming }));
+        layout = layout with { Segments = WithoutSizes(layout.Segments), Incoming = incoming };
+        destination.Write(JsonSerializer.SerializeToUtf8Bytes(layout));
 
         static SegmentInfo[] WithoutSizes(SegmentInfo[] segments) => [.. segments.Select(static segment => segment with { Bytes = 0 })];
     }

@@ -28,7 +28,8 @@ public sealed class DiskWorldTests : IDisposable
         1,
         world =>
         {
-            var (logs, region) = (new NodeLogs(world), new SimulatedRegion(world, 3, $"replace-after = 1 h, {SmallLog}", Verbose).StartAll());
+            var logs = new NodeLogs(world);
+            var region = new SimulatedRegion(world, 3, $"replace-after = 1 h, {SmallLog}", Verbose).StartAll();
             AddToAll(region, 1, 1);
             var writer = new Writer(world, region, "written");
             writer.Send();

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Disk;
 
-/// <summary>Three replicas of one shard, which keep 0, 3 and 1000 aggregates active. Every command must get the same reply from all.</summary>
+/// <summary>Three replicas of one shard, which keep 0, 3 and 1000 aggregates active. All must give the same replies.</summary>
 internal sealed class ShardReplicas(ActorSystem system, Props aggregate, int number)
 {
     private int _queries;
@@ -66,7 +66,7 @@ internal sealed class ShardReplicas(ActorSystem system, Props aggregate, int num
         return requests;
     }
 
-    /// <summary>Checks that a checkpoint would hold the same aggregates, and the same keys with the same indexes, on every replica.</summary>
+    /// <summary>Checks that every replica would checkpoint the same aggregates, and the same keys with the same indexes.</summary>
     public void AssertEqual() => OnAll(static replica =>
     {
         var (digest, rows) = (replica.Inner.Digest(), new ArrayBufferWriter<byte>());

@@ -134,7 +134,8 @@ public sealed class SettingsTests
     public async Task Node_with_state_on_disk_and_no_folder_for_it_does_not_start_the_region()
     {
         var config = ConfigurationFactory.ParseString("""
-            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             akka.smr.node-name = n2
             akka.smr.regions.orders { members = ["n1=akka.tcp://shop@127.0.0.1:1"], state = disk, group.journal-plugin-id = database }
             """).WithFallback(SmrDefaults.Config);

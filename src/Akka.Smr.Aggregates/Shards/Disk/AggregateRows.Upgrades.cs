@@ -29,7 +29,7 @@ internal sealed partial class AggregateRows
         _upgrading = new UpgradeProgress(_upgrading?.Oldest ?? _codec.Version, [], _nextSegment, Index);
     }
 
-    /// <summary>Returns the next step, after trying it. A step in which the user's code throws is not logged, and so blocks nothing.</summary>
+    /// <summary>Returns the next step, after trying it. A step in which the user's code throws is never logged.</summary>
     public DiskStatus Describe()
     {
         if (_upgrading is null)

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Akka.Smr.Aggregates.Shards.Disk;
 
 /// <summary>
-/// Tells a node's region which of its shards are on disk and which have rows to upgrade, so that it does not have to query them. Thread-safe.
+/// Tells a node's region which of its shards are on disk and which have rows to upgrade, so that it need not query them. Thread-safe.
 /// </summary>
 internal sealed class DiskSignals
 {

@@ -6,7 +6,7 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards.Disk;
 
 /// <summary>
-/// Encodes the row of an aggregate: a version in four bytes, little-endian, and the record as written by <see cref="AggregateRecordCodec"/>.
+/// Encodes the row of an aggregate: a version in four bytes, little-endian, and the record from <see cref="AggregateRecordCodec"/>.
 /// The version is the oldest that the writing class implements, so the row needs exactly the upgrades to higher versions.
 /// </summary>
 internal sealed class RowCodec
@@ -18,7 +18,8 @@ internal sealed class RowCodec
     // The codecs of the classes that declare an upgrade, by the version to which it leads. All versions of one replica share it.
     private readonly Dictionary<int, AggregateRecordCodec> _upgrades;
 
-    public RowCodec(AggregateRecordCodec records, AggregateDefinition definition, int version, Dictionary<int, AggregateRecordCodec> upgrades)
+    public RowCodec(
+        AggregateRecordCodec records, AggregateDefinition definition, int version, Dictionary<int, AggregateRecordCodec> upgrades)
     {
         (Records, _definition, Version, _upgrades) = (records, definition, version, upgrades);
         if (definition.Upgrade is not null)
