@@ -21,7 +21,10 @@ internal sealed class ClientCall(string name, long invokedAt)
     public KnownOutcome Outcome => Result is null ? KnownOutcome.Unknown : Result.IsDone ? KnownOutcome.Committed : KnownOutcome.Aborted;
 }
 
-/// <summary>Makes calls through random nodes of a simulation without waiting for them, and records their results.</summary>
+/// <summary>
+/// Makes calls through random nodes of a simulation without waiting for them, and records their results. It disturbs some calls of
+/// <see cref="TwoRegions.Client"/> at the points that random faults seldom hit.
+/// </summary>
 internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
 {
     private readonly SeededRandom _random = world.RandomOf("calls");
@@ -72,7 +75,7 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
             world.After(interval, "retry", RetryUntilKnown);
         }
 
-        void Commit() => Attempt(smr => declare(smr.Transaction(session, sequence)).Commit(), result =>
+        void Commit() => Attempt(smr => WithAnyLockTimeout(declare(smr.Transaction(session, sequence))).Commit(), result =>
         {
             if (result.Unknown == UnknownReason.UnreadableReply || result.Rejection == SmrRejection.InvalidSession)
                 Violations.Add($"{call.Name} got {result}.");
@@ -122,6 +125,10 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
         $"{result.Outcome} {result.Id} at {result.Stamp}, step {result.FailedStep} {result.IsConflict} {result.Detail}, "
         + $"replies {string.Join("; ", result.Replies)}, versions {string.Join("; ", result.Versions)}";
 
+    // The timeout also sets the time after which the shards resolve the locks themselves.
+    private AggregateTransaction WithAnyLockTimeout(AggregateTransaction transaction) =>
+        _random.Chance(0.5) ? transaction.WithLockTimeout(TimeSpan.FromMilliseconds(_random.Pick([0, 100, 2500]))) : transaction;
+
     private ClientCall NewCall(string kind) => new($"{kind} at {world.Now.TotalSeconds:0.000} s", ++_clock);
 
     private void Record(ClientCall call, TransactionResult result)
@@ -134,13 +141,22 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
     {
         if (regions.Nodes.Refs is not [_, ..] running)
             return;
-        _ = attempt(Smr.Get(world[_random.Pick(running).Node].System)).ContinueWith(
+        var node = _random.Chance(0.3) ? running[^1].Node : _random.Pick(running).Node;
+        if (node == TwoRegions.Client && _random.Chance(0.025))
+            regions.BlockRepliesToClient();
+        _ = attempt(Smr.Get(world[node].System)).ContinueWith(
             task =>
             {
                 if (Environment.CurrentManagedThreadId != _thread || !task.IsCompletedSuccessfully)
+                {
                     Violations.Add($"A call has thrown, or has completed outside the simulation. {task.Exception}");
-                else
-                    onResult(task.Result);
+                    return;
+                }
+
+                // The home has committed, and the other aggregates have not been told yet.
+                if (node == TwoRegions.Client && task.Result.Stamp > 0 && _random.Chance(0.08))
+                    regions.CrashClient();
+                onResult(task.Result);
             },
             CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously,

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
@@ -10,9 +11,14 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Serializability;
 
-/// <summary>Two regions on four simulated nodes, and the nemesis that splits, merges and moves their shards.</summary>
+/// <summary>
+/// Two regions on four simulated nodes, a fifth node with only their proxies, and the nemesis that splits, merges and moves their shards.
+/// </summary>
 internal sealed class TwoRegions
 {
+    /// <summary>The node without replicas. It can fail at any point of a transaction without costing a shard its leader.</summary>
+    public const string Client = "n5";
+
     public static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
 
     /// <summary>The regions' names. The first is that of <see cref="Nodes"/>.</summary>
@@ -36,14 +42,17 @@ internal sealed class TwoRegions
             state = {{(isOnDisk ? "disk" : "memory")}}
             """;
         var members = string.Join(", ", Enumerable.Range(1, 3).Select(static node => $"\"n{node}=akka.tcp://sim@n{node}:2552\""));
-        Nodes = new SimulatedRegion(world, nodes: 4, settings, $"akka.smr.regions.{Names[1]} {{\nmembers = [{members}]\n{settings}\n}}")
+        Nodes = new SimulatedRegion(world, nodes: 5, settings, $"akka.smr.regions.{Names[1]} {{\nmembers = [{members}]\n{settings}\n}}")
         {
             Aggregate = aggregate,
             OnStart = system => Smr.Get(system).StartAggregates(Names[1], aggregate),
             Observer = OnEvent,
         };
-        _faults = new NemesisFaultInjector(world, node => Nodes.Start(node.Name), () => _random.Pick(Nodes.Nodes));
-        Nodes.StartAll();
+        _faults = new NemesisFaultInjector(world, node => Start(node.Name), () => _random.Pick(Nodes.Nodes));
+        world[Client].Reconfigure(ConfigurationFactory.ParseString(
+            string.Join('\n', Names.Select(static name => $"akka.smr.regions.{name}.group.request-timeout = 1 s"))));
+        foreach (var node in Nodes.Nodes)
+            Start(node);
         Until("both regions have started", () => Names.All(name => PlanOf(name).IsFounded));
         if (isOnDisk)
             Until("all shards are on disk", () => Names.All(IsOnDisk));
@@ -76,6 +85,27 @@ internal sealed class TwoRegions
         _world.RunFor(_faults.NextInterval());
         AssertNoReplicaFault();
     }
+
+    /// <summary>Cuts the client's power before it sends its next message, and restarts it shortly afterwards.</summary>
+    public void CrashClient() => _world.After(TimeSpan.Zero, "client crashes", () =>
+    {
+        if (_world[Client].State != NodeState.Running)
+            return;
+        _world[Client].Crash();
+        _world.After(TimeSpan.FromMilliseconds(300), "client restarts", () =>
+        {
+            if (_world[Client].State == NodeState.Down)
+                Start(Client);
+        });
+    });
+
+    /// <summary>Soon blocks all messages to the client for longer than its request timeout. Its own messages still arrive.</summary>
+    public void BlockRepliesToClient() => _world.After(_random.Next(TimeSpan.Zero, TimeSpan.FromMilliseconds(40)), "replies stop", () =>
+    {
+        var links = Nodes.Nodes.Where(static node => node != Client).Select(node => _world.Network.OneWay(node, Client)).ToList();
+        links.ForEach(static link => link.Partition());
+        _world.After(TimeSpan.FromMilliseconds(1300), "replies continue", () => links.ForEach(static link => link.Heal()));
+    });
 
     /// <summary>Waits until nothing moves and no lock or commit record is left, and checks that all replicas are healthy.</summary>
     public void Settle()
@@ -115,6 +145,18 @@ internal sealed class TwoRegions
     }
 
     private Smr First => Smr.Get(_world[Nodes.Refs[0].Node].System);
+
+    private void Start(string node)
+    {
+        if (node != Client)
+        {
+            Nodes.Start(node);
+            return;
+        }
+
+        Nodes.StartProxy(node);
+        Smr.Get(_world[node].System).StartAggregatesProxy(Names[1]);
+    }
 
     private T Ask<T>(string name, Func<RegionClient, Task<SmrResult<T>>> call) => Nodes.RunAdmin(_ => call(First.Region(name)));
 
