@@ -96,9 +96,13 @@ internal sealed class Connection : ITableWriter, IDisposable
     /// <summary>Moves the write-ahead log into the database and empties it, as far as the open views allow.</summary>
     public void EmptyLog()
     {
-        var code = raw.sqlite3_wal_checkpoint_v2(_database, "main", raw.SQLITE_CHECKPOINT_TRUNCATE, out _, out _);
-        if ((code & 0xff) != raw.SQLITE_BUSY)
-            Check(code);
+        if (!TryCheckpoint(raw.SQLITE_CHECKPOINT_FULL, out var frames))
+            return;
+
+        // The log tells which pages to scrub, so it is kept until that is done. The count is negative if the file has no log.
+        if (frames > 0)
+            PageScrubber.Run(_database, _path);
+        TryCheckpoint(raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
     }
 
     public void Dispose()
@@ -113,6 +117,15 @@ internal sealed class Connection : ITableWriter, IDisposable
     {
         raw.sqlite3_reset(statement);
         raw.sqlite3_clear_bindings(statement);
+    }
+
+    private bool TryCheckpoint(int mode, out int frames)
+    {
+        var code = raw.sqlite3_wal_checkpoint_v2(_database, "main", mode, out frames, out _);
+        if ((code & 0xff) == raw.SQLITE_BUSY)
+            return false;
+        Check(code);
+        return true;
     }
 
     private bool VisitLarge(ReadOnlySpan<byte> key, EntryVisitor visit)

@@ -74,6 +74,16 @@ internal sealed class SqliteTableFile : ITableFile
     {
         foreach (var view in _views)
             view.Close();
+        try
+        {
+            if (_views.Count > 0)
+                _connection.EmptyLog();
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException)
+        {
+            // The transactions are durable in the log, and the next start reports a lasting failure.
+        }
+
         _views.Clear();
         _connection.Dispose();
     }

@@ -119,7 +119,7 @@ internal static class TablesBenchmark
         return count / clock.Elapsed.TotalSeconds;
     }
 
-    private static T Done<T>(SmrResult<T> result) => result.IsDone ? result.Value : throw new InvalidOperationException(result.ToString());
+    private static T Done<T>(SmrResult<T> result) => result.IsDone ? result.Value! : throw new InvalidOperationException(result.ToString());
 
     private static byte[] ValueOf(long key, int length)
     {

@@ -55,11 +55,15 @@ public sealed class SqliteTableFileTests : TableFileContract, IDisposable
                 {
                     var value = string.Concat(Enumerable.Repeat($"<{live[number] = ++stamp:000000}>", random.Next(1, number % 9 * 20 + 3)));
                     var isRemoved = random.Next(4) == 0 && live.Remove(number);
-                    changes.Apply(isRemoved ? Removal(number) : TableRow.Create(KeySpace.Rows, KeyOf(number), Encoding.ASCII.GetBytes(value)));
+                    var row = TableRow.Create(KeySpace.Rows, KeyOf(number), Encoding.ASCII.GetBytes(value));
+                    changes.Apply(isRemoved ? Removal(number) : row);
                 }
 
                 files.Write(CheckpointOf(files, index, changes));
             }
+
+            files.Open(minIndex: 0);
+            Assert.Equal(live.Count, PageSource.All(files.File).Last().Summary!.Sum.Count);
         }
 
         var text = File.ReadAllText(Assert.Single(_folder.Files).FullName, Encoding.Latin1);

@@ -36,9 +36,10 @@ internal sealed class MemoryTableStorage : ITableStorage, IExtension
 
     public void Clear() => _files.Clear();
 
-    private void Visit(IReadOnlyList<Item> items, int found, bool descending, EntryVisitor visit)
+    private void Visit(ImmutableSortedSet<Item> items, ReadOnlySpan<byte> start, bool descending, EntryVisitor visit)
     {
         BeforeRead?.Invoke();
+        var found = items.IndexOf(Item.At(start));
         var at = (found >= 0 ? found : ~found) - (descending ? 1 : 0);
         while (at >= 0 && at < items.Count && items[at] is var item && visit(item.Key, item.Value))
             at += descending ? -1 : 1;
@@ -71,7 +72,7 @@ internal sealed class MemoryTableStorage : ITableStorage, IExtension
         public void Visit(ReadOnlySpan<byte> start, bool descending, EntryVisitor visit) => Visit(Items, start, descending, visit);
 
         public void Visit(ImmutableSortedSet<Item> items, ReadOnlySpan<byte> start, bool descending, EntryVisitor visit) =>
-            storage.Visit(items, items.IndexOf(Item.At(start)), descending, visit);
+            storage.Visit(items, start, descending, visit);
 
         public void Write(Action<ITableWriter> write)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -11,6 +12,7 @@ namespace Akka.Smr.Storage.Tables;
 /// Owns a replica's table files: opens them, writes checkpoints, serves pages, and copies a checkpoint from other members. It blocks on the
 /// disk, so it has a dispatcher of its own. The state machine reads the file on its own thread, through a view.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "PostStop disposes the files.")]
 internal sealed class TablesActor(GroupSettings settings, GroupId group, StorageId owner, bool isOfReplica) : UntypedActor
 {
     public const string Dispatcher = "akka.smr.dispatchers.tables";
