@@ -62,7 +62,7 @@ internal sealed class SerializabilityChecker
             if (_history[write.Writer].Outcome == KnownOutcome.Aborted)
                 return Found(AnomalyKind.AbortedRead, $"{read.Key} contains {value} of an aborted transaction.", reader, write.Writer);
             if (write.Position != counts.GetValueOrDefault(write.Writer))
-                return Found(AnomalyKind.ProgramOrder, $"{read.Key} lacks an earlier value of the writer of {value}.", reader, write.Writer);
+                return Found(AnomalyKind.ProgramOrder, $"{read.Key} lacks a value that precedes {value}.", reader, write.Writer);
             counts[write.Writer] = write.Position + 1;
         }
 

@@ -116,12 +116,13 @@ internal sealed class TwoRegions
             TransactionReport? report = null;
             Until(
                 $"{name} has no open transaction",
-                () => (report = Ask(name, static region => region.GetTransactions())) is
-                { Locks: 0, Commits: 0, StaleShards: [], UnreachableShards: [] },
+                () => IsEmpty(report = Ask(name, static region => region.GetTransactions())),
                 () => $"{report} {string.Join(", ", report!.Open)}");
         }
 
         AssertNoReplicaFault();
+
+        static bool IsEmpty(TransactionReport report) => report is { Locks: 0, Commits: 0, StaleShards: [], UnreachableShards: [] };
     }
 
     /// <summary>Runs the simulation until a condition is true. Nodes that Akka.Remote has quarantined are restarted meanwhile.</summary>
