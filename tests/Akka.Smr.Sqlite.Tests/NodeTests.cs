@@ -124,6 +124,8 @@ public sealed class NodeTests : IDisposable
             _hidden++;
             return this;
         }
+
+        public override string ToString() => $"{_hidden}";
     }
 
     private sealed class Careless : TableStateMachine

@@ -18,7 +18,8 @@ internal sealed partial class ShardActor
         var system = ((IInternalActor)this).ActorContext.System;
         var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization);
         _api.DeclareDecider(new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system));
-        _api.Declare(new Handler<ReadSteps>(read => Read(read, steps), isQuery: true));
+        _api.Declare(new Handler<ReadSteps>(
+            read => Enter(read.Id) is { } redirect ? redirect with { IsQuery = true } : Read(read, steps), isQuery: true));
         _api.Declare(new Handler<QueryDespiteLock>(
             query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
         DeclareShardCommand<TransactionMessage>(RunUndecided);
@@ -36,10 +37,8 @@ internal sealed partial class ShardActor
                 + "and call RegionClient.ReplicateDecisions.",
         };
 
-    private object Read(ReadSteps read, StepRunner steps)
+    private TransactionReply Read(ReadSteps read, StepRunner steps)
     {
-        if (Enter(read.Id) is { } redirect)
-            return redirect with { IsQuery = true };
         var record = _store.Find(read.Id);
         if (record is { HasPendingChanges: true })
             return new TransactionReply(ReplyStatus.Locked);

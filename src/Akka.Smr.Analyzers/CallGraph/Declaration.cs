@@ -42,8 +42,8 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
             if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade", ContainingType.Name: "Aggregate" } } })
                 return null;
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
-                && method.ContainingType is
-                    { Name: "StateMachineActor" or "TableStateMachine" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
+                && method.ContainingType.Name
+                    is "StateMachineActor" or "TableStateMachine" or "StateMachineBase" or "Aggregate" or "AggregateBase")
                 return Of(method, signature, decision);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
                 return Assumed(signature, decision);

@@ -3,7 +3,6 @@ using Akka.Dispatch;
 using Akka.Remote.Sockets.IO;
 using Akka.Remote.Sockets.Loops;
 using Akka.Remote.Sockets.Settings;
-using Akka.Remote.Sockets.Tests.Support;
 
 namespace Akka.Remote.Sockets.Tests.Loops;
 

@@ -85,7 +85,7 @@ public sealed class TransactionFailureTests
             void Deploy<TAggregate>()
                 where TAggregate : AggregateBase
             {
-                bank.Nodes.Aggregate = Props.Create(typeof(TAggregate));
+                bank.Nodes.Aggregate = Props.Create<TAggregate>();
                 bank.Nodes.RestartAll();
                 world.RunFor(TimeSpan.FromSeconds(15));
             }

@@ -68,7 +68,7 @@ public sealed class SqliteTableFileTests : TableFileContract, IDisposable
 
         var text = File.ReadAllText(Assert.Single(_folder.Files).FullName, Encoding.Latin1);
         var found = text.Split('<').Where(static part => part.Length > 6 && part[6] == '>' && part[..6].All(char.IsAsciiDigit));
-        Assert.Equal(0, found.Select(static part => int.Parse(part[..6], provider: null)).Except(live.Values).Count());
+        Assert.Empty(found.Select(static part => int.Parse(part[..6], provider: null)).Except(live.Values));
     }
 
     [Fact]

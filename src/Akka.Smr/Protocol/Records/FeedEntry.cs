@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Records;
