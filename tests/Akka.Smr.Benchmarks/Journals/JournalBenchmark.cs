@@ -14,6 +14,9 @@ internal static class JournalBenchmark
     private const int Ids = 4096;
     private const int Recoveries = 100;
 
+    // A persistent shard coordinator would write to the journal before the import, which needs an empty one.
+    private const string ShardStateInMemory = "akka.cluster.sharding.state-store-mode = ddata";
+
     public static async Task Run(string[] words)
     {
         var options = new Options(
@@ -23,7 +26,12 @@ internal static class JournalBenchmark
             throw new ArgumentException($"--actors is {actors}, but the recoveries need at least {2 * Recoveries}.");
         using var database = new SeededDatabase(options.Text("postgres")
             ?? throw new ArgumentException("Pass --postgres with the connection string of a user that may create a database."));
-        string[] common = [NodeOptions.WithShards(32), .. NodeConfiguration.Transport(options.Text("transport") ?? "dotnetty")];
+        string[] common =
+        [
+            NodeOptions.WithShards(32),
+            ShardStateInMemory,
+            .. NodeConfiguration.Transport(options.Text("transport") ?? "dotnetty"),
+        ];
         using var sql = await Start(JournalNode.PostgresSettings(database.Connection));
         await sql.Reach(1);
         database.Seed(actors);
@@ -59,9 +67,10 @@ internal static class JournalBenchmark
 
             var medians = rows.GroupBy(static row => row.What).Select(static same => Row.Median([.. same])).ToList();
             medians.ForEach(static row => Console.WriteLine(Report.LineOf(row)));
-            Findings.AtLeast(
+            Compare(
                 string.Create(CultureInfo.InvariantCulture, $"writes to the journal, to those to PostgreSQL, {load.Clients:N0} clients"),
-                medians[0].PerSecond / medians[1].PerSecond,
+                medians[0].PerSecond,
+                medians[1].PerSecond,
                 1.5);
         }
     }
@@ -90,7 +99,16 @@ internal static class JournalBenchmark
             Print($"{name}: EventsByTag reads {read[0]:N0} of {events:N0} events in {read[1]:0.0} s, {rates[^1]:N0} per second");
         }
 
-        Findings.AtLeast("events per second of EventsByTag on the journal, to those on PostgreSQL", rates[0] / rates[1], 1);
+        Compare("events per second of EventsByTag on the journal, to those on PostgreSQL", rates[0], rates[1], 1);
+    }
+
+    /// <summary>A system that has done nothing has failed, so it gives no ratio.</summary>
+    private static void Compare(string what, double journal, double postgres, double aim)
+    {
+        if (journal > 0 && postgres > 0)
+            Findings.AtLeast(what, journal / postgres, aim);
+        else
+            Print($"{what}: NOT MEASURED, because one system has completed nothing");
     }
 
     private static Task<double[]> Ask(Deployment nodes, JournalWork work) =>

@@ -14,7 +14,8 @@ internal sealed class SeededDatabase : IDisposable
 
     public SeededDatabase(string server) => Execute(_server = server, $"CREATE DATABASE {_name}");
 
-    public string Connection => $"{_server};Database={_name}";
+    /// <summary>The pools of three nodes stay below PostgreSQL's default of 100 connections.</summary>
+    public string Connection => $"{_server};Database={_name};Maximum Pool Size=25";
 
     public static string IdOf(int actor) => string.Create(CultureInfo.InvariantCulture, $"seeded-{actor}");
 
@@ -22,7 +23,7 @@ internal sealed class SeededDatabase : IDisposable
     public void Seed(int actors) => Execute(Connection, string.Create(CultureInfo.InvariantCulture, $"""
         INSERT INTO journal (deleted, persistence_id, sequence_number, created, message, identifier, manifest, writer_uuid)
         SELECT false, 'seeded-' || (i % {actors}), 1 + i / {actors}, created, message, identifier, manifest, writer_uuid
-        FROM generate_series(0, {(actors * EventsPerActor) - 1}) i, (SELECT * FROM journal LIMIT 1) written;
+        FROM generate_series(0, {(actors * EventsPerActor) - 1}) i, (SELECT * FROM journal WHERE persistence_id = 'slot-0' LIMIT 1) written;
         INSERT INTO tags (ordering_id, tag, persistence_id, sequence_nr)
         SELECT ordering, '{Tag}', persistence_id, sequence_number FROM journal WHERE persistence_id LIKE 'seeded-%';
         """), "VACUUM ANALYZE", "CHECKPOINT");
