@@ -52,7 +52,8 @@ public sealed class ManualTests : IDisposable
 
         Assert.Equal(new Written(new string('x', 65_000)), await Only(events));
         Assert.Equal(
-            new Written("long", longId), await Only(history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf(longId), 0, 9)));
+            new Written("long", longId),
+            await Only(history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf(longId), 0, 9)));
 
         await history.Erase("4711", cancellation);
         var report = await history.Purge(cancellation);
