@@ -47,7 +47,7 @@ internal sealed partial class RegionBackup
         }
 
         if (problem is not null)
-            Logging.GetLogger(coordinator.System, typeof(RegionClient)).Warning("Region {0} resumes, as requested. {1}", Region, problem);
+            Logging.GetLogger(coordinator.System, typeof(RegionBackup)).Warning("Region {0} resumes, as requested. {1}", Region, problem);
         foreach (var (number, clock) in own.Shards)
         {
             var stamp = losses.Find(loss => (loss.Region, loss.Shard) == (Region, number))?.Stamp ?? 0;
