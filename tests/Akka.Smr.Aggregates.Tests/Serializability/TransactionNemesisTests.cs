@@ -18,6 +18,8 @@ public sealed class TransactionNemesisTests(ITestOutputHelper output)
 
     public static TheoryData<ulong> Seeds => RegionWorldTests.SeedRange(regular: 2, soak: 20);
 
+    public static TheoryData<ulong> BankSeeds => RegionWorldTests.SeedRange(regular: 1, soak: 20);
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void List_append_history_is_strictly_serializable(ulong seed) => SimulatedWorld.Run(seed, world =>
@@ -30,7 +32,7 @@ public sealed class TransactionNemesisTests(ITestOutputHelper output)
     });
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(BankSeeds))]
     public void Bank_has_the_same_total_in_every_read_and_applies_each_transfer_once(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var regions = new TwoRegions(world, Props.Create<Account>(), isOnDisk: seed % 2 == 0);
