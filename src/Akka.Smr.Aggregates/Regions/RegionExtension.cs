@@ -75,7 +75,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         {
             var (group, regions) = (_running[region].Value.Settings.Group, this);
             var props = Props.Create(() => new TransactionDriver(regions, group.NodeName)).OnDispatcherOf(group);
-            Interlocked.CompareExchange(ref _transactionDriver, new(() => system.SystemActorOf(props, "smr-transactions")), null);
+            Interlocked.CompareExchange(ref _transactionDriver, new(() => StartTransactionDriver(props)), null);
         }
 
         return _transactionDriver.Value;
@@ -84,6 +84,17 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <summary>Returns this node's view of a region; null if the region has not started here.</summary>
     public static RegionMetrics? Find(ActorSystem system, string region) =>
         system.TryGetExtension<RegionExtension>(out var regions) ? regions.Find(region)?.Metrics : null;
+
+    /// <summary>The driver drains in the last phase in which the proxies still take requests. The phase's timeout limits the wait.</summary>
+    private IActorRef StartTransactionDriver(Props props)
+    {
+        var driver = system.SystemActorOf(props, "smr-transactions");
+        CoordinatedShutdown.Get(system).AddTask(
+            CoordinatedShutdown.PhaseServiceStop,
+            "smr-transactions",
+            () => driver.Ask<Done>(new TransactionDriver.Drain(), Timeout.InfiniteTimeSpan));
+        return driver;
+    }
 
     private Running Run(RegionSettings requested, ShardActors? actors, IMessageExtractor? extractor)
     {

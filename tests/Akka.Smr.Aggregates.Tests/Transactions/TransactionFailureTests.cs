@@ -52,6 +52,26 @@ public sealed class TransactionFailureTests
     });
 
     [Fact]
+    public void Node_that_shuts_down_finishes_its_transactions_and_leaves_no_lock() => SimulatedWorld.Run(6, world =>
+    {
+        var bank = new AccountRegions(world, "transactions.lock-timeout = 60 s");
+        bank.Fill(30, Ann);
+        var caller = bank.On("n3");
+        var running = Enumerable.Range(0, 5).Select(_ => bank.Transfer(Ann, Bob, 1, caller.Transaction()).Commit()).ToList();
+        world.RunUntil(running[0], Long);
+
+        var leaving = world["n3"].Leave();
+        world.RunUntil(running[1], Long);
+        var late = bank.Await(bank.Transfer(Ann, Bob, 1, caller.Transaction()).Commit());
+        world.RunUntil(leaving, Long);
+
+        Assert.Equal((SmrOutcome.Rejected, SmrRejection.NodeLeaving), (late.Outcome, late.Rejection));
+        Assert.All(running, result => Assert.True(bank.Await(result).IsDone));
+        Assert.Equal(0, bank.Report().Locks);
+        Assert.Equal([25, 5], bank.Balances(Ann, Bob));
+    });
+
+    [Fact]
     [Trait("Category", "Slow")]
     public void Participant_keeps_its_lock_while_the_home_is_gone_for_an_hour_and_then_commits() => SimulatedWorld.Run(3, world =>
     {

@@ -12,6 +12,28 @@ namespace Akka.Smr.Aggregates.Tests.Transactions;
 public sealed class TransactionTests
 {
     [Fact]
+    public void Sequence_number_that_is_reused_for_other_steps_is_rejected() => SimulatedWorld.Run(11, world =>
+    {
+        var bank = new AccountRegions(world);
+        bank.Fill(30, Ann, Abe);
+        AggregateTransaction Empty() => bank.On().Transaction("reused", 1);
+        bank.Commit(bank.Transfer(Ann, Bob, 10, Empty()));
+
+        AggregateTransaction[] others =
+        [
+            bank.Transfer(Abe, Bob, 10, Empty()),
+            bank.Transfer(Abe, Bob, 1000, Empty()),
+            Empty().Execute(Orders, Bob, new Deposit(10)).Execute(Orders, Ann, new Withdraw(10)),
+            Empty().Execute(Orders, Bob, new Deposit(10)),
+        ];
+
+        Assert.All(others.Select(other => bank.Await(other.Commit())), static result =>
+            Assert.Equal((SmrOutcome.Rejected, SmrRejection.InvalidSession), (result.Outcome, result.Rejection)));
+        bank.Commit(bank.Transfer(Ann, Bob, 10, Empty()));
+        Assert.Equal([20, 30, 10], bank.Balances(Ann, Abe, Bob));
+    });
+
+    [Fact]
     public void Transfer_across_shards_changes_both_accounts_and_its_events_carry_its_id_and_stamp() => SimulatedWorld.Run(1, world =>
     {
         var bank = new AccountRegions(world);
@@ -180,6 +202,8 @@ public sealed class TransactionTests
         AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction(new string('s', 300), 1)), SmrRejection.InvalidSession, "max-name");
         Assert.Throws<InvalidOperationException>(() => { _ = deposit.Execute("unknown", Bob, new Deposit(1)).Commit(); });
         Assert.Throws<InvalidOperationException>(() => { _ = bank.On().Transaction().Commit(); });
+        Assert.Throws<ArgumentException>(() => deposit.Execute(Orders, "x\ud800", new Deposit(1)));
+        bank.Commit(bank.On().Transaction().Execute(Orders, "x\ud83d\ude00", new Deposit(1)));
 
         var held = bank.Lock(Bea, new Deposit(1), home: Bob);
         var blocked = deposit.Execute(Orders, Bea, new Deposit(1));

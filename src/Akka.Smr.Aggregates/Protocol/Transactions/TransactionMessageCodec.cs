@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 ///   repeated Participant participants = 5; string transaction = 6; uint64 wait_ticks = 7;
 ///   Ticket home = 8; uint64 resolve_after_ticks = 9; repeated Ticket tickets = 10; repeated StepResult results = 11;
 ///   TransactionReply outcome = 12; fixed64 ticket = 13; bool is_committed_or_of_lock = 14; repeated Attempt commits = 15;
-///   bytes query = 16;
+///   bytes query = 16; int64 fingerprint = 17;
 /// }
 /// message Participant { string id = 1; repeated Step steps = 2; }
 /// message Step { uint32 index = 1; uint32 kind = 2; bytes message = 3; uint64 incarnation = 4; uint64 sequence = 5; }
@@ -41,6 +41,7 @@ internal sealed class TransactionMessageCodec
     private object? _query;
     private long _stamp;
     private long _ticket;
+    private long _fingerprint;
     private TimeSpan _wait;
     private TimeSpan _resolveAfter;
     private bool _flag;
@@ -70,6 +71,7 @@ internal sealed class TransactionMessageCodec
         TransactionFields.Write(ref writer, 2, message.Attempt);
         writer.Fixed64(3, message.Stamp);
         TransactionFields.Write(ref writer, 4, message.Dependencies);
+        writer.Int64(17, message.Fingerprint);
         if (message is StepsMessage steps)
         {
             foreach (var participant in steps.Participants)
@@ -121,7 +123,13 @@ internal sealed class TransactionMessageCodec
         if (fields.Create(manifest) is not { } message)
             return null;
         return message.Id.Length > 0 && message.Id == fields._id
-            ? message with { Attempt = fields._attempt, Stamp = fields._stamp, Dependencies = fields._dependencies }
+            ? message with
+            {
+                Attempt = fields._attempt,
+                Stamp = fields._stamp,
+                Dependencies = fields._dependencies,
+                Fingerprint = fields._fingerprint,
+            }
             : throw ProtoReader.Malformed("a transaction names no aggregate, or another one than its steps");
     }
 
@@ -228,6 +236,9 @@ internal sealed class TransactionMessageCodec
                 break;
             case 16:
                 _query = UserPayload.Decode(_serialization, reader.Bytes());
+                break;
+            case 17:
+                _fingerprint = reader.Int64();
                 break;
         }
     }

@@ -17,6 +17,9 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
     /// <summary>The shards' entries on which this message relies.</summary>
     public IReadOnlyList<Dependency> Dependencies { get; init; } = [];
 
+    /// <inheritdoc cref="TransactionReply.Fingerprint" />
+    public long Fingerprint { get; init; }
+
     /// <inheritdoc />
     public bool HoldsLocks { get; init; }
 

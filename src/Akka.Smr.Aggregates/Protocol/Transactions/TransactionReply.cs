@@ -53,6 +53,9 @@ internal sealed record TransactionReply(ReplyStatus Status)
     /// <summary>See <see cref="TransactionClock.Fence"/>.</summary>
     public long Fence { get; init; }
 
+    /// <summary>Identifies the aggregates and kinds of a transaction's steps, if its session records the reply; otherwise zero.</summary>
+    public long Fingerprint { get; init; }
+
     /// <summary>True if the reply is the outcome of the transaction, and not only of one attempt.</summary>
     public bool IsFinal => Status is ReplyStatus.Done or ReplyStatus.Refused or ReplyStatus.Conflict;
 }

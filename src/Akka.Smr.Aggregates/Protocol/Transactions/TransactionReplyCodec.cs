@@ -8,6 +8,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// message TransactionReply {
 ///   uint32 status = 1; Attempt attempt = 2; fixed64 stamp = 3; uint32 shard = 4; repeated StepResult results = 5;
 ///   bool has_changes = 6; repeated Ticket tickets = 7; optional uint32 step = 8; string detail = 9; fixed64 fence = 10;
+///   int64 fingerprint = 11;
 /// }
 /// </code>
 /// </summary>
@@ -29,6 +30,7 @@ internal static class TransactionReplyCodec
             writer.Present(8, (ulong)step);
         writer.String(9, reply.Detail);
         writer.Fixed64(10, reply.Fence);
+        writer.Int64(11, reply.Fingerprint);
         return writer.ToArray();
     }
 
@@ -59,6 +61,7 @@ internal static class TransactionReplyCodec
         8 => reply with { Step = reader.Small(int.MaxValue) },
         9 => reply with { Detail = reader.String() },
         10 => reply with { Fence = TransactionFields.ReadStamp(ref reader) },
+        11 => reply with { Fingerprint = reader.Int64() },
         _ => reply,
     };
 }

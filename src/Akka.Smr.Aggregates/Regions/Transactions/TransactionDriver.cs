@@ -30,6 +30,10 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     private readonly HashSet<(AggregateAddress Aggregate, AttemptId Attempt)> _resolving = [];
     private long _lastBegun;
     private TimeSpan _nextWarningAt;
+    private int _pendingRequests;
+
+    // Set when the node starts to shut down, and Nobody once it has its answer.
+    private IActorRef? _shutdown;
 
     public Akka.Serialization.Serialization Serialization => _system.Serialization;
 
@@ -44,6 +48,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
 
     public void Send(string region, TransactionMessage message, (string Name, long Number)? session, Action<SmrResult<object?>> onResult)
     {
+        _pendingRequests++;
         var completion = new ActorCompletion(Self, new Callback(message.GetType(), onResult));
         if (regions.Find(region) is not { } running)
         {
@@ -90,6 +95,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         switch (message)
         {
             case RequestCompleted { About: Callback callback, Result: var result }:
+                _pendingRequests--;
                 if (result.Value is TransactionReply reply)
                     (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
                 callback.OnResult(ExplainOldVersion(result, callback.Message));
@@ -101,12 +107,21 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                 foreach (var part in resolve.Parts)
                     StartResolution(new AggregateAddress(resolve.Region, part.Id), part);
                 break;
+            case Drain:
+                _shutdown = Sender;
+                break;
             case Delayed delayed:
                 delayed.Action();
                 break;
             default:
                 Unhandled(message);
                 break;
+        }
+
+        if (_shutdown is { } shutdown && _metrics.Running == 0 && _pendingRequests == 0)
+        {
+            _shutdown = ActorRefs.Nobody;
+            shutdown.Tell(Done.Instance);
         }
     }
 
@@ -138,6 +153,11 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
             Answer(TransactionResults.Rejected(
                 SmrRejection.Overloaded,
                 $"{maxOpen} transactions are running on this node, which is the limit. Retry later or raise group.max-pending-requests."));
+        }
+        else if (_shutdown is not null)
+        {
+            Answer(TransactionResults.Rejected(
+                SmrRejection.NodeLeaving, "This node is shutting down and starts no transaction. Send it through another node."));
         }
         else if (isRead)
         {
@@ -222,6 +242,12 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
 
     /// <summary>Resolves overdue locks and records of a region.</summary>
     internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : ILocalMessage;
+
+    /// <summary>
+    /// Starts no further transaction, and replies with <see cref="Done"/> when the running ones have ended their locks. Otherwise those
+    /// would block their aggregates until the shards resolve them.
+    /// </summary>
+    internal sealed record Drain : ILocalMessage;
 
     private sealed record Callback(Type Message, Action<SmrResult<object?>> OnResult);
 

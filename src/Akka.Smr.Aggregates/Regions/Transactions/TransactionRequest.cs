@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -24,6 +27,19 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
 
     /// <summary>The id of a transaction in a session; otherwise null.</summary>
     public string? Id => Session is null ? null : FormattableString.Invariant($"{Session}/{Sequence}");
+
+    /// <summary>
+    /// Returns a positive hash of the steps' aggregates and kinds, or zero without a session. It omits the messages, because a deployment
+    /// may change their bytes between a call and its retry.
+    /// </summary>
+    public long Fingerprint()
+    {
+        if (Session is null)
+            return 0;
+        var steps = Steps.Select(static step => FormattableString.Invariant(
+            $"{(int)step.Step.Kind} {step.Aggregate.Region} {step.Aggregate.Id.Length} {step.Aggregate.Id}"));
+        return (BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(steps)))) & long.MaxValue) | 1;
+    }
 
     /// <summary>
     /// Groups the steps by aggregate, in the order in which all transactions take their locks. The order never changes, because it does not

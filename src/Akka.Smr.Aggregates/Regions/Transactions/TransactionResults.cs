@@ -22,7 +22,7 @@ internal static class TransactionResults
     /// <summary>Converts the result of a request that cannot have committed anything, so that its outcome is never unknown.</summary>
     public static TransactionResult OfHarmless(in SmrResult<object?> result, int? step) => result.Outcome == SmrOutcome.Unknown
         ? Rejected(
-            SmrRejection.Unavailable,
+            result.Unknown == UnknownReason.UnreadableReply ? SmrRejection.NotSerializable : SmrRejection.Unavailable,
             result.Unknown == UnknownReason.TimedOut
                 ? "A shard has not answered in time, so the transaction has had no effect. Check that the shard has a majority."
                 : $"The reply to a step is not available, so the transaction has had no effect. The step's result was: {result.Detail}",
@@ -47,14 +47,6 @@ internal static class TransactionResults
 
     private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)
     {
-        if (reply.Results.Count != steps)
-        {
-            return Rejected(
-                SmrRejection.InvalidSession,
-                $"The session and sequence number belong to a transaction with {reply.Results.Count} steps, and this one has {steps}. "
-                + "Use a new sequence number for each transaction.");
-        }
-
         var (replies, versions) = (new object?[steps], new AggregateVersion[steps]);
         try
         {

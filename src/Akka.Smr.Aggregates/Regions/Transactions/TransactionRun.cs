@@ -23,6 +23,7 @@ internal sealed class TransactionRun(
     public static readonly TimeSpan ResolveGrace = TimeSpan.FromSeconds(1);
 
     private readonly List<(string Region, Participant Steps)> _parts = request.InLockOrder();
+    private readonly long _fingerprint = request.Fingerprint();
     private readonly TimeSpan _deadline = host.Now + lockTimeout;
 
     // The locks of the current attempt. They are those of the first aggregates in _parts.
@@ -130,6 +131,7 @@ internal sealed class TransactionRun(
             Stamp = host.LastStamp,
             Transaction = _id,
             Wait = Wait,
+            Fingerprint = _fingerprint,
             HoldsLocks = _locks.Count > 0,
             Tickets = changing.ConvertAll(static held => held.Ticket),
             Dependencies = changing.ConvertAll(
@@ -204,7 +206,7 @@ internal sealed class TransactionRun(
         }
 
         var outcome = cause ?? new TransactionReply(ReplyStatus.Unavailable);
-        host.Send(Home.Region, new RecordOutcome(Home.Id, outcome) { Attempt = _attempt }, session, result =>
+        host.Send(Home.Region, new RecordOutcome(Home.Id, outcome) { Attempt = _attempt, Fingerprint = _fingerprint }, session, result =>
         {
             _number++;
             if (result.Value is not TransactionReply recorded)
@@ -228,6 +230,13 @@ internal sealed class TransactionRun(
 
     private TransactionResult ResultOf(TransactionReply reply)
     {
+        if (reply is { IsFinal: true, Fingerprint: not 0 } && reply.Fingerprint != _fingerprint)
+        {
+            return TransactionResults.Rejected(
+                SmrRejection.InvalidSession,
+                "The session and sequence number belong to a transaction with other steps. Use a new sequence number for each transaction.");
+        }
+
         var result = TransactionResults.Of(reply, request.Steps.Count, host.Serialization);
         return reply.Status != ReplyStatus.Locked ? result : result with
         {

@@ -184,7 +184,7 @@ internal sealed partial class TransactionDecider
     }
 
     private DecisionDraft Unchanged(TransactionMessage message, Prepared prepared, TransactionReply reply) =>
-        new([], reply with { Attempt = message.Attempt, Shard = options.Number }, prepared);
+        new([], reply with { Attempt = message.Attempt, Shard = options.Number, Fingerprint = message.Fingerprint }, prepared);
 
     private DecisionDraft Draft(
         TransactionMessage message, Prepared prepared, TransactionChange change,
@@ -204,7 +204,7 @@ internal sealed partial class TransactionDecider
                 others.Add((TargetOf(outcome.Part.Id), SpeculationOf(part.After)));
         }
 
-        reply = reply with { Attempt = message.Attempt, Shard = options.Number, Stamp = change.Stamp };
+        reply = reply with { Attempt = message.Attempt, Shard = options.Number, Stamp = change.Stamp, Fingerprint = message.Fingerprint };
         return new DecisionDraft(change.Encode(), reply, SpeculationOf(own)) { Staged = staged, Others = others, Required = required };
     }
 }
