@@ -27,6 +27,9 @@ internal sealed class DirectAppender : IDisposable
         _folder = LogFolders.Of(system).Open(LogFolders.PathOf(system, section));
     }
 
+    /// <summary>Throws <see cref="ConfigurationException"/> if a setting of the embedded journal is invalid.</summary>
+    public static void CheckSettings(Config config) => JournalOptions.Of(config);
+
     /// <summary>Queues an event. The caller must then call <see cref="FlushHere"/> or <see cref="FlushInBackground"/>.</summary>
     /// <param name="sequenceNr">A number above that of the last event.</param>
     /// <param name="payload">The event. No event adapter is applied.</param>

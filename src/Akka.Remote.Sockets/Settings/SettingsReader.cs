@@ -20,8 +20,20 @@ internal sealed class SettingsReader(Config config, string section)
     public int Number(string key, int min, int max) =>
         Parse(key, Invariant($"a whole number from {min} to {max}"), () => config.GetInt(key), value => value >= min && value <= max);
 
+    /// <summary>Reads a number, or returns null for <c>auto</c>.</summary>
+    public int? NumberOrAuto(string key, int min, int max) => Text(key) == "auto" ? null : Parse(
+        key, Invariant($"auto or a whole number from {min} to {max}"), () => config.GetInt(key), value => value >= min && value <= max);
+
+    /// <summary>Throws for a key in a subsection that the defaults do not have.</summary>
+    public void RefuseUnknownKeys(string subsection, Config defaults)
+    {
+        var known = defaults.GetValue(subsection).GetObject().Items.Keys;
+        if (config.GetConfig(subsection).AsEnumerable().Select(static entry => entry.Key).Except(known).FirstOrDefault() is { } unknown)
+            throw Invalid($"{subsection}.{unknown}", $"is not a known setting. The valid keys are: {string.Join(", ", known)}.");
+    }
+
     public int Bytes(string key, int min, int max) => (int)Parse(
-        key, Invariant($"a size from {min}b to {max}b"), () => config.GetByteSize(key) ?? 0, value => value >= min && value <= max);
+        key, Invariant($"a size from {min}b to {max}b, with a unit such as b, KiB or MiB"), () => config.GetByteSize(key) ?? 0, value => value >= min && value <= max);
 
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan? max = null) => Parse(
         key,

@@ -37,9 +37,8 @@ internal sealed class TransportSettings
         KeepAlive = tcp.Switch("tcp-keepalive");
         SendBufferBytes = tcp.Bytes("send-buffer-size", 0, int.MaxValue);
         ReceiveBufferBytes = tcp.Bytes("receive-buffer-size", 0, int.MaxValue);
-        IoThreads = tcp.Text("sockets.io-threads") == "auto"
-            ? LoopsFor(Environment.ProcessorCount)
-            : tcp.Number("sockets.io-threads", 1, 64);
+        tcp.RefuseUnknownKeys("sockets", Defaults.GetConfig(DefaultSection));
+        IoThreads = tcp.NumberOrAuto("sockets.io-threads", 1, 64) ?? LoopsFor(Environment.ProcessorCount);
         WatchdogInterval = tcp.Duration("sockets.watchdog-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
         MaxInboundConnections = tcp.Number("sockets.max-inbound-connections", 1, 50_000);
         Format = new FrameFormat(

@@ -43,6 +43,24 @@ public sealed class PluginInstancesTests
         });
 
     [Theory]
+    [InlineData("akka.smr.dispatchers.replicas.inline-flush = maybe", "replicas.inline-flush = \"maybe\"")]
+    [InlineData("akka.persistence.journal.log.direct-append = of", "journal.direct-append = \"of\"")]
+    [InlineData("akka.persistence.log.segment-size = 4", "log.segment-size = \"4\"")]
+    public async Task Invalid_setting_of_the_embedded_journal_is_refused_at_start(string setting, string expected) =>
+        await InSystem($"{setting}\nakka.persistence.log.folder = unused", system =>
+    {
+        system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig);
+        Smr.Get(system);
+        var settings = new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true };
+
+        var refusal = Assert.Throws<ConfigurationException>(() => PluginInstances.DeclareAndValidate(
+            (ExtendedActorSystem)system, settings with { JournalPluginId = "akka.persistence.journal.log" }));
+
+        Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
+        return Task.CompletedTask;
+    });
+
+    [Theory]
     [InlineData("", "akka.smr.dispatchers.replicas-long-turns")]
     [InlineData("akka.persistence.journal.log.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.smr.bank.journal.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]

@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Persistence.Journal;
 using Akka.Remote.Sockets.Loops;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
@@ -13,6 +15,8 @@ namespace Akka.Smr.Storage.Journal;
 internal sealed class EmbeddedAppender : IRunnable, IDisposable
 {
     private const string TypeName = "Akka.Persistence.Log.DirectAppender, Akka.Persistence.Log";
+    private const string DirectAppend = "direct-append";
+    private const string InlineFlush = "inline-flush";
 
     private static readonly InlinePolicy InBackground = InlinePolicy.Never(FlushInBackground);
 
@@ -36,16 +40,29 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     }
 
     /// <summary>
+    /// Throws <see cref="ConfigurationException"/> if a group would use the embedded journal with an invalid setting. Otherwise the group
+    /// would start, and then report a failing journal.
+    /// </summary>
+    public static void CheckSettings(Config config, string journalId)
+    {
+        if (!IsEmbedded(config, journalId))
+            return;
+        _ = (IsOn(config, journalId, DirectAppend), IsOn(config, SmrDispatchers.Replicas, InlineFlush));
+        Type.GetType(TypeName)?.GetMethod(nameof(CheckSettings))!.CreateDelegate<Action<Config>>()(config);
+    }
+
+    /// <summary>
     /// Opens a persistence id for direct appends. Returns null if the journal is another one or an older version, if its
     /// <c>direct-append</c> is off, or if an event adapter must see the records.
     /// </summary>
     public static EmbeddedAppender? TryOpen(ExtendedActorSystem system, string journalId, string persistenceId)
     {
-        var section = journalId.Length > 0 ? system.Settings.Config.GetConfig(journalId) : null;
-        return section?.GetString("class") == PluginInstances.EmbeddedJournal && section.GetBoolean("direct-append", true)
+        var config = system.Settings.Config;
+        return IsEmbedded(config, journalId) && IsOn(config, journalId, DirectAppend)
             && Persistence.Persistence.Instance.Apply(system).AdaptersFor(journalId).Get<byte[]>() is IdentityEventAdapter
             && Type.GetType(TypeName) is { } type
-                ? new EmbeddedAppender(system, (IDisposable)Activator.CreateInstance(type, system, section, persistenceId)!)
+                ? new EmbeddedAppender(
+                    system, (IDisposable)Activator.CreateInstance(type, system, config.GetConfig(journalId), persistenceId)!)
                 : null;
     }
 
@@ -81,6 +98,13 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
 
     public void Dispose() => _appender.Dispose();
 
+    private static bool IsEmbedded(Config config, string journalId) =>
+        journalId.Length > 0 && config.GetString($"{journalId}.class") == PluginInstances.EmbeddedJournal;
+
+    // A section that the application has written in full may lack the key.
+    private static bool IsOn(Config config, string section, string key) =>
+        !config.HasPath($"{section}.{key}") || new SettingsReader(config.GetConfig(section), section).Switch(key);
+
     private static void FlushInBackground(IRunnable flush) => ((EmbeddedAppender)flush)._flushInBackground();
 
     private T Bind<T>(string method)
@@ -95,6 +119,6 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     private sealed class Provider : ExtensionIdProvider<Flushes>
     {
         public override Flushes CreateExtension(ExtendedActorSystem system) => new(
-            system.Settings.Config.GetBoolean($"{SmrDispatchers.Replicas}.inline-flush") ? new InlinePolicy(FlushInBackground) : null);
+            IsOn(system.Settings.Config, SmrDispatchers.Replicas, InlineFlush) ? new InlinePolicy(FlushInBackground) : null);
     }
 }

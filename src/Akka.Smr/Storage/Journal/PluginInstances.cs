@@ -32,6 +32,7 @@ internal static class PluginInstances
         var own = Declare(system, settings);
         JournalGuard.Check(system.Settings.Config, own);
         JournalGuard.CheckFolders(system.Settings.Config, own);
+        EmbeddedAppender.CheckSettings(system.Settings.Config, own.JournalPluginId);
         JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
         JournalRoundTripCheck.Check(system, own.JournalPluginId);
         return own;
