@@ -47,7 +47,7 @@ internal sealed class EventLog
         return true;
     });
 
-    /// <summary>Queues a request without starting it. The caller must call <see cref="RunHere"/> or <see cref="RunInBackground"/>.</summary>
+    /// <summary>Queues a request, which waits for <see cref="RunHere"/> or <see cref="RunInBackground"/>.</summary>
     public void Stage(LogRequest request)
     {
         if (!_thread.Stage(request))

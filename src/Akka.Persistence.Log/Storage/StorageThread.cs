@@ -37,7 +37,7 @@ internal sealed class StorageThread<TWork>
         return isQueued;
     }
 
-    /// <summary>Queues work, which waits for <see cref="Wake"/> or <see cref="RunHere"/>. Returns false if the thread is stopping.</summary>
+    /// <summary>Queues work, which waits for <see cref="Wake"/> or <see cref="RunHere"/>. Returns false after a stop.</summary>
     public bool Stage(TWork work)
     {
         lock (_gate)

@@ -33,7 +33,10 @@ internal sealed class SettingsReader(Config config, string section)
     }
 
     public int Bytes(string key, int min, int max) => (int)Parse(
-        key, Invariant($"a size from {min}b to {max}b, with a unit such as b, KiB or MiB"), () => config.GetByteSize(key) ?? 0, value => value >= min && value <= max);
+        key,
+        Invariant($"a size from {min}b to {max}b, with a unit such as b, KiB or MiB"),
+        () => config.GetByteSize(key) ?? 0,
+        value => value >= min && value <= max);
 
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan? max = null) => Parse(
         key,

@@ -85,7 +85,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     public static RegionMetrics? Find(ActorSystem system, string region) =>
         system.TryGetExtension<RegionExtension>(out var regions) ? regions.Find(region)?.Metrics : null;
 
-    /// <summary>The driver drains in the last phase in which the proxies still take requests. The phase's timeout limits the wait.</summary>
+    /// <summary>The driver drains in the last phase in which the proxies take requests. The phase's timeout limits the wait.</summary>
     private IActorRef StartTransactionDriver(Props props)
     {
         var driver = system.SystemActorOf(props, "smr-transactions");

@@ -8,8 +8,8 @@ namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// A dispatcher type with dedicated threads that block while idle. The threads of Akka.NET's ForkJoinDispatcher spin for a while after each
-/// task, which used half of the CPU on a node with a sequential workload. With <c>event-loop</c>, tasks run on the event loops of the socket
-/// transport instead, while that transport is running.
+/// task, which used half of the CPU on a node with a sequential workload. With <c>event-loop</c>, tasks run on the event loops of the
+/// socket transport instead, while that transport is running.
 /// </summary>
 internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {

@@ -234,7 +234,7 @@ internal sealed class TransactionRun(
         {
             return TransactionResults.Rejected(
                 SmrRejection.InvalidSession,
-                "The session and sequence number belong to a transaction with other steps. Use a new sequence number for each transaction.");
+                "The session and sequence number belong to a transaction with other steps. Use a new number for each transaction.");
         }
 
         var result = TransactionResults.Of(reply, request.Steps.Count, host.Serialization);

@@ -23,7 +23,7 @@ internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State
     /// <summary>The fence of the last record.</summary>
     public RecoveryFence Fence { get; init; }
 
-    /// <summary>The alternative to sending records to the actor; null if the journal has none. A replica uses only one of the two.</summary>
+    /// <summary>The alternative to sending records to the actor; null if the journal has none. A replica never uses both.</summary>
     public DirectJournal? Direct { get; init; }
 }
 
