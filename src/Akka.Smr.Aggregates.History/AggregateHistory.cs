@@ -6,15 +6,17 @@ using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence;
+using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 
 namespace Akka.Smr.Aggregates.History;
 
 /// <summary>The events of a region in a replicated journal, indexed by aggregate and by tag. Thread-safe.</summary>
 /// <remarks>
-/// The history lags behind the region. The calls that wait for it have no timeout of their own, so pass a cancellation token. Any call
-/// throws <see cref="SmrRejectedException"/> or <see cref="SmrUnknownOutcomeException"/> if a shard or the journal does not answer within
-/// its <c>request-timeout</c>, and can then be repeated.
+/// The history lags behind the region. The calls that wait for it have no timeout of their own, so pass a cancellation token.
+/// <see cref="WaitFor"/> and <see cref="WaitUntilCurrent"/> also wait while a shard or the journal is unavailable. The other calls throw
+/// <see cref="SmrRejectedException"/> or <see cref="SmrUnknownOutcomeException"/> if a shard or the journal does not answer within its
+/// <c>request-timeout</c>, and can then be repeated.
 /// </remarks>
 public sealed class AggregateHistory
 {
@@ -47,15 +49,14 @@ public sealed class AggregateHistory
     public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(positions);
-        return _archive.WaitFor(positions, cancellationToken);
+        return _archive.WhenAvailable(() => _archive.WaitFor(positions, cancellationToken), limit: null, cancellationToken);
     }
 
     /// <summary>Waits until the history has the events of all commands that were acknowledged before the call.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="SmrInvalidPositionException">The history has stopped; see <see cref="SkipLostEvents"/>.</exception>
-    public async Task WaitUntilCurrent(CancellationToken cancellationToken = default) =>
-        await _archive.WaitUntilCurrent(await _archive.Shards(cancellationToken).ConfigureAwait(false), cancellationToken)
-            .ConfigureAwait(false);
+    public Task WaitUntilCurrent(CancellationToken cancellationToken = default) =>
+        _archive.WhenAvailable(() => CatchUp(cancellationToken), limit: null, cancellationToken);
 
     /// <summary>
     /// Ends an aggregate, and deletes all events of its id from the history. Only an <see cref="AggregateErased"/> event remains. Once the
@@ -64,13 +65,15 @@ public sealed class AggregateHistory
     /// <param name="id">The aggregate's id. The aggregate may have ended already.</param>
     /// <param name="cancellationToken">Cancels the wait, not the erasure.</param>
     /// <exception cref="SmrCommandFailedException">The aggregate is being migrated into the region.</exception>
+    /// <exception cref="ArgumentException">The id looks like a persistence id, and the history has no aggregate with this id.</exception>
     public async Task Erase(string id, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
+        await CheckNotPersistenceId(id, cancellationToken).ConfigureAwait(false);
         var region = RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null);
         await region.Ask<bool>(new ShardingEnvelope(id, new EraseAggregate()), Timeout.InfiniteTimeSpan, cancellationToken)
             .ConfigureAwait(false);
-        await WaitUntilCurrent(cancellationToken).ConfigureAwait(false);
+        await CatchUp(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -95,16 +98,37 @@ public sealed class AggregateHistory
             var shards = await _archive.Shards(cancellationToken).ConfigureAwait(false);
             var changed = state.Positions.Where(one => one.Offset > 0 && !shards.ContainsKey(one.Feed))
                 .Select(static one => new ArchivePosition { Feed = one.Feed }).ToList();
+            var elsewhere = state.Positions.Count == 0
+                ? await _archive.ShardsArchivedElsewhere(shards, cancellationToken).ConfigureAwait(false)
+                : [];
             foreach (var (number, shard) in shards)
             {
                 var stored = state.PositionIn(number);
                 var next = await shard.NearestPosition(stored.Offset, stored.Timestamp, cancellationToken).ConfigureAwait(false);
-                if (next != stored.Offset)
+                if (next != stored.Offset || elsewhere.Contains(number))
                     changed.Add(new ArchivePosition { Feed = number, Offset = next });
             }
 
             if (changed.Count == 0 || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
                 return [.. changed.Select(static one => one.Feed).Order()];
         }
+    }
+
+    private async Task CatchUp(CancellationToken cancellation) =>
+        await _archive.WaitUntilCurrent(await _archive.Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);
+
+    /// <summary>Erasing an unknown id succeeds, so a persistence id in place of the id would leave the aggregate intact.</summary>
+    private async Task CheckNotPersistenceId(string id, CancellationToken cancellation)
+    {
+        var prefix = $"{_archive.Settings.Name}|";
+        if (!id.StartsWith(prefix, StringComparison.Ordinal))
+            return;
+        await CatchUp(cancellation).ConfigureAwait(false);
+        var stream = await new EventReader(_archive.Journal).Stream(PersistenceIdOf(id), cancellation).ConfigureAwait(false);
+        if (stream.Value.Highest == 0)
+            throw new ArgumentException(
+                $"Nothing was erased: \"{id}\" looks like a persistence id, and the history has no aggregate with this id. Pass the "
+                + $"aggregate's id, without the region's prefix: \"{id[prefix.Length..]}\".",
+                nameof(id));
     }
 }

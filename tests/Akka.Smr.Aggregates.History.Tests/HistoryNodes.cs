@@ -32,6 +32,9 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     /// <summary>Adjusts the region's settings at each start of a node.</summary>
     public Func<RegionSettings, RegionSettings> Adjust { get; set; } = static settings => settings;
 
+    /// <summary>HOCON that takes precedence at each start of a node.</summary>
+    public string Overrides { get; set; } = "";
+
     /// <summary>Ends the waits of a test that hangs.</summary>
     public CancellationToken Deadline => _deadline.Token;
 
@@ -51,7 +54,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
 
     public void Start(string node)
     {
-        var system = ActorSystem.Create("shop", ConfigurationOf(node));
+        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString(Overrides).WithFallback(ConfigurationOf(node)));
         _running[node] = (system, ActorRefs.Nobody);
         if (node == Journal)
             ReplicatedJournal.Get(system);

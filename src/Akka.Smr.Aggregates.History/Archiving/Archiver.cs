@@ -38,6 +38,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     public async Task Run(CancellationToken cancellation)
     {
         _state = await archive.State(cancellation).ConfigureAwait(false);
+        if (_state.Positions.Count == 0)
+            await archive.WhenAvailable(CheckFirstStart, archive.Settings.Group.RequestTimeout, cancellation).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var releasing = ReleaseArchived(ended.Token);
         try
@@ -49,6 +51,10 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             await ended.CancelAsync().ConfigureAwait(false);
             await releasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        async Task CheckFirstStart() =>
+            await archive.CheckNotArchivedElsewhere(await archive.Shards(cancellation).ConfigureAwait(false), cancellation)
+                .ConfigureAwait(false);
     }
 
     private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)

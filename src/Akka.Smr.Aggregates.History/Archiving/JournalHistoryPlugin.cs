@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence.Clients;
@@ -21,10 +22,29 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
 
     public override void StartArchiver() => _ = Supervise();
 
+    public override void CheckDurability()
+    {
+        if (_settings.Group.AllowVolatileJournal || !GroupSettings.Create(_settings.History, _system.Settings.Config).AllowVolatileJournal)
+            return;
+        throw new ConfigurationException(
+            $"The region \"{_settings.Name}\" is stored on disk, but its history, the journal \"{_settings.History}\", may be in memory. "
+            + "A restart would lose the events that the shards have trimmed. Give the journal a DataFolder in place of InMemory, and "
+            + $"remove akka.smr.groups.{_settings.History}.allow-volatile-journal. In a test, keep the region in memory too.");
+    }
+
     protected override void Connect(ExtendedActorSystem system, RegionSettings settings)
     {
         (_system, _settings) = (system, settings);
-        JournalGroups.Of(system).Client(settings.History);
+        var journals = JournalGroups.Of(system);
+        if (!journals.IsConfigured(settings.History))
+        {
+            throw new ConfigurationException(
+                $"akka.smr.regions.{settings.Name}.history is \"{settings.History}\", but no journal with that name is configured. The "
+                + $"known journals are [{string.Join(", ", journals.Names)}]. Correct the name, or add the journal with "
+                + "WithReplicatedJournal or in akka.smr.persistence.journals.");
+        }
+
+        journals.Client(settings.History);
     }
 
     private async Task Supervise()

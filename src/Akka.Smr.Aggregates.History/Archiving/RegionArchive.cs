@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Regions;
@@ -82,6 +83,49 @@ internal sealed class RegionArchive(Smr smr, string region)
             .ToDictionary(static number => number, number => _groups.ClientOf(number, plan));
     }
 
+    /// <summary>Repeats a call that changes nothing while a group is unavailable, for at most the given time; null for no limit.</summary>
+    public async Task WhenAvailable(Func<Task> call, TimeSpan? limit, CancellationToken cancellation)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await call().ConfigureAwait(false);
+                return;
+            }
+            catch (SmrRejectedException rejected)
+                when (rejected.Reason is SmrRejection.Unavailable or SmrRejection.NoLeader or SmrRejection.Overloaded
+                    && !smr.System.WhenTerminated.IsCompleted && (limit is null || Stopwatch.GetElapsedTime(started) < limit))
+            {
+                await Task.Delay(MaxPollInterval, cancellation).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Returns the shards that were told of archived events, if the journal has never archived any for the region.</summary>
+    public async Task<List<int>> ShardsArchivedElsewhere(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
+    {
+        var probes = await Task.WhenAll(shards.Values.Select(shard => shard.ProbeFeed(FeedArchive.Subscription, cancellation)))
+            .ConfigureAwait(false);
+
+        // An archiver tells a shard only after it has stored a batch, so the journal must be read last.
+        return (await State(cancellation).ConfigureAwait(false)).Positions.Count > 0
+            ? []
+            : [.. shards.Keys.Zip(probes).Where(static shard => !shard.Second.IsNewSubscription).Select(static shard => shard.First)];
+    }
+
+    /// <summary>Throws if the region's events were archived in another journal, or in this one before it was wiped.</summary>
+    public async Task CheckNotArchivedElsewhere(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
+    {
+        if (await ShardsArchivedElsewhere(shards, cancellation).ConfigureAwait(false) is [var number, ..])
+            throw new SmrInvalidPositionException(
+                shards[number].Group,
+                0,
+                $"the history has stopped, because events of this shard were archived, but the journal \"{Settings.History}\" has none "
+                    + "of the region; name or restore the journal that has them, or call AggregateHistory.SkipLostEvents");
+    }
+
     public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellation) =>
         WaitUntil(state => positions.All(wanted => state.PositionIn(wanted.Key).Offset >= wanted.Value), cancellation);
 
@@ -111,7 +155,11 @@ internal sealed class RegionArchive(Smr smr, string region)
     {
         var state = await State(cancellation).ConfigureAwait(false);
         if (state.Positions.Count == 0)
+        {
+            await CheckNotArchivedElsewhere(shards, cancellation).ConfigureAwait(false);
             return;
+        }
+
         var positions = shards.Keys.Select(state.PositionIn).ToList();
         var areValid = await Task.WhenAll(positions.Select(one => IsValid(shards[one.Feed], one, cancellation))).ConfigureAwait(false);
         if (areValid.All(static isValid => isValid))

@@ -22,6 +22,9 @@ internal abstract class HistoryPlugin
         return plugin;
     }
 
+    /// <summary>Throws if the journal may lose events that the shards on this node would keep. A proxy does not know that.</summary>
+    public abstract void CheckDurability();
+
     /// <summary>Starts the archiver of a region whose groups have been started.</summary>
     public abstract void StartArchiver();
 

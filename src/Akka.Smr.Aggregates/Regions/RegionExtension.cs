@@ -107,6 +107,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
+        if (actors is not null)
+            history?.CheckDurability();
 
         // The switch to disk cannot be undone, so a node that could not follow it must not vote for it.
         if (actors is not null && settings.State == AggregateStorage.Disk)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Store;
@@ -21,6 +22,7 @@ internal sealed class JournalStarters : Setup
 internal sealed class JournalGroups : IExtension
 {
     private const string RequestTimeoutKey = "request-timeout";
+    private const string MemoryJournal = "akka.persistence.journal.inmem";
 
     // Longer than a failover, and shorter than Akka.Persistence's recovery-event-timeout.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
@@ -38,7 +40,15 @@ internal sealed class JournalGroups : IExtension
 
     public JournalSettings Settings { get; }
 
+    /// <summary>The names of the journals that Akka.Hosting or <c>akka.smr.persistence.journals</c> lists.</summary>
+    public IEnumerable<string> Names => _system.Settings.Setup.Get<JournalStarters>() is { HasValue: true } hosted
+        ? Settings.Journals.Union(hosted.Value.ByName.Keys)
+        : Settings.Journals;
+
     public static JournalGroups Of(ActorSystem system) => system.WithExtension<JournalGroups, Provider>();
+
+    /// <summary>Returns true if a journal is listed, or its group has settings.</summary>
+    public bool IsConfigured(string name) => Names.Contains(name) || _system.Settings.Config.HasPath($"akka.smr.groups.\"{name}\"");
 
     /// <summary>Returns the client of a journal. The first call starts its group and declares its plugins.</summary>
     public JournalClient Client(string name) => _clients.GetOrAdd(name, key => new Lazy<JournalClient>(() => Start(key))).Value;
@@ -66,8 +76,25 @@ internal sealed class JournalGroups : IExtension
             smr.Start(settings, stateMachine);
         else
             smr.StartProxy(settings);
+        WarnIfDefaultIsInMemory(name, ids);
         return new JournalClient(_system, smr.Client(name), Settings, settings.RequestTimeout, messageBytes);
     }
+
+    private void WarnIfDefaultIsInMemory(string name, JournalPluginIds ids)
+    {
+        var config = _system.Settings.Config;
+        if (config.GetString("akka.persistence.journal.plugin", MemoryJournal) != MemoryJournal || IsHistory(config, name))
+            return;
+        _system.Log.Warning(
+            "The replicated journal \"{0}\" is not the default journal. Persistent actors that name no plugin use Akka's in-memory "
+            + "journal, and lose their events when the process ends. To make it the default, set IsDefault = true in "
+            + "WithReplicatedJournal, or set akka.persistence.journal.plugin = \"{1}\" and snapshot-store.plugin = \"{2}\".",
+            name, ids.Journal, ids.SnapshotStore);
+    }
+
+    private static bool IsHistory(Config config, string name) => config.GetString("akka.smr.region.history", "") == name
+        || (config.HasPath("akka.smr.regions") && config.GetConfig("akka.smr.regions").AsEnumerable()
+            .Any(region => config.GetString($"akka.smr.regions.\"{region.Key}\".history", "") == name));
 
     private GroupSettings WithDefaults(GroupSettings group)
     {

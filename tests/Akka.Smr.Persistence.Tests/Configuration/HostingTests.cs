@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Log.Tests;
@@ -61,6 +62,28 @@ public sealed class HostingTests
             ReplicatedJournal.Get(system);
             Assert.Equal("audit", Assert.Single(Smr.Get(system).Groups).Name);
         });
+
+    [Theory]
+    [InlineData(false, "other", true)]
+    [InlineData(true, "other", false)]
+    [InlineData(false, "events", false)]
+    public Task Warning_is_logged_if_the_default_journal_is_in_memory_unless_the_journal_is_a_history(
+        bool isDefault, string history, bool warns)
+    {
+        Inbox? inbox = null;
+        return Run(
+            akka => akka.AddHocon($"akka {{ loglevel = WARNING, smr.regions.orders.history = {history} }}", HoconAddMode.Prepend)
+                .StartActors((system, _) => { system.EventStream.Subscribe((inbox = Inbox.Create(system)).Receiver, typeof(Warning)); })
+                .WithReplicatedJournal("events", journal => (journal.InMemory, journal.IsDefault) = (true, isDefault)),
+            async system =>
+            {
+                system.Log.Warning("end");
+                List<string> texts = [];
+                while (texts is not [.., "end"])
+                    texts.Add($"{((Warning)await inbox!.ReceiveAsync(SingleNode.Timeout)).Message}");
+                Assert.Equal(warns, texts.Exists(static text => text.Contains("is not the default journal", StringComparison.Ordinal)));
+            });
+    }
 
     [Fact]
     public void Invalid_options_are_refused()
