@@ -39,7 +39,8 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
             // The factory of the previous version is construction code, which declares its own handlers.
-            if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade", ContainingType.Name: "Aggregate" } } })
+            if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade" } upgrade } }
+                && upgrade.ContainingType.Name is "Aggregate" or "TableStateMachine")
                 return null;
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
                 && method.ContainingType.Name

@@ -15,6 +15,7 @@ internal sealed class Report(AggregateStates states, AggregateFields fields)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     public const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
+    public const string TableMachine = "Akka.Smr.StateMachines.TableStateMachine";
     private const string NoComparerAdvice =
         "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MaxNameLength = 40;

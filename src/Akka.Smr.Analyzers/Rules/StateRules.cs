@@ -23,9 +23,8 @@ internal static class StateRules
         "'{0}' mutates the state, which is correct but costs a copy of the state for each command: use records and immutable collections",
         Category, DiagnosticSeverity.Info, true);
 
-    /// <summary>Its argument is the field.</summary>
+    /// <summary>Its arguments are the field or variable, and the consequence with the advice.</summary>
     public static readonly DiagnosticDescriptor AggregateField = new(
-        "SMR0018", "An aggregate keeps data in a field",
-        "'{0}' is shared by all aggregates of a shard, and is neither replicated nor persisted: keep the data in the state, or mark a "
-        + "cache with [Transient]", Category, DiagnosticSeverity.Warning, true);
+        "SMR0018", "An aggregate or a table state machine keeps data in a field",
+        "'{0}' {1}, or mark a cache with [Transient]", Category, DiagnosticSeverity.Warning, true);
 }
