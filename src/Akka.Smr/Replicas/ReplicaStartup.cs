@@ -93,8 +93,7 @@ internal sealed class ReplicaStartup
                 OnRecovered(found);
                 return true;
             case StorageOwnersFound found when _ownerCheck.IsFrom(_host.Sender):
-                _ownerCheck.OnOwnersFound(found.Names);
-                StartBootstrap();
+                OnOwnersFound(found);
                 return true;
             case StorageOwnersUnknown unknown when _ownerCheck.IsFrom(_host.Sender):
                 _fail(ReplicaFault.DiskFault, unknown.Detail);
@@ -154,6 +153,22 @@ internal sealed class ReplicaStartup
             IsBootstrapDurable = true,
             Fence = found.Fence,
         });
+    }
+
+    private void OnOwnersFound(StorageOwnersFound found)
+    {
+        _ownerCheck.OnOwnersFound(found.Names);
+        try
+        {
+            _ownerCheck.CheckTables(_self.Storage);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            _fail(ReplicaFault.DiskFault, $"Cannot list the tables folder: {unreadable.Message}");
+            return;
+        }
+
+        StartBootstrap();
     }
 
     private void StartBootstrap()
@@ -258,6 +273,6 @@ internal sealed class ReplicaStartup
             _host.Health.Report(
                 ReplicaFault.NotAMember,
                 $"Cannot bootstrap a new group in storage that was already used by this group. "
-                + $"{ownerDescription} To discard the old data, wipe the journal and the snapshots.");
+                + $"{ownerDescription} To discard the old data, wipe the journal, the snapshots and any table files.");
     }
 }

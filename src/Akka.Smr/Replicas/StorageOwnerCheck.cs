@@ -1,6 +1,8 @@
 using Akka.Actor;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas;
 
@@ -35,6 +37,23 @@ internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef registry)
             names = [.. names.Where(name => name != host.Settings.NodeName)];
         IsFree = names.Count == 0;
         OwnerDescription = IsFree ? null : Describe(names);
+    }
+
+    /// <summary>
+    /// Looks for a table file that has outlived its journal and the registry. It does not matter if the settings ask for a restore, or
+    /// allow a journal that loses its records. Throws if the folder cannot be read.
+    /// </summary>
+    public void CheckTables(StorageId own)
+    {
+        var settings = host.Settings;
+        if (!IsFree || settings.Bootstrap != BootstrapMode.New || settings.AllowVolatileJournal || settings.RestoreFrom.Length > 0)
+            return;
+        if (TableStorages.Find(host.Context.System, settings) is not { } tables
+            || TableFiles.FindOfOtherOwner(tables, settings, own) is not { } file)
+            return;
+        IsFree = false;
+        OwnerDescription = $"The tables folder has the file {file} of this group, but the journal has no records for it. If no other "
+            + "member has the group, put back this member's journal and snapshots, or restore the group from a backup.";
     }
 
     /// <summary>Accepts other owners: a member that is configured to join may share a database with the other members.</summary>

@@ -154,7 +154,21 @@ internal sealed partial class MachineHost
         RestoreRoot(marker, opened.At, opened.Root);
         (_mode, _written) = (new MachineMode.Running(), opened.At);
         BeginRollbackLog(null);
+        WarnOfUndeclaredTables();
         ReportRestored(marker.Id.Index);
+    }
+
+    private void WarnOfUndeclaredTables()
+    {
+        if (_versions.Newest.Machine is not TableStateMachine machine)
+            return;
+        foreach (var name in StoredTables.Undeclared(RequiredRows, machine.Definition.Tables))
+        {
+            _log.Warning(
+                "Group {0} has rows in the table \"{1}\", which {2} does not declare. If the table was renamed, restore its name: rows do "
+                + "not move to a new name. If it is no longer needed, declare it and clear it in a command.",
+                _settings.Name, name, machine.GetType());
+        }
     }
 
     /// <summary>Loads the tables of a backup into memory, for a replay check.</summary>
@@ -173,7 +187,10 @@ internal sealed partial class MachineHost
 
     private void RestoreRoot(SnapshotMeta marker, EntryId at, byte[] root)
     {
-        var restorer = new SnapshotRestorer(marker with { Id = at, Length = root.Length }, ActorRefs.Nobody, _versions, _settings);
+        var restorer = new SnapshotRestorer(marker with { Id = at, Length = root.Length }, ActorRefs.Nobody, _versions, _settings)
+        {
+            IsTableRoot = true,
+        };
         Apply(restorer, new SnapshotRead(at, 0, root, IsLast: true));
         Adopt(restorer);
     }

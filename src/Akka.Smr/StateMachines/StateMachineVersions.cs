@@ -35,6 +35,7 @@ internal sealed class StateMachineVersions
                     + "lost. Derive it from TableStateMachine.");
             }
 
+            ThrowIfKeyTypeChanged(before);
             before.Definition.Close();
             before.Definition.ScheduledWork = ScheduledWork;
             before.Definition.Watch = newest.Definition.Watch;
@@ -117,6 +118,23 @@ internal sealed class StateMachineVersions
             _instances[target].ResetToInitial(default);
         Rows?.Accept();
         Use(target);
+    }
+
+    /// <summary>Compares the tables with those of all later versions, because rows remain while a version omits their table.</summary>
+    private void ThrowIfKeyTypeChanged(StateMachineBase before)
+    {
+        foreach (var later in _instances)
+        {
+            foreach (var table in later.Definition.Tables)
+            {
+                if (before.Definition.Tables.Find(other => other.Name == table.Name) is not { } old || old.KeyType == table.KeyType)
+                    continue;
+                throw new InvalidOperationException(
+                    $"{later.Machine.GetType()} declares the table \"{table.Name}\" with keys of type {table.KeyType}, but its earlier "
+                    + $"version {before.GetType()} uses {old.KeyType}. A table's key type cannot change. Keep {old.KeyType}, or copy the "
+                    + "rows to a table with another name.");
+            }
+        }
     }
 
     private void Use(int? index)

@@ -22,6 +22,9 @@ internal sealed class SnapshotRestorer(
     /// <summary>True if only the user's state is restored, so that commands can be replayed on it.</summary>
     public bool IsRollback { get; init; }
 
+    /// <summary>True if the bytes come from a checkpoint of the tables, and so hold only what is not in rows.</summary>
+    public bool IsTableRoot { get; init; }
+
     public SnapshotHeader Header { get; private set; } = null!;
 
     public SessionTable Sessions { get; private set; } = null!;
@@ -71,6 +74,14 @@ internal sealed class SnapshotRestorer(
                 // A rollback base always has the active version.
                 if (!IsRollback)
                     versions.Restore(Header.MachineVersion);
+                if (!IsTableRoot && versions.CurrentOrNull?.Machine is TableStateMachine machine)
+                {
+                    throw new UnknownVersionException(
+                        $"version {Header.MachineVersion} of the group keeps its state in memory, but {machine.GetType()} is a "
+                        + "TableStateMachine for the same version, and its tables would be empty. Give it a new [StateMachineVersion], "
+                        + "and declare Upgrade<TOld>(before, take) to store the old state in its tables.");
+                }
+
                 break;
             case 1:
                 Sessions = SessionTable.Load(frame.Span, snapshot.Configuration.Sessions ?? settings.Sessions);

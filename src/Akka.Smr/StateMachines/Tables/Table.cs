@@ -43,6 +43,8 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     /// <summary>The name under which the rows are stored.</summary>
     public string Name { get; }
 
+    string IDeclaredTable.KeyType => _keys.Signature;
+
     private TableRows Rows
     {
         get
@@ -204,8 +206,8 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
         if (Encoding.UTF8.GetString(row.Value.Span) is var stored && stored != _keys.Signature)
         {
             throw Unreadable(
-                $"The table \"{Name}\" has keys of type {stored}, but is declared with {_keys.Signature}. Revert the change, and copy the "
-                + "rows to a table with another name.");
+                $"The table \"{Name}\" has keys of type {stored}, but is declared with {_keys.Signature}. Declare it with {stored} again, "
+                + "and keep the state machine's version. To change the key type, copy the rows to a table with another name.");
         }
 
         if (!rows.IsPending(_typeKey))
@@ -222,6 +224,9 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
 internal interface IDeclaredTable
 {
     string Name { get; }
+
+    /// <summary>The name of the key type, as it is stored.</summary>
+    string KeyType { get; }
 
     /// <summary>Deserializes all rows, in key order.</summary>
     IEnumerable<KeyValuePair<object, object?>> All();

@@ -40,6 +40,12 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             storage.Delete(name);
     }
 
+    /// <summary>Returns the name of a file of the group that belongs to another storage id; null if there is none.</summary>
+    public static string? FindOfOtherOwner(ITableStorage storage, GroupSettings settings, StorageId owner) =>
+        storage.List().FirstOrDefault(name => name.StartsWith($"{settings.Name}-", StringComparison.Ordinal)
+            && name[(settings.Name.Length + 1)..].Split('-') is [{ Length: 16 } id, { Length: 8 }, _, ..] && id.All(char.IsAsciiHexDigit)
+            && !name.StartsWith(PrefixOf(settings, owner), StringComparison.Ordinal));
+
     /// <summary>Deletes the files that belong to the group before a recovery.</summary>
     public void DeleteOtherEpochs()
     {

@@ -1,0 +1,136 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Sqlite.Tests.Machines;
+using Akka.Smr.StateMachines;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Sqlite.Tests.Groups;
+
+/// <summary>Changes to the code or the storage that would lose the state, and are reported instead.</summary>
+public sealed class MistakeTests
+{
+    [Fact]
+    public void Tables_without_a_new_version_refuse_a_snapshot_from_memory_and_the_old_code_still_runs() => TableGroup.Run(
+        static group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+            TableGroup.Done(group.Await(group["n1"].TakeSnapshot()));
+
+            Restart(group, Props.Create(() => new Prices("prices")));
+            AwaitFault(group, "Upgrade<TOld>");
+            Assert.Empty(group.Files("n1").List());
+
+            Restart(group, Props.Create<PricesInMemory>());
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+        },
+        members: 1, machine: Props.Create<PricesInMemory>());
+
+    [Fact]
+    public void Table_file_without_its_journal_prevents_a_new_group_until_it_is_deleted() => TableGroup.Run(
+        static group =>
+        {
+            group.Execute<long>(new Count());
+            group.Snapshot();
+            var file = WipeAllButTables(group, "n1");
+            group.Group.Start("n1");
+            AwaitFault(group, $"has the file {file}");
+            Assert.Equal([file], group.Files("n1").List());
+
+            group.World["n1"].Kill();
+            group.Files("n1").Delete(file);
+            group.Files("n1").Open($"{TableGroup.Name}-{file}", cacheBytes: 0).Dispose();
+            group.Group.Start("n1");
+            Assert.Equal(1, group.Execute<long>(new Count()));
+        },
+        members: 1);
+
+    [Fact]
+    public void Table_file_without_its_journal_does_not_prevent_joining() => TableGroup.Run(static group =>
+    {
+        group.Execute<bool>(new Fill(0, 50));
+        group.Snapshot();
+        var node = group.Follower();
+        WipeAllButTables(group, node);
+        TableGroup.Done(group.Await(group[group.Leader()].RemoveMember(node)));
+        group.Group.Start(node);
+        TableGroup.Done(group.Await(group[group.Leader()].AddLearner(node, SimulatedGroup.AddressOf(node))));
+
+        group.AssertConverged();
+    });
+
+    [Fact]
+    public void Version_that_changes_a_key_type_does_not_start_and_the_old_code_still_runs() => TableGroup.Run(
+        static group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+
+            Restart(group, Props.Create<PricesByNumber>());
+            AwaitFault(group, "key type cannot change");
+
+            Restart(group, Props.Create(() => new Prices("prices")));
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+        },
+        members: 1, machine: Props.Create(() => new Prices("prices")));
+
+    [Theory]
+    [InlineData("prices", 0)]
+    [InlineData("renamed", 1)]
+    public void Rows_of_an_undeclared_table_are_reported(string table, int expected) => TableGroup.Run(
+        group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+            group.Snapshot();
+
+            Restart(group, Props.Create(() => new Prices(table)));
+            var (system, warnings) = (group.World["n1"].System, new List<string>());
+            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Recorder(warnings))), typeof(Warning));
+            group.AssertConverged();
+            Assert.Equal(expected, warnings.Count(static text => text.Contains("rows in the table \"prices\"", StringComparison.Ordinal)));
+        },
+        members: 1, machine: Props.Create(() => new Prices("prices")));
+
+    private static void Restart(TableGroup group, Props machine)
+    {
+        group.World["n1"].Kill();
+        group.Group.Start("n1", machine);
+    }
+
+    private static void AwaitFault(TableGroup group, string text) =>
+        group.Until(() => group.Status("n1").Fault?.Contains(text, StringComparison.Ordinal) == true);
+
+    private static string WipeAllButTables(TableGroup group, string node)
+    {
+        var file = Assert.Single(group.Files(node).List());
+        group.World[node].Kill();
+        group.World[node].Disk.Wipe();
+        group.Files(node).Open(file, cacheBytes: 0).Dispose();
+        return file;
+    }
+
+    private sealed class Recorder(List<string> warnings) : UntypedActor
+    {
+        protected override void OnReceive(object message) => warnings.Add($"{((Warning)message).Message}");
+    }
+
+    private sealed class Prices : TableStateMachine
+    {
+        public Prices(string table)
+        {
+            var prices = Table<string, int>(table);
+            Command<SetPrice>(set => prices[set.Item] = set.Euros);
+            Query<GetPrice>(get => $"{prices.Get(get.Item)} euros");
+        }
+    }
+
+    [StateMachineVersion(2)]
+    private sealed class PricesByNumber : TableStateMachine
+    {
+        public PricesByNumber()
+        {
+            var prices = Table<long, int>("prices");
+            Command<SetPrice>(set => prices[set.Item.Length] = set.Euros);
+            Upgrade(Props.Create(() => new Prices("prices")));
+        }
+    }
+}
