@@ -261,6 +261,12 @@ public sealed record GroupSettings
     /// <summary>If true, the group is a shard of a region, which logs one line for many shards instead of one for each.</summary>
     internal bool IsShard { get; init; }
 
+    /// <summary>The name of the group's region; empty for a group outside regions.</summary>
+    internal string Region { get; init; } = "";
+
+    /// <summary>The name under which a site knows the group: that of its region, or its own.</summary>
+    internal string Owner => Region.Length > 0 ? Region : Name;
+
     /// <summary>This node's entry in the member list; null if it has none.</summary>
     internal MemberAddress? OwnEntry => Members.FirstOrDefault(member => member.Name == NodeName);
 

@@ -55,4 +55,9 @@ public enum SmrRejection : byte
     /// available state.
     /// </summary>
     StateGone = 12,
+
+    /// <summary>
+    /// The node's site is not the primary. A standby serves only local reads and event streams. Send the request to the other site.
+    /// </summary>
+    NotPrimary = 13,
 }

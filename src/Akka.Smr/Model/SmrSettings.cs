@@ -52,6 +52,9 @@ public sealed record SmrSettings
     /// <summary>Further types that commands and queries may contain: full type names, or namespaces followed by <c>.*</c>.</summary>
     public IReadOnlyList<string> AllowedPayloadTypes { get; init; } = [];
 
+    /// <summary>The settings of the primary and the standby site.</summary>
+    public SiteSettings Site { get; init; } = new();
+
     /// <summary>The names of all groups that <c>akka.smr.groups</c> mentions, sorted.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
@@ -81,6 +84,7 @@ public sealed record SmrSettings
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),
             UnreachableLogInterval = reader.Time("unreachable-log-interval"),
+            Site = SiteSettingsParser.Read(whole),
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
     }

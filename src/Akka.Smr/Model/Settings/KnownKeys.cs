@@ -14,7 +14,7 @@ internal static class KnownKeys
     private static readonly string[] OpenSections =
     [
         "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.dispatchers.tables",
-        "akka.smr.coordination.etcd.users",
+        "akka.smr.coordination.etcd.users", "akka.smr.site.nodes",
     ];
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.

@@ -1,0 +1,62 @@
+using Akka.Configuration;
+
+namespace Akka.Smr.Model.Settings;
+
+/// <summary>Reads and validates <see cref="SiteSettings"/>.</summary>
+internal static class SiteSettingsParser
+{
+    private const string Path = "akka.smr.site";
+    private const int MaxNodes = 64;
+
+    /// <summary>Reads a configuration that includes the reference. Throws a <see cref="ConfigurationException"/> that names the key.</summary>
+    public static SiteSettings Read(Config whole)
+    {
+        var reader = new SettingsReader(whole.GetConfig(Path), Path);
+        var name = reader.Text("name");
+        if (!whole.GetValue($"{Path}.nodes").IsObject())
+            throw new ConfigurationException($"{Path}.nodes must be a section with one list for each site, as in: nodes.east = [...].");
+        string[] sites = [.. whole.GetValue($"{Path}.nodes").GetObject().Items.Keys.Order(StringComparer.Ordinal)];
+        var other = sites.FirstOrDefault(site => site != name) ?? "";
+        var settings = new SiteSettings
+        {
+            Name = name,
+            InitialPrimary = reader.Text("initial-primary"),
+            Nodes = sites.Contains(name) ? reader.Section("nodes").Members(name) : [],
+            OtherName = other,
+            OtherNodes = other.Length > 0 ? reader.Section("nodes").Members(other) : [],
+            LocalGroups = reader.Texts("local-groups", "[\"coordination\"]") is { Count: > 0 } local ? [.. local] : [],
+            CutInterval = reader.Time("cut-interval"),
+            MaxPause = reader.Time("max-pause"),
+            HeartbeatInterval = reader.Time("heartbeat-interval"),
+            Timeout = reader.Time("timeout"),
+            WindowBytes = reader.Bytes("window-bytes"),
+            RetainFor = reader.Time("retain-for"),
+        };
+        if (settings.IsEnabled || sites.Length > 0 || settings.InitialPrimary.Length > 0)
+            Check(settings, sites);
+        return settings;
+    }
+
+    private static void Check(SiteSettings settings, string[] sites)
+    {
+        var errors = new ValidationErrors(Path);
+        var choice = $"it must be one of the sites in {Path}.nodes ({string.Join(", ", sites)})";
+        errors.Require(sites.Length == 2, "nodes", $"{{ {string.Join(", ", sites)} }}", "it must list the nodes of exactly two sites");
+        errors.Require(sites.Contains(settings.Name), "name", settings.Name, choice);
+        errors.Require(sites.Contains(settings.InitialPrimary), "initial-primary", settings.InitialPrimary, choice);
+        errors.Throw();
+        foreach (var (site, nodes) in new[] { (settings.Name, settings.Nodes), (settings.OtherName, settings.OtherNodes) })
+            errors.Require(nodes.Count is > 0 and <= MaxNodes, $"nodes.{site}", $"[{nodes.Count} nodes]", $"it needs 1 to {MaxNodes} nodes");
+        var all = settings.Nodes.Concat(settings.OtherNodes);
+        var twice = all.Select(static node => node.Name).Concat(all.Select(static node => node.Address))
+            .CountBy(static text => text).FirstOrDefault(static count => count.Value > 1).Key;
+        errors.Require(twice is null, "nodes", twice, "it appears twice. Each node of both sites needs its own name and address");
+        errors.Between("cut-interval", settings.CutInterval, TimeSpan.FromMilliseconds(20), TimeSpan.FromMinutes(10));
+        errors.Between("max-pause", settings.MaxPause, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
+        errors.Between("heartbeat-interval", settings.HeartbeatInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(30));
+        errors.Between("timeout", settings.Timeout, 3 * settings.HeartbeatInterval, TimeSpan.FromMinutes(2));
+        errors.Between("window-bytes", settings.WindowBytes, 64 << 10, 64 << 20);
+        errors.Between("retain-for", settings.RetainFor, TimeSpan.Zero, TimeSpan.FromDays(1));
+        errors.Throw();
+    }
+}

@@ -1,0 +1,52 @@
+using Akka.Smr.Raft.Membership;
+
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>Describes one replica to its site. Only a replica that follows the other site fills in more than the names.</summary>
+/// <param name="Name">The group's name.</param>
+/// <param name="Owner">The name of its region, or its own name.</param>
+internal sealed record ReplicaProgress(string Name, string Owner)
+{
+    /// <summary>The group whose log it has; the default for none.</summary>
+    public GroupId Group { get; init; }
+
+    public bool IsWitness { get; init; }
+
+    /// <summary>The number of replicas with data that the group should have at this site; zero if the settings do not say.</summary>
+    public int Expected { get; init; }
+
+    /// <summary>The lowest index as of which the replica can still provide the state.</summary>
+    public long Floor { get; init; }
+
+    /// <summary>The index up to which its log is durable and known to be the primary's.</summary>
+    public long Stored { get; init; }
+
+    public long Applied { get; init; }
+
+    /// <summary>The primary's commit index at the last contact.</summary>
+    public long PrimaryIndex { get; init; }
+
+    /// <summary>The number of entries that it has yet to apply. It excludes the indexes that a recovery has skipped.</summary>
+    public long LagEntries { get; init; }
+
+    /// <summary>
+    /// The time at which the primary last had no more than the replica has applied; null if unknown. It is on the node's monotonic
+    /// clock, and a <see cref="SiteReport"/> carries the time since then instead.
+    /// </summary>
+    public TimeSpan? CurrentAt { get; init; }
+
+    /// <summary>True while it receives or installs a snapshot.</summary>
+    public bool IsCopying { get; init; }
+
+    /// <summary>True while it needs a snapshot, and keeps its state instead because that is part of the last cut.</summary>
+    public bool IsHolding { get; init; }
+
+    public long MissingEvents { get; init; }
+
+    /// <summary>The reason why it does not follow, with the remedy; null if there is none.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>Returns true if the replica can provide the group's state as of a position.</summary>
+    public bool Has(CutPosition position) =>
+        Group == position.Group && !IsWitness && !IsCopying && Floor <= position.Index && position.Index <= Stored;
+}

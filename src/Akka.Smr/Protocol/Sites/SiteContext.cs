@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>A node's stored knowledge of its site. A change is published on the event stream, after it is durable.</summary>
+/// <param name="Role">The role of the node's site.</param>
+/// <param name="Record">The record from which the role follows.</param>
+[ExtensionApi]
+internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessage
+{
+    /// <summary>The view of a node without sites, and of a group in <c>local-groups</c>.</summary>
+    public static SiteView None { get; } = new(SiteRole.None, SiteRecord.Initial(""));
+
+    /// <summary>The cut up to which the standby's replicas may apply entries; null if there is none yet.</summary>
+    public SiteCut? Cut { get; init; }
+
+    /// <summary>The oldest cut that the standby is still receiving; null if there is none. Its groups need replicas too.</summary>
+    public SiteCut? NextCut { get; init; }
+
+    /// <summary>True if leaders at this site admit commands.</summary>
+    public bool TakesCommands => Role is SiteRole.None or SiteRole.Primary;
+
+    /// <summary>True if replicas at this site that are not members are copies of the other site's groups.</summary>
+    public bool HasCopies => Role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver;
+}
+
+/// <summary>The state that a node's site actor shares with its replicas, proxies and regions. Thread-safe.</summary>
+[ExtensionApi]
+internal sealed class SiteContext : IExtension
+{
+    private readonly ExtendedActorSystem _system;
+    private volatile SiteView _view;
+
+    private SiteContext(ExtendedActorSystem system)
+    {
+        _system = system;
+        Settings = SiteSettingsParser.Read(ByteOrderMark.Over(system.Settings.Config, SmrSettings.Reference));
+        _view = Settings.IsEnabled ? new SiteView(SiteRole.Starting, SiteRecord.Initial(Settings.InitialPrimary)) : SiteView.None;
+    }
+
+    public SiteSettings Settings { get; }
+
+    public SiteView View => _view;
+
+    /// <summary>The regions that were started on this node, by name.</summary>
+    public ConcurrentDictionary<string, ISiteParticipant> Participants { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The last report of each replica that runs on this node, by group name.</summary>
+    public ConcurrentDictionary<string, ReplicaProgress> Replicas { get; } = new(StringComparer.Ordinal);
+
+    public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
+
+    /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
+    public bool Covers(string owner) => Settings.IsEnabled && !Settings.LocalGroups.Contains(owner);
+
+    /// <summary>Returns the view that applies to a group or region.</summary>
+    public SiteView ViewFor(string owner) => Covers(owner) ? _view : SiteView.None;
+
+    public void Publish(SiteView view)
+    {
+        _view = view;
+        _system.EventStream.Publish(view);
+    }
+
+    private sealed class Provider : ExtensionIdProvider<SiteContext>
+    {
+        public override SiteContext CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

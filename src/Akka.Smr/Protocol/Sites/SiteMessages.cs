@@ -1,0 +1,84 @@
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>The part of a node's knowledge that it stores.</summary>
+/// <param name="Record">The record of the primary.</param>
+internal sealed record SiteState(SiteRecord Record) : ISmrMessage
+{
+    /// <summary>The node's site and name, which show whether the settings belong to this storage.</summary>
+    public string Site { get; init; } = "";
+
+    /// <summary>The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.</summary>
+    public SiteCut? Cut { get; init; }
+
+    /// <summary>The decision of the change that makes this site the primary; null if it was not made yet.</summary>
+    public SiteDecision? Decision { get; init; }
+}
+
+/// <summary>Fixes the state from which a site continues as the primary, so that a repeated call uses the same.</summary>
+/// <param name="Term">The term of the call that has stored it.</param>
+/// <param name="Cut">The cut; null if there is no consistent one.</param>
+/// <param name="KeepsWholeLogs">True if the entries after the cut are kept too.</param>
+internal sealed record SiteDecision(long Term, SiteCut? Cut, bool KeepsWholeLogs);
+
+/// <summary>Sent periodically to the nodes of both sites.</summary>
+/// <param name="Site">The sender's site.</param>
+/// <param name="Record">The sender's record.</param>
+/// <param name="Groups">The groups outside regions of which the sender runs a replica.</param>
+/// <param name="Regions">The regions of which the sender runs a replica.</param>
+internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<string> Groups, IReadOnlyList<string> Regions) : ISmrMessage
+{
+    /// <summary>True while the sender has no stored record, so that its record is only the one in its settings.</summary>
+    public bool IsStarting { get; init; }
+
+    /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
+    public bool IsReply { get; init; }
+}
+
+/// <summary>The things that a node does besides merging the record of a <see cref="SiteRequest"/>.</summary>
+internal enum SiteStep : byte
+{
+    /// <summary>Stores the request's cut and decision, if it has any.</summary>
+    Update = 0,
+
+    /// <summary>At the primary: takes a cut.</summary>
+    TakeCut = 1,
+
+    /// <summary>At the primary: prepares the regions for a switch-over.</summary>
+    Prepare = 2,
+}
+
+/// <summary>A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.</summary>
+internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : ISmrMessage
+{
+    /// <summary>A cut that the standby has stored completely.</summary>
+    public SiteCut? Cut { get; init; }
+
+    /// <inheritdoc cref="SiteView.NextCut" />
+    public SiteCut? NextCut { get; init; }
+
+    /// <summary>A decision, which the node stores unless it knows of a later term.</summary>
+    public SiteDecision? Decision { get; init; }
+
+    /// <summary>For <see cref="SiteStep.TakeCut"/>: the groups outside regions that the cut needs, even if no node lists them.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>Likewise, the regions.</summary>
+    public IReadOnlyList<string> Regions { get; init; } = [];
+}
+
+/// <summary>The answer to a <see cref="SiteRequest"/>.</summary>
+/// <param name="Id">The request's id.</param>
+/// <param name="Node">The node's name.</param>
+/// <param name="Address">The node's address.</param>
+/// <param name="State">What the node has stored.</param>
+internal sealed record SiteReport(long Id, string Node, string Address, SiteState State) : ISmrMessage
+{
+    /// <summary>The node's replicas, for <see cref="SiteStep.Update"/>.</summary>
+    public IReadOnlyList<ReplicaProgress> Replicas { get; init; } = [];
+
+    /// <summary>The result of <see cref="SiteStep.TakeCut"/>.</summary>
+    public SiteCut? Taken { get; init; }
+
+    /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>
+    public string? Problem { get; init; }
+}

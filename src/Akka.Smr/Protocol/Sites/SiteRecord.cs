@@ -1,0 +1,54 @@
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>The ways in which a site becomes the primary.</summary>
+internal enum SiteChange : byte
+{
+    Initial = 0,
+    Promotion = 1,
+    SwitchOver = 2,
+}
+
+/// <summary>
+/// States which site is the primary. Every node of both sites stores it, and nodes merge theirs whenever they talk. Only an operator's call
+/// raises the term.
+/// </summary>
+/// <param name="Term">Identifies that call. The later call has the higher term.</param>
+/// <param name="Primary">The site that is the primary, or is becoming it.</param>
+/// <param name="Change">How it has become the primary.</param>
+internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
+{
+    /// <summary>The term of the first call, if the change was interrupted and repeated.</summary>
+    public long FirstTerm { get; init; }
+
+    /// <summary>True once all groups run at the new primary.</summary>
+    public bool IsComplete { get; init; }
+
+    /// <summary>True once the operator has made the old primary the standby, after a promotion.</summary>
+    public bool IsRejoined { get; init; }
+
+    /// <summary>A standby replica may discard entries that a successor lacks if that successor's epoch is at most this.</summary>
+    public long DiscardEpoch { get; init; }
+
+    public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true };
+
+    public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
+    {
+        (true, _, true) => SiteRole.Primary,
+        (true, SiteChange.SwitchOver, false) => SiteRole.TakingOver,
+        (true, _, false) => SiteRole.Promoting,
+        (false, SiteChange.SwitchOver, false) => SiteRole.HandingOver,
+        (false, SiteChange.Promotion, _) when !IsRejoined => SiteRole.Halted,
+        _ => SiteRole.Standby,
+    };
+
+    /// <summary>Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.</summary>
+    public SiteRecord Merge(SiteRecord other) =>
+        other.Term > Term ? other
+        : other.Term < Term || other.Primary != Primary ? this
+        : this with
+        {
+            IsComplete = IsComplete || other.IsComplete,
+            IsRejoined = IsRejoined || other.IsRejoined,
+            DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
+        };
+}
