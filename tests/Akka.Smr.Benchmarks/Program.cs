@@ -11,6 +11,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["aggregates"] = AggregatesBenchmark.Run,
     ["all"] = AllBenchmarks.Run,
     ["builds"] = BuildsBenchmark.Run,
+    ["compression"] = CompressionBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["formats"] = FormatsBenchmark.Run,
     ["goals"] = GoalsBenchmark.Run,

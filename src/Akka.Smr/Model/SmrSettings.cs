@@ -43,6 +43,12 @@ public sealed record SmrSettings
     /// <summary>Akka.Remote's messages about one unreachable node are logged at most once in this time. Zero logs all of them.</summary>
     public TimeSpan UnreachableLogInterval { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>Selects the messages that this node compresses.</summary>
+    public CompressionPolicy Compression { get; init; }
+
+    /// <summary>Messages below this size are never compressed.</summary>
+    public int CompressionMinBytes { get; init; } = 1024;
+
     /// <summary>
     /// If true, the JSON of commands and queries may name only types that the state machine declares, and
     /// <see cref="AllowedPayloadTypes"/>. A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
@@ -81,6 +87,8 @@ public sealed record SmrSettings
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),
             UnreachableLogInterval = reader.Time("unreachable-log-interval"),
+            Compression = reader.Choice<CompressionPolicy>("compression"),
+            CompressionMinBytes = reader.Bytes("compression-min-bytes"),
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
     }

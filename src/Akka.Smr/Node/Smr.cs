@@ -4,10 +4,12 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Transport;
 using Akka.Smr.Transport.Batching;
 using Akka.Smr.Transport.Liveness;
 
@@ -37,6 +39,9 @@ public sealed class Smr : IExtension
         var highThroughput = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);
         _batchActor = system.SystemActorOf(MessageBatchActor.Props().OnDispatcher(highThroughput), GroupPaths.Batcher);
         system.SystemActorOf(NodeLivenessActor.Props(Settings).OnDispatcher(highThroughput), GroupPaths.NodeLiveness);
+        var negotiator = system.SystemActorOf(CompressionNegotiator.Props().OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Compression);
+        var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
+        MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
         ShutdownTasks.Register(system, _guardian);
     }
 

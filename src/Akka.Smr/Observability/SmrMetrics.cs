@@ -4,8 +4,8 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Observability;
 
 /// <summary>
-/// The meter "Akka.Smr" and its instruments. Every measurement carries the tags <c>smr.group</c> and <c>smr.node</c>. Nothing is computed
-/// or allocated without a listener.
+/// The meter "Akka.Smr" and its instruments. Every measurement carries the tag <c>smr.node</c>, and all but those of compression carry
+/// <c>smr.group</c>. Nothing is computed or allocated without a listener.
 /// </summary>
 internal static class SmrMetrics
 {
@@ -87,6 +87,15 @@ internal static class SmrMetrics
 
     public static Counter<long> ReplicationBytes { get; } = Meter.CreateCounter<long>(
         "smr.replication.bytes", "By", "Bytes of entries sent to other members.");
+
+    public static Counter<long> CompressionPlainBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.plain_bytes", "By", "The original size of the messages that this node sent compressed.");
+
+    public static Counter<long> CompressionCompressedBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.compressed_bytes", "By", "The size of these messages after compression.");
+
+    public static Counter<long> CompressionSkippedBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.skipped_bytes", "By", "Bytes that the settings select for compression but that were sent plain, by reason.");
 
     public static Counter<long> Elections { get; } = Meter.CreateCounter<long>(
         "smr.elections", "{election}", "Elections that this replica started as a candidate.");

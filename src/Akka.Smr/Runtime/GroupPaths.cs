@@ -21,6 +21,9 @@ internal static class GroupPaths
     /// </summary>
     public const string Batcher = "smr-post";
 
+    /// <summary>The name of the actor whose existence shows that the node can decompress messages, under <c>/system</c>.</summary>
+    public const string Compression = "smr-compression";
+
     /// <summary>The name of a group's replica, under <c>/system</c>.</summary>
     public static string Replica(string group) => $"smr-replica-{group}";
 
@@ -35,6 +38,9 @@ internal static class GroupPaths
 
     /// <summary>The path of the message batch actor on the given node.</summary>
     public static ActorPath BatcherAt(Address node) => new RootActorPath(node) / "system" / Batcher;
+
+    /// <summary>The path of the compression negotiator on the given node.</summary>
+    public static ActorPath CompressionAt(Address node) => new RootActorPath(node) / "system" / Compression;
 
     /// <summary>Returns true for the path of a plugin actor that is a sibling of the guardian, on any node.</summary>
     public static bool IsPluginActor(ActorPath path) =>

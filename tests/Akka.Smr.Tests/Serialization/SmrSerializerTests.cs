@@ -41,7 +41,9 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     {
         var types = typeof(ISmrMessage).Assembly.GetTypes().Where(
             t => t.IsAssignableTo(typeof(ISmrMessage)) && t is { IsAbstract: false, IsInterface: false });
-        Assert.Empty(types.Except(Samples.All.Select(message => message.GetType())));
+
+        // A compressed message is read as the message that it carries. CompressedMessageTests covers it.
+        Assert.Equal([typeof(CompressedMessage)], types.Except(Samples.All.Select(message => message.GetType())));
 
         var bodies = typeof(Message).Assembly.GetTypes().Where(t => t.IsAssignableTo(typeof(Message)) && !t.IsAbstract);
         Assert.Empty(bodies.Except(Samples.Bodies.Select(body => body.GetType())));

@@ -109,7 +109,7 @@ public partial class ReferenceTests
         "on" => "off",
         "off" => "on",
         "new" => "join",
-        "auto" => "block",
+        "auto" => key == "compression" ? "on" : "block",
         "linearizable" => "local",
         "" => "some-text",
         null when key == "allowed-payload-types" => "[\"Shop.*\"]",

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Model.Settings;
@@ -40,6 +41,9 @@ internal readonly record struct FrameBudget(long FrameBytes)
             return null;
         return system.Settings.Config.GetByteSize(Key, null) is { } bytes ? new FrameBudget(bytes) : null;
     }
+
+    /// <summary>Returns an upper bound on the size of a serialized message. Without remoting, that is Akka.NET's default frame.</summary>
+    public static int MaxMessageBytes(Config config) => (int)Math.Clamp(config.GetByteSize(Key, null) ?? 128_000, 1, Array.MaxLength);
 
     /// <summary>Returns the size of the largest command that fits in an append with a single entry.</summary>
     public int LargestCommand(SessionOptions sessions) =>

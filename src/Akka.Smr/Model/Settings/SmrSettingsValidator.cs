@@ -19,6 +19,7 @@ internal static class SmrSettingsValidator
             $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that one lost reply does "
             + $"not count as a node failure, and at most 60 s");
         errors.Between("unreachable-log-interval", settings.UnreachableLogInterval, TimeSpan.Zero, TimeSpan.FromDays(1));
+        errors.Require(settings.CompressionMinBytes >= 64, "compression-min-bytes", settings.CompressionMinBytes, "it must be at least 64");
         errors.Throw();
     }
 }

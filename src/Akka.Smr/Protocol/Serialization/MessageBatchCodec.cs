@@ -64,7 +64,7 @@ internal static class MessageBatchCodec
                     fromUid = reader.Int64();
                     break;
                 case 5:
-                    manifest = reader.String();
+                    manifest = CompressedMessageCodec.Uncompressed(reader.String());
                     break;
                 case 6:
                     // Copy the bytes: log entries refer to their source buffer, and an entry that stays in an idle group's log must not

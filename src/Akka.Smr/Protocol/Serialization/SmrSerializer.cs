@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -34,6 +35,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<SupportedVersionResponse>("VK1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadSupportedVersionResponse(b)),
 
         Row<MessageBatch>("P1", MessageBatchCodec.Write, b => MessageBatchCodec.Read(b)),
+        Row<CompressedMessage>(CompressedMessageCodec.Manifest, CompressedMessageCodec.Write, b => CompressedMessageCodec.Read(b)),
         Row<HeartbeatBatch>("VB1", LivenessCodec.Write, b => LivenessCodec.ReadHeartbeats(b)),
         Row<LivenessProbe>("VP1", LivenessCodec.Write, b => LivenessCodec.ReadProbe(b)),
         Row<LivenessProbeResponse>("VO1", LivenessCodec.Write, b => LivenessCodec.ReadProbeResponse(b)),
@@ -96,8 +98,14 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static readonly FrozenDictionary<string, MessageCodec> ByManifest =
         Codecs.ToFrozenDictionary(codec => codec.Manifest, StringComparer.Ordinal);
 
+    private int _maxPlainBytes;
+
     /// <inheritdoc />
     public override int Identifier => 4100;
+
+    /// <summary>The size to which a compressed message may expand: that of the largest message that could arrive uncompressed.</summary>
+    internal int MaxPlainBytes =>
+        _maxPlainBytes > 0 ? _maxPlainBytes : _maxPlainBytes = FrameBudget.MaxMessageBytes(system.Settings.Config);
 
     /// <inheritdoc />
     public override string Manifest(object o) => CodecOf(o).Manifest;
@@ -120,7 +128,10 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     {
         try
         {
-            return CodecFor(manifest).Read(bytes);
+            var message = CodecFor(manifest).Read(bytes);
+            return message is CompressedMessage packed
+                ? CodecFor(packed.Manifest).Read(Compression.Decompress(packed.Bytes.Span, packed.PlainLength, MaxPlainBytes))
+                : message;
         }
         catch (Exception failure) when (failure is not SerializationException)
         {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
@@ -23,6 +24,7 @@ internal sealed class FeedActor : UntypedActor
     // Caps the wait that a reader requests, because the scheduler does not accept arbitrarily long delays.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
+    private readonly MessageCompressor _compressor = MessageCompressor.Of(Context.System);
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorTimers _timers = new(Context);
@@ -254,11 +256,15 @@ internal sealed class FeedActor : UntypedActor
             _recent.Dequeue();
     }
 
-    private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events) =>
-        reader.ReplyTo.Tell(
-            new EventsPage(reader.Request.Id, EventsAnswer.Events, next,
-                EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes))
-            { StartsAfterGap = _state.StartsAfterGap }, _replica);
+    private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events)
+    {
+        var bytes = EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes);
+        var page = new EventsPage(reader.Request.Id, EventsAnswer.Events, next, bytes) { StartsAfterGap = _state.StartsAfterGap };
+
+        // A missing chunk is requested by the feed actor of another replica of this group.
+        var traffic = reader.ReplyTo.Path.Parent?.Name == _replica.Path.Name ? Traffic.Feed : Traffic.Events;
+        _compressor.Tell(reader.ReplyTo, page, _replica, traffic, bytes.Length);
+    }
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
         reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap }, _replica);

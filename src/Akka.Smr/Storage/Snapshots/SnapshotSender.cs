@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -16,6 +17,7 @@ internal sealed class SnapshotSender
     private readonly GroupId _group;
     private readonly Identity _self;
     private readonly IActorRef _replica;
+    private readonly MessageCompressor _compressor;
     private readonly SnapshotSending _sending;
     private readonly Action<SnapshotSender, SnapshotReadFailure?> _ended;
     private SnapshotReader? _reader;
@@ -33,10 +35,12 @@ internal sealed class SnapshotSender
         GroupId group,
         Identity self,
         IActorRef replica,
+        MessageCompressor compressor,
         TimeSpan now,
         Action<SnapshotSender, SnapshotReadFailure?> ended)
     {
         (_request, _settings, _group, _self, _replica, _lastAckAt, _ended) = (request, settings, group, self, replica, now, ended);
+        _compressor = compressor;
         _sending = new SnapshotSending(
             request.Snapshot.Transfer, settings.SnapshotChunkBytes, settings.SnapshotWindowChunks, settings.SnapshotRetryInterval, now);
     }
@@ -121,7 +125,8 @@ internal sealed class SnapshotSender
             }
 
             // Use the replica as sender: the peer replies to the sender, and all replies must pass through the replica.
-            _request.Peer.Tell(new SnapshotChunk(_group, _self, To, _sending.Transfer, offset, bytes), _replica);
+            var chunk = new SnapshotChunk(_group, _self, To, _sending.Transfer, offset, bytes);
+            _compressor.Tell(_request.Peer, chunk, _replica, Traffic.Snapshot, length);
             Pump();
         });
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
@@ -144,7 +145,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private void OnSend(SendSnapshotTo request)
     {
         Stop(_senders.Find(sender => sender.To == request.To));
-        var sender = new SnapshotSender(request, _settings, _group, _self, _replica, Now, OnSent);
+        var sender = new SnapshotSender(request, _settings, _group, _self, _replica, MessageCompressor.Of(Context.System), Now, OnSent);
         _senders.Add(sender);
         StartTimer(sender);
         sender.Begin(_store, _ids);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
@@ -14,6 +15,7 @@ internal sealed class PageServer(IActorContext context, ActorTimers timers, Grou
     // The last page of each requester, for its further windows and its retries.
     private readonly Dictionary<IActorRef, (long Id, byte[] Bytes, ulong Digest)> _pages = [];
     private readonly SortedDictionary<long, Pin> _pins = [];
+    private readonly MessageCompressor _compressor = MessageCompressor.Of(context.System);
 
     public void Serve(ReadTablePage request, CopyPosition position, IActorRef requester)
     {
@@ -36,7 +38,7 @@ internal sealed class PageServer(IActorContext context, ActorTimers timers, Grou
         {
             var part = cached.Bytes.AsMemory(offset, (int)Math.Min(chunkBytes, end - offset));
             var chunk = new TablePageChunk(request.Id, cached.Digest, cached.Bytes.Length, offset, part, offset + part.Length == end);
-            requester.Tell(chunk, context.Self);
+            _compressor.Tell(requester, chunk, context.Self, Traffic.Tables, part.Length);
         }
     }
 

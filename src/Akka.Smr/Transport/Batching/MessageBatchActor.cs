@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
@@ -149,7 +150,8 @@ internal sealed class MessageBatchActor : UntypedActor
             || !probe.Number.Equals(answer.MessageId))
             return;
         _pendingProbes.Remove(node);
-        _buffers[node] = new PeerBuffer(_system.Provider.ResolveActorRef(GroupPaths.BatcherAt(node)), Self, _maxBytes);
+        _buffers[node] = new PeerBuffer(
+            _system.Provider.ResolveActorRef(GroupPaths.BatcherAt(node)), Self, _maxBytes, MessageCompressor.Of(_system));
     }
 
     private sealed record Flush : ILocalMessage

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Transport.Batching;
@@ -8,7 +10,7 @@ namespace Akka.Smr.Transport.Batching;
 /// Sends the frequent messages of replicas and proxies: through the <see cref="MessageBatchActor"/> once the node has several groups, and
 /// directly until then. There is one instance per actor system. Thread-safe.
 /// </summary>
-internal sealed class MessageBatcher : IExtension
+internal sealed class MessageBatcher(MessageCompressor? compressor = null) : IExtension
 {
     private volatile IActorRef? _actor;
 
@@ -28,12 +30,14 @@ internal sealed class MessageBatcher : IExtension
         if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsPluginActor(to.Path)
             && GroupPaths.IsPluginActor(sender.Path))
             actor.Tell(new SendBatched(to, message), sender);
+        else if (message is Raft.Messages.Envelope { Body: Raft.Messages.AppendEntries append } && compressor?.IsDistant(to) == true)
+            compressor.Tell(to, message, sender, Traffic.Entries, CoreFields.SizeOf(append.Entries.Span));
         else
             to.Tell(message, sender);
     }
 
     private sealed class Provider : ExtensionIdProvider<MessageBatcher>
     {
-        public override MessageBatcher CreateExtension(ExtendedActorSystem system) => new();
+        public override MessageBatcher CreateExtension(ExtendedActorSystem system) => new(MessageCompressor.Of(system));
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 
@@ -8,7 +9,8 @@ namespace Akka.Smr.Transport.Batching;
 /// <param name="remoteBatcher">The message batch actor of that node.</param>
 /// <param name="self">The message batch actor of this node.</param>
 /// <param name="maxBytes">The maximum size of a batch. A larger message is sent alone.</param>
-internal sealed class PeerBuffer(IActorRef remoteBatcher, IActorRef self, long maxBytes)
+/// <param name="compressor">Compresses the batch as a whole if the node is distant.</param>
+internal sealed class PeerBuffer(IActorRef remoteBatcher, IActorRef self, long maxBytes, MessageCompressor compressor)
 {
     private readonly List<BatchedMessage> _messages = [];
     private long _bytes;
@@ -26,7 +28,7 @@ internal sealed class PeerBuffer(IActorRef remoteBatcher, IActorRef self, long m
 
     public void Send()
     {
-        remoteBatcher.Tell(new MessageBatch(_messages.ToArray()), self);
+        compressor.Tell(remoteBatcher, new MessageBatch(_messages.ToArray()), self, Traffic.Entries, (int)_bytes);
         _messages.Clear();
         _bytes = 0;
     }
