@@ -21,7 +21,7 @@ internal static class CompressionBenchmark
     private const int Commands = 3000;
     private const int Clients = 20;
 
-    private static readonly string[] Words = ["Berlin", "Lisbon", "Oslo", "Garden", "Market", "Station", "Miller", "Novak", "Silva", "Chen"];
+    private static readonly string[] Words = ["Berlin", "Lisbon", "Oslo", "Garden", "Market", "Station", "Miller", "Novak", "Silva"];
 
     public static async Task Run(string[] args)
     {
@@ -32,7 +32,8 @@ internal static class CompressionBenchmark
         foreach (var (name, command) in new (string, Func<Random, object>)[] { ("one number", Item), ("order", Order) })
         {
             var (entries, chunks) = await Record(command);
-            Console.WriteLine($"{name}: {entries.Count(static entry => entry.Kind == EntryKind.Decision)} of {entries.Length} are decisions");
+            var decisions = entries.Count(static entry => entry.Kind == EntryKind.Decision);
+            Console.WriteLine($"{name}: {decisions} of {entries.Length} entries are decisions");
             foreach (var count in new[] { 5, 20, 50, 100 })
                 Measure($"{name}, {count} entries", [.. entries.Chunk(count).SkipLast(1).Select(Append)], qualities);
             Measure($"{name}, event chunk", chunks, qualities);
@@ -53,8 +54,8 @@ internal static class CompressionBenchmark
 
     private static string Word(Random random) => Words[random.Next(Words.Length)];
 
-    private static byte[] Append(Entry[] entries) =>
-        EnvelopeCodec.Write(new Raft.Messages.Envelope(default, default, default, default, new AppendEntries(1, default, default, entries)));
+    private static byte[] Append(Entry[] entries) => EnvelopeCodec.Write(
+        new Raft.Messages.Envelope(default, default, default, default, new AppendEntries(1, default, default, entries)));
 
     private static async Task<(Entry[] Entries, byte[][] Chunks)> Record(Func<Random, object> command)
     {

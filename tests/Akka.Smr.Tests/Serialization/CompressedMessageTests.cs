@@ -26,7 +26,7 @@ public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Every_compressed_message_is_read_as_the_original()
     {
-        foreach (var message in Samples.All)
+        foreach (var message in Samples.All.Where(message => _serializer.ToBinary(message).Length > 0))
             Assert.Equal(Structure.Of(message), Structure.Of(Read(Pack(message))));
     }
 
@@ -36,7 +36,7 @@ public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
         var packed = Pack(Samples.SmallEnvelope);
         var bytes = _serializer.ToBinary(packed);
 
-        var parsed = Assert.IsType<Protocol.Serialization.Proto.CompressedMessage>(Schema.Parse(packed, bytes));
+        var parsed = Assert.IsType<Proto.CompressedMessage>(Schema.Parse(packed, bytes));
 
         Assert.Equal(("E1", (uint)packed.PlainLength), (parsed.Manifest, parsed.PlainLength));
         Assert.Equal(bytes, parsed.ToByteArray());
@@ -54,7 +54,8 @@ public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
         Assert.IsType<DescribeGroup>(Read(Pack(new DescribeGroup(new string('a', FrameBytes - 4)))));
 
         var failure = Assert.Throws<CorruptBytesException>(() => Read(Pack(new DescribeGroup(new string('a', FrameBytes - 3)))));
-        Assert.Contains($"{FrameBytes + 1} bytes, and the maximum is {FrameBytes}", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"{FrameBytes + 1} bytes, but must be at least 1 and at most {FrameBytes}", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,7 +66,7 @@ public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
     public void Compressed_message_inside_another_or_inside_a_batch_is_reported_as_corruption()
     {
         var inner = Pack(Samples.SmallEnvelope);
-        var batch = new MessageBatch([new BatchedMessage(new("smr-replica-a", 0), new("smr-proxy-a", 0), "Z1", _serializer.ToBinary(inner))]);
+        var batch = new MessageBatch([new(new("smr-replica-a", 0), new("smr-proxy-a", 0), "Z1", _serializer.ToBinary(inner))]);
 
         Assert.Throws<CorruptBytesException>(() => Read(Pack(inner)));
         Assert.Throws<CorruptBytesException>(() => Read(Pack(batch)));

@@ -51,12 +51,12 @@ public sealed class CompressionTests
     }
 
     [Theory]
-    [InlineData(0, "expands to more than its declared length of 0")]
+    [InlineData(0, "must be at least 1")]
     [InlineData(4999, "expands to more than its declared length of 4999")]
     [InlineData(5001, "expands to 5000 bytes, and its declared length is 5001")]
     [InlineData(MaxLength, "expands to 5000 bytes")]
-    [InlineData(MaxLength + 1, "the maximum is 65536")]
-    [InlineData(int.MaxValue, "the maximum is 65536")]
+    [InlineData(MaxLength + 1, "at most 65536")]
+    [InlineData(int.MaxValue, "at most 65536")]
     [InlineData(-1, "declared length is -1")]
     public void False_length_is_reported_as_corruption_within_bounded_memory(int declared, string expected) =>
         Assert.Contains(expected, Refusal(Compressed(), declared), StringComparison.Ordinal);

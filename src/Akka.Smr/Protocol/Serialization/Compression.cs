@@ -41,8 +41,8 @@ internal static class Compression
     /// <exception cref="CorruptBytesException">The bytes are not exactly one stream of <paramref name="plainLength"/> bytes.</exception>
     public static byte[] Decompress(ReadOnlySpan<byte> compressed, int plainLength, int maxLength)
     {
-        if (plainLength < 0 || plainLength > maxLength)
-            throw Corrupt($"its declared length is {plainLength} bytes, and the maximum is {maxLength}");
+        if (plainLength <= 0 || plainLength > maxLength)
+            throw Corrupt($"its declared length is {plainLength} bytes, but must be at least 1 and at most {maxLength}");
 
         var plain = new byte[plainLength];
         using var decoder = default(BrotliDecoder);
