@@ -142,7 +142,8 @@ internal static class CompressionBenchmark
         {
             Command<AddItem>((_, add) => Persist(new ItemAdded(add.Price)).Reply(static state => state.Total));
             Command<PlaceOrder>((_, order) =>
-                Persist(new OrderPlaced(order.Id, order.Customer, order.Address, order.At, order.Lines)).Reply(static state => state.Total));
+                Persist(new OrderPlaced(order.Id, order.Customer, order.Address, order.At, order.Lines))
+                    .Reply(static state => state.Total));
             Event<ItemAdded>(static (state, added) => new CartState(state.Total + added.Price));
             Event<OrderPlaced>(static (state, placed) => new CartState(state.Total + placed.Lines.Length));
         }

@@ -45,7 +45,8 @@ public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
     // Brotli's output may change with .NET, so these bytes are only read.
     [Fact]
     public void Golden_bytes_are_read() => Assert.Equal(
-        new DescribeGroup(new string('a', 100)), _serializer.FromBinary(Convert.FromHexString("0A0344473110661A0D136500002415C2C802B340BA03"), "Z1"));
+        new DescribeGroup(new string('a', 100)),
+        _serializer.FromBinary(Convert.FromHexString("0A0344473110661A0D136500002415C2C802B340BA03"), "Z1"));
 
     [Fact]
     public void Message_may_expand_to_the_frame_size_and_no_further()
