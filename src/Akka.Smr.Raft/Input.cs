@@ -132,6 +132,18 @@ public readonly struct Input
     /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
     public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
 
+    /// <summary>Committed entries that follow <paramref name="previous"/> have arrived from any replica. They are not applied yet.</summary>
+    public static Input Copied(EntryId previous, ReadOnlyMemory<Entry> entries) => new(InputKind.Copied, body: (previous, entries));
+
+    /// <summary>Any replica has offered its snapshot. Installing it applies everything that it covers, released or not.</summary>
+    public static Input CopyOffered(Identity from, SnapshotMeta snapshot) => new(InputKind.CopyOffered, body: (from, snapshot));
+
+    /// <summary>The copied entries up to this committed entry may be applied, now or when they arrive.</summary>
+    public static Input Released(EntryId last) => new(InputKind.Released, body: last);
+
+    /// <summary>Keeps the entries after an index for a standby, as long as the log has room to spare. Null ends that.</summary>
+    public static Input Retained(LogIndex? after) => new(InputKind.Retained, after?.Value ?? -1);
+
     /// <summary>Passes on an observation of the host about a peer.</summary>
     public static Input PeerHint(MemberId member, PeerHintKind kind) => new(InputKind.PeerHint, member.Value, flag: (byte)kind);
 

@@ -73,4 +73,16 @@ public enum InputKind : byte
 
     /// <summary>A snapshot shows that the group has used an entry version.</summary>
     VersionUsed,
+
+    /// <summary>A standby has received committed entries.</summary>
+    Copied,
+
+    /// <summary>A standby has been offered a snapshot.</summary>
+    CopyOffered,
+
+    /// <summary>A standby may apply its log up to an entry.</summary>
+    Released,
+
+    /// <summary>The entries that standbys need from this member have changed.</summary>
+    Retained,
 }

@@ -163,7 +163,8 @@ public sealed partial class RaftReplica
                 Become(_role!.OnPeerHint(new MemberId(input.Number), (PeerHintKind)input.Flag));
                 break;
             default:
-                DispatchResultInput(input);
+                if (!TryDispatchCopyInput(input))
+                    DispatchResultInput(input);
                 break;
         }
     }

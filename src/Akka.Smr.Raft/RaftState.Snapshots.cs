@@ -245,6 +245,7 @@ internal sealed partial class RaftState
             target = StartOfTail(target);
         if (PinnedAt is { } pinned && !NeedsLogSpace)
             target = LogIndex.Min(target, pinned);
+        target = RetainForStandby(target);
         if (target <= Log.Base.Index)
             return false;
 

@@ -254,6 +254,7 @@ internal sealed partial class RaftState
         if (from <= Commit)
             throw new InvariantException($"Cannot truncate the log from {from}: it is committed up to {Commit}.");
         Log.TruncateFrom(from);
+        _copied = LogIndex.Min(_copied, from.Previous);
         Storage.Truncate(from);
         if (Configurations.TruncateFrom(from) && Configurations.Latest is { } configuration)
             Effects.Add(Effect.ConfigurationInForce(configuration, Configurations.LatestIndex));
