@@ -18,7 +18,8 @@ public sealed class LayerTests
         ["StateMachines"] = [.. Shared, "Observability", "Storage"],
         ["Clients"] = [.. Shared, "Observability", "Transport", "StateMachines"],
         ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
-        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas"],
+        ["Sites"] = [.. Shared, "Observability", "Storage", "Clients"],
+        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
     };
 
     private static readonly Layering Layering = new(typeof(SmrClient).Assembly);

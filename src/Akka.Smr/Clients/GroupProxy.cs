@@ -42,6 +42,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
     private readonly RequestLossCheck _losses;
+    private readonly SiteGate _siteGate;
     private IActorRef? _longPollClient;
     private long _lastArrival;
 
@@ -53,6 +54,7 @@ internal sealed partial class GroupProxy : UntypedActor
         _settings = settings;
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         _losses = new RequestLossCheck(settings.Name, Context);
+        _siteGate = new SiteGate(Context.System, settings.Owner);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
         _description = new GroupDescriptionCache(settings, _routing, NewBackoff(), UserJson.Of(Context.System.Serialization).BoundNameOf);
@@ -189,6 +191,8 @@ internal sealed partial class GroupProxy : UntypedActor
                 caller,
                 SmrRejection.NodeLeaving,
                 "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
+        else if (_siteGate.RefusalOf(request, request.Intent) is { } refusal)
+            Refuse(caller, SmrRejection.NotPrimary, refusal);
         else if (_pending.IsFull)
             Refuse(
                 caller, SmrRejection.Overloaded,
@@ -282,6 +286,12 @@ internal sealed partial class GroupProxy : UntypedActor
         {
             var declared = kind == MessageKind.Query ? "a query" : "a command";
             Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares {type} as {declared}.");
+            return;
+        }
+
+        if (_siteGate.RefusalOf(request, kind) is { } refusal)
+        {
+            Reject(request, SmrRejection.NotPrimary, refusal);
             return;
         }
 

@@ -37,6 +37,9 @@ public sealed partial class SmrClient
             _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
+    private SmrClient(string group, SmrClient other) =>
+        (Group, Proxy, System, _termination) = (group, other.Proxy, other.System, other._termination);
+
     /// <summary>The group's name.</summary>
     public string Group { get; }
 
@@ -288,6 +291,9 @@ public sealed partial class SmrClient
         ArgumentNullException.ThrowIfNull(address);
         return Administer<bool>(new ChangeMembership(step, name, address) { Force = force }, cancellationToken);
     }
+
+    /// <summary>Returns a client of another group with the same proxy, which must serve all groups.</summary>
+    internal SmrClient For(string group) => new(group, this);
 
     internal TaskRequestCompletion<T> NewCaller<T>(CancellationToken cancellationToken)
     {

@@ -42,7 +42,9 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
                 replica.Tell(GetStatus.Instance);
                 break;
             case StatusReport report:
-                OnStatus(report.Status);
+                // During a switch-over the leader may be in the other site's cluster.
+                if (Protocol.Sites.SiteContext.Of(Context.System).View.TakesCommands)
+                    OnStatus(report.Status);
                 break;
             case IMemberEvent changed when changed.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress):
                 Context.Stop(Self);

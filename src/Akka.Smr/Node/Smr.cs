@@ -6,6 +6,7 @@ using Akka.Smr.Node;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Runtime;
+using Akka.Smr.Sites;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Tables;
@@ -43,7 +44,11 @@ public sealed class Smr : IExtension
         var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
         ShutdownTasks.Register(system, _guardian);
+        Site = SiteActor.Start(system, group => _running.TryGetValue(group, out var running) ? running.Value.Client : null);
     }
+
+    /// <summary>The role of this node's site, and the calls that switch between a primary and a standby site.</summary>
+    public SiteClient Site { get; }
 
     /// <summary>The settings of this node.</summary>
     public SmrSettings Settings { get; }

@@ -103,6 +103,13 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
         set => Volatile.Write(ref field, value);
     } = static () => [];
 
+    /// <summary>The lag of a standby replica; null for a member.</summary>
+    public StandbyLag? Standby
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The replica's current fault.</summary>
     public ReplicaFault Fault
     {
@@ -208,6 +215,15 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
         SmrOutcome.Rejected => "rejected",
         _ => "unknown",
     };
+}
+
+/// <summary>The lag of a standby replica. The time keeps growing without any report.</summary>
+/// <param name="Entries">The entries that it has yet to apply.</param>
+/// <param name="CurrentAt">The last time at which it lacked nothing, or at which it started if it has never been current.</param>
+/// <param name="Clock">The clock of that time.</param>
+internal sealed record StandbyLag(long Entries, TimeSpan CurrentAt, Actor.ITimeProvider Clock)
+{
+    public double Seconds => Math.Max(0, (Clock.MonotonicClock - CurrentAt).TotalSeconds);
 }
 
 /// <summary>The Raft role, as the value of the role gauge.</summary>

@@ -63,6 +63,8 @@ internal static class SmrMetrics
             static groups => FeedsOfLeaders(groups).SelectMany(static led => led.Feed.Subscriptions.Select(position =>
                 new Measurement<long>(
                     led.Feed.CountAfter(position.Value), led.Group.GroupTag, led.Group.NodeTag, new("smr.subscription", position.Key)))));
+        StandbyGauge("smr.standby.lag", "s", "The time since a standby replica last lacked nothing.", static lag => lag.Seconds);
+        StandbyGauge("smr.standby.lag.entries", "{entry}", "Entries that a standby replica has yet to apply.", static lag => lag.Entries);
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
         BackupMetrics.CreateGauges(Meter);
     }
@@ -142,6 +144,15 @@ internal static class SmrMetrics
         GaugeSet<GroupMetrics> registry, string name, string unit, string description, Func<GroupMetrics, long> read) =>
         registry.Define(
             name, unit, description, groups => groups.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)));
+
+    private static void StandbyGauge<T>(string name, string unit, string description, Func<StandbyLag, T> read)
+        where T : struct => Replicas.Define(
+        name, unit, description,
+        groups =>
+            from metrics in groups
+            let lag = metrics.Standby
+            where lag is not null
+            select new Measurement<T>(read(lag), metrics.GroupTag, metrics.NodeTag));
 
     private static void FeedGauge(string name, string unit, string description, Func<FeedState, long> read) => Replicas.Define(
         name, unit, description,

@@ -21,7 +21,7 @@ namespace Akka.Smr.Replicas;
 /// </summary>
 internal sealed class BackupHandler(
     IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, CommandHandler requests, ReplicaFeed feed,
-    ConfirmationGate confirmations, ReplicaTables tables)
+    ConfirmationGate confirmations, ReplicaTables tables, BackupPauses pauses)
 {
     private const string NoLeader =
         "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
@@ -30,7 +30,6 @@ internal sealed class BackupHandler(
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly BackupPins _pins = new(incarnation, snapshots, feed, tables);
-    private readonly BackupPauses _pauses = new(incarnation, requests.Admission);
 
     private BackupPart EmptyPart => new(default, default, _host.Address, 0);
 
@@ -54,7 +53,7 @@ internal sealed class BackupHandler(
                 requester.Tell(EmptyPart, _host.Me);
                 break;
             case BackupStep.Release:
-                _pauses.End(request.Id);
+                pauses.End(request.Id);
                 if (_pins.OfCaller(request.Id) is { } released)
                     _pins.Remove(released);
                 requester.Tell(EmptyPart, _host.Me);
@@ -78,7 +77,7 @@ internal sealed class BackupHandler(
 
     public void OnExpired(BackupPins.Expired expired) => _pins.Remove(expired.Pin);
 
-    public void OnExpired(BackupPauses.Pause pause) => _pauses.End(pause.Caller);
+    public void OnExpired(BackupPauses.Pause pause) => pauses.End(pause.Caller);
 
     private static AdministrationDone Refusal(string why) => new(false, false, why, null);
 
@@ -139,7 +138,7 @@ internal sealed class BackupHandler(
         var refusal = !LeadsIn(request.Token) ? LeaderChanged
             : _pins.OfCaller(request.Id) is not null ? "The request is a late duplicate."
             : null;
-        requester.Tell(refusal is null ? EmptyPart with { Token = _pauses.Start(request.Id) } : Refusal(refusal), _host.Me);
+        requester.Tell(refusal is null ? EmptyPart with { Token = pauses.Start(request.Id, _host.Settings.Backup.MaxPause) } : Refusal(refusal), _host.Me);
     }
 
     /// <summary>
@@ -150,12 +149,12 @@ internal sealed class BackupHandler(
     {
         var pin = _pins.OfCaller(request.Id);
         var refusal = pin is not null ? null
-            : !_pauses.IsInForce(request.Id, request.Token)
+            : !pauses.IsInForce(request.Id, request.Token)
                 ? "Its pause ended before all shards had paused, because its leader changed or backup.max-pause is too short."
                 : _pins.Obstacle(request.WithEvents);
         if (refusal is null)
             pin ??= _pins.Add(request, incarnation.Core.CommitIndex);
-        _pauses.End(request.Id);
+        pauses.End(request.Id);
         if (pin is null)
         {
             requester.Tell(Refusal(refusal!), _host.Me);

@@ -19,7 +19,7 @@ internal sealed class DigestExchange(IReplicaIncarnation incarnation)
     public void OnDigestReached(DigestReached reached)
     {
         Compare(_host.Settings.NodeName, reached.At, reached.Chain.Span);
-        if (incarnation.HasEnded || incarnation.Core.Configuration is not { } configuration)
+        if (incarnation.HasEnded || incarnation.IsCopy || incarnation.Core.Configuration is not { } configuration)
             return;
         var report = new DigestReport(_host.Settings.NodeName, reached.At, reached.Chain);
         foreach (var member in configuration.Members)

@@ -34,6 +34,12 @@ internal interface IReplicaIncarnation
     /// <summary>The group of which this replica is a member. The default while it is not in the configuration, as after removal.</summary>
     GroupId OwnGroup { get; }
 
+    /// <summary>Whether this replica is at a standby site, and copies the log of the other site's group.</summary>
+    bool IsCopy { get; }
+
+    /// <summary>The replica from which it copies; null for none.</summary>
+    Actor.IActorRef? CopySource { get; }
+
     /// <summary>Passes an input to the core and executes the resulting effects. Must not be called while effects are executed.</summary>
     void Step(in Input input);
 

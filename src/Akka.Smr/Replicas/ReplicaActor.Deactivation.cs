@@ -27,9 +27,13 @@ internal sealed record UpdateMemberAddresses(IReadOnlyList<MemberAddress> Member
 /// </content>
 internal sealed partial class ReplicaActor
 {
+    private bool _isDeactivated;
+
     private void Deactivate()
     {
         ReleaseIncarnation();
+        _isDeactivated = true;
+        _host.ReportToSite(null);
         _host.Health.Recover();
         _host.Metrics.Dispose();
         _host.Log.Write(_host.RoutineLevel, "Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
@@ -43,7 +47,7 @@ internal sealed partial class ReplicaActor
         _settings = settings;
         _host = new ReplicaContext(Context, settings, _host.EffectExecutor);
         _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
-        (_expected, _change) = (null, null);
+        (_expected, _change, _isDeactivated) = (null, null, false);
 
         // The children of the previous incarnation may still be stopping.
         _isBackoffOver = true;

@@ -43,10 +43,13 @@ internal sealed partial class ReplicaActor
                 WithoutIncarnation(message, dormant.Stage);
         });
         dormant.ReportFence();
+        ReportStoredLog(dormant.Report);
         if (startup.Restore is { } order)
             dormant.Build(order);
         else if (_change is { } change)
             dormant.Write(change);
+        else
+            RejoinIfDormant();
         return true;
     }
 
@@ -82,12 +85,22 @@ internal sealed partial class ReplicaActor
 
     private void OnRecoveryRequest(RecoveryRequest request, bool isStopped)
     {
+        if (request.Step == RecoveryStep.Fence && !_host.Site.TakesCommands && _host.Site.Role != SiteRole.Promoting)
+        {
+            const string Why = "Its site is not the primary. A standby is recovered as a whole, with SiteClient.Promote.";
+            Sender.Tell(Describe(isStopped) with { Fault = Why }, Self);
+            return;
+        }
+
         if (request is { Step: RecoveryStep.Fence, Round: not 0 })
             Require(new StorageChange(StorageChangeKind.Fence, request.Successor, request.Round), isStopped);
         else if (request.Step == RecoveryStep.Supersede)
             OnGroupSeen(request.Successor, isStopped);
         else if (request.Step == RecoveryStep.Found)
             _dormant?.Found(request);
+        else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && _host.Site.Record is { IsComplete: false } moving
+            && moving.Term == (long)request.Round)
+            _incarnation?.MoveTo(target);
 
         // A deactivated replica does not run on this node, and so does not answer.
         var report = Describe(isStopped);
@@ -158,7 +171,7 @@ internal sealed partial class ReplicaActor
     private SurvivorReport Describe(bool isStopped)
     {
         if (_incarnation is { } incarnation)
-            return SurvivorReports.Of(incarnation.Core, _host) with { Gap = incarnation.IndexGap };
+            return SurvivorReports.Of(incarnation.Core, _host) with { Gap = incarnation.IndexGap, CommitIndex = incarnation.Floor.Value };
         if (_dormant is { } dormant)
             return dormant.Report;
         if (_startup is { IsBootstrapping: true } startup)

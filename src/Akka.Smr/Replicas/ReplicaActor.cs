@@ -5,6 +5,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.HistoricalQueries;
@@ -85,11 +86,14 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
+        if (_host.IsFollowed)
+            Context.System.EventStream.Subscribe(Self, typeof(SiteView));
         StartIncarnation();
     }
 
     protected override void PostStop()
     {
+        _host.ReportToSite(null);
         Context.System.EventStream.Unsubscribe(Self);
         _host.Timers.CancelAll();
         _incarnation?.Shutdown();
@@ -104,6 +108,8 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private void StartIncarnation()
     {
+        if (TryAwaitSite())
+            return;
         _incarnationNumber++;
         _startup = new ReplicaStartup(
             _host, _incarnationNumber, _expected, OnStartupCompleted, (fault, detail) => EndIncarnation(fault, detail));
@@ -117,7 +123,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         // A failed restore stays reported while it is retried.
         if (startup.Restore is null)
             _host.Health.Recover();
-        if (TryBecomeDormant(startup))
+        if (TryHalt(startup) || TryBecomeDormant(startup))
             return;
         startup = startup with { IsInvited = startup.IsInvited || startup.Group == _invitedBy };
         _duplicateGroups.IsSuccessor = GroupEpochs.IsRecovered(startup.Group.Epoch);
@@ -151,6 +157,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _host.Health.Report(fault, detail);
         ReleaseIncarnation();
+        ReportStoredLog(_lastLog);
         var restarts = _host.RestartsOnRequest
             || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck or ReplicaFault.RestoreFailed;
         _host.RestartsOnRequest = false;
@@ -170,7 +177,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         if (_incarnation is { } incarnation)
             (_lastStatus, _lastGroup) = (StatusReports.Of(incarnation.Core, _settings), incarnation.OwnGroup);
         _lastLog = _incarnation is { } ended ? SurvivorReports.Of(ended.Core, _host) : null;
-        _dormant = null;
+        (_dormant, _awaitsSite, _host.Metrics.Standby) = (null, false, null);
         _host.Timers.CancelAll();
         _host.Metrics.Role = ReplicaRole.None;
         _host.Metrics.HasLeader = false;
@@ -295,7 +302,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 OnQuarantinedBy(quarantined.RemoteAddress);
                 break;
             case UpdateMemberAddresses list:
-                _host.Peers.UpdateStaticList(list.Members);
+                _host.UpdateMembers(list.Members);
                 break;
             case RequestDecisions:
                 _host.WantsDecisions = true;
@@ -307,7 +314,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ReactivateReplica back:
                 Reactivate(back.Settings);
                 break;
-            case var _ when OnRecoveryMessage(message, isStopped: false):
+            case var _ when OnSiteMessage(message) || OnRecoveryMessage(message, isStopped: false):
                 break;
             case ILocalMessage or ISmrMessage or DisassociatedEvent:
                 // Meant for a past or future incarnation, or for another role. The sender retries if it needs a reply.

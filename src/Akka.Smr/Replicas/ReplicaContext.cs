@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Requests;
@@ -15,6 +16,7 @@ internal sealed class ReplicaContext
 {
     private readonly IScheduler _scheduler;
     private readonly EventStream _events;
+    private readonly SiteContext _sites;
 
     public ReplicaContext(IUntypedActorContext context, GroupSettings settings, IActorRef? effectExecutor)
     {
@@ -35,7 +37,25 @@ internal sealed class ReplicaContext
         Metrics = SmrMetrics.ForReplica(settings.Name, settings.NodeName);
         Health = new ReplicaHealth(this);
         Replies = new ReplySender(this);
+        _sites = SiteContext.Of(system);
+        IsFollowed = _sites.Covers(settings.Owner);
+        Site = _sites.ViewFor(settings.Owner);
+        SiteMembers = SiteMembersOf(settings.Members);
     }
+
+    /// <summary>The view of the site as of the last message about it. It does not change while a message is handled.</summary>
+    public SiteView Site { get; private set; }
+
+    public SiteSettings SiteSettings => _sites.Settings;
+
+    /// <summary>True if the group runs at one site and is followed by another.</summary>
+    public bool IsFollowed { get; }
+
+    /// <summary>The group's replicas at this site, in the order in which they copy from each other at a standby.</summary>
+    public IReadOnlyList<MemberAddress> SiteMembers { get; private set; }
+
+    /// <summary>The source of <see cref="Clock"/>, for use on other threads.</summary>
+    public ITimeProvider ClockSource => _scheduler;
 
     /// <summary>The actor's context, for creating children, changing behaviours and reading the current sender.</summary>
     public IUntypedActorContext Context { get; }
@@ -105,6 +125,39 @@ internal sealed class ReplicaContext
         var kind = own is { IsWitness: true } ? MemberKind.Witness : MemberKind.Full;
         return new Member(self, MemberRole.Voter, kind, (byte)(own?.Priority ?? 0), MemberNames.AddressField(Settings.NodeName, Address));
     }
+
+    public void RefreshSite() => Site = _sites.ViewFor(Settings.Owner);
+
+    /// <summary>Applies a newer member list.</summary>
+    public void UpdateMembers(IReadOnlyList<MemberAddress> members)
+    {
+        Peers.UpdateStaticList(members);
+        SiteMembers = SiteMembersOf(members);
+    }
+
+    /// <summary>Returns the part of this replica's report to its site that does not depend on its log.</summary>
+    public ReplicaProgress ProgressOf(GroupId group) => new(Settings.Name, Settings.Owner)
+    {
+        Group = group,
+        IsWitness = Settings.OwnEntry is { IsWitness: true },
+        Expected = ReferenceEquals(SiteMembers, SiteSettings.Nodes) ? 0 : SiteMembers.Count(static member => !member.IsWitness),
+        MissingEvents = Health.MissingEvents,
+    };
+
+    /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>
+    public void ReportToSite(ReplicaProgress? progress)
+    {
+        if (progress is null)
+            _sites.Replicas.TryRemove(Settings.Name, out _);
+        else if (IsFollowed)
+            _sites.Replicas[Settings.Name] = progress;
+    }
+
+    // Without a list that has this node, any node of the site may have a replica.
+    private IReadOnlyList<MemberAddress> SiteMembersOf(IReadOnlyList<MemberAddress> members) =>
+        members.Any(member => member.Name == Settings.NodeName)
+            ? [.. members.Where(member => SiteSettings.OtherNodes.All(other => other.Address != member.Address))]
+            : SiteSettings.Nodes;
 
     public void Publish(SmrEvent smrEvent) => _events.Publish(smrEvent);
 

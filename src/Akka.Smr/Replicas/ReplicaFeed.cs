@@ -104,7 +104,8 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>Handles a request for events.</summary>
     public void Read(ReadEvents request)
     {
-        var reader = new ServeEvents(request, _host.Sender, incarnation.Leader is not null && incarnation.OwnGroup != default);
+        var isFollowing = incarnation.IsCopy || (incarnation.Leader is not null && incarnation.OwnGroup != default);
+        var reader = new ServeEvents(request, _host.Sender, isFollowing);
         if (incarnation.IsWitness)
             RefuseRead(reader);
         else if (AwaitsReceipt(reader))
@@ -184,7 +185,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     /// <summary>Sends the other replicas to the feed actor, so that it can fetch missing chunks.</summary>
     public void SendPeerReplicas()
     {
-        var others = new List<IActorRef>();
+        List<IActorRef> others = incarnation.CopySource is { } source ? [source] : [];
         foreach (var member in incarnation.Core.Configuration is { } configuration ? configuration.Members : [])
         {
             if (member.Identity != incarnation.Self && member.Kind != MemberKind.Witness

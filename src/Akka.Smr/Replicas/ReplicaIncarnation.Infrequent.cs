@@ -37,7 +37,8 @@ internal sealed partial class ReplicaIncarnation
                     ReplicatesDecisions = Requests.Switch.IsOn,
                     HandlerChangeWarning = Requests.Switch.Warning,
                 };
-                Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
+                var role = IsCopy ? StandbyRole : Role.ToString();
+                Host.Sender.Tell(StatusReports.Report(status, Host.Health, role, Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
             case DescribeGroup request when IsOurs(request.Group):
                 Host.Sender.Tell(Describe(), Host.Me);
@@ -126,7 +127,7 @@ internal sealed partial class ReplicaIncarnation
                 Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                if (!TryHandleReceiptMessage(message) && !Tables.Receive(message))
+                if (!TryHandleReceiptMessage(message) && !TryHandleSiteMessage(message) && !Tables.Receive(message))
                     _unhandled(message);
                 break;
         }
@@ -137,8 +138,10 @@ internal sealed partial class ReplicaIncarnation
     {
         // Use the observed addresses, which may not be in the configuration yet.
         var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
-        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity))
-            .OfType<string>().ToList();
+        var addresses = IsCopy
+            ? [.. Host.SiteMembers.Select(static member => member.Address)]
+            : members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity))
+                .OfType<string>().ToList();
         return new GroupDescription(
             Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
         {

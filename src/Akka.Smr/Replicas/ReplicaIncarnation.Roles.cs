@@ -184,6 +184,7 @@ internal sealed partial class ReplicaIncarnation
                 Snapshots.OnNotStored(failed);
                 break;
             case SnapshotSent sent when IsFrom(Store):
+                Fetches.OnSnapshotSent(sent);
                 Snapshots.OnSent(sent);
                 break;
             case SnapshotStagedHere staged when IsFrom(Store):
@@ -303,6 +304,7 @@ internal sealed partial class ReplicaIncarnation
             ScheduledWork.OnUpdate(update);
         if (!HasEnded)
             OnResults(applied);
+        Follower.Report();
     }
 
     private void OnMachineFailed(MachineFailed failed)

@@ -5,10 +5,12 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
+using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
@@ -101,7 +103,11 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
-        Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations, Tables);
+        var pauses = new BackupPauses(this, Requests.Admission);
+        Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations, Tables, pauses);
+        Cuts = new CutHandler(this, pauses, Requests.Queries);
+        Follower = new StandbyFollower(this, () => Tables.StateAt);
+        Fetches = new FetchServer(this, Follower, Snapshots, Store, Requests.Queries);
     }
 
     public ReplicaContext Host { get; }
@@ -182,6 +188,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Membership.CheckAfterRecovery();
         if (!HasEnded)
             Accepting.Check();
+        if (!HasEnded)
+            Follower.OnSiteChanged();
     }
 
     public void Step(in Input input)
@@ -196,6 +204,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Quiescence.ReportChanges();
         SendAnswers();
         UpdateMetrics();
+        Fetches.Check();
+        Follower.Report();
         if (_halted is not { } halted)
             return;
         _halted = null;

@@ -3,11 +3,13 @@ using Akka.Event;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Recovery;
+using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
@@ -108,6 +110,13 @@ internal sealed class ReplicaStartup
         var group = _host.Settings.Name;
         switch (message)
         {
+            case ReplicaSignals.ResendHello when !_host.Site.TakesCommands:
+                AskPrimary();
+                return true;
+            case FetchedEntries { Kind: FetchAnswer.Described } found when _host.Site.HasCopies:
+                _ownerCheck.AcceptOtherOwners();
+                Complete(bootstrap, found.Group, RecoveredState.Blank());
+                return true;
             case ReplicaSignals.ResendHello:
                 ReportIfBootstrapForbidden();
                 SendHello(bootstrap);
@@ -173,10 +182,23 @@ internal sealed class ReplicaStartup
 
     private void StartBootstrap()
     {
-        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree);
+        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.Site.TakesCommands);
         if (_expected is not null)
             _bootstrap.Expect(_expected);
-        SendHello(_bootstrap);
+        if (_host.Site.TakesCommands)
+            SendHello(_bootstrap);
+        else
+            AskPrimary();
+    }
+
+    /// <summary>Only the primary site bootstraps a group. A standby learns the group's id from it.</summary>
+    private void AskPrimary()
+    {
+        _host.ReportToSite(_host.ProgressOf(default) with { IsCopying = true, Problem = "It has not found the group at the primary." });
+        if (_host.Site.HasCopies)
+            SourceSelector.ProbePrimary(_host, _self, asksAll: true);
+        var again = ReplicaSignals.ResendHello.Instance;
+        _host.Timers.StartSingleTimer(again, again, _host.SiteSettings.HeartbeatInterval);
     }
 
     private void SendHello(BootstrapProtocol bootstrap)

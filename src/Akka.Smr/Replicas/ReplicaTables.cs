@@ -46,6 +46,9 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
     /// <summary>True while the tables are being opened, or are ahead of the applied entries.</summary>
     public bool AreLoading => IsInstalling || _stateAt > _applied;
 
+    /// <summary>The index of the checkpoint from which the state was loaded; null while a snapshot is being installed.</summary>
+    public LogIndex? StateAt => IsInstalling && !incarnation.IsWitness ? null : _stateAt;
+
     /// <summary>True if a checkpoint is waiting for a receipt.</summary>
     public bool HoldsCheckpoint => _checkpoint is not null && _storing is null;
 
@@ -207,6 +210,8 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
 
     private List<IActorRef> Sources()
     {
+        if (incarnation.IsCopy)
+            return incarnation.CopySource is { } source ? [source] : [];
         var members = incarnation.Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
         return [.. members.Where(static member => !member.IsWitness).Select(static member => member.Identity)
             .Prepend(incarnation.Core.Leader).Distinct().Where(member => member != incarnation.Self && member != Identity.None)

@@ -26,6 +26,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
     private TimeSpan _proposedAt;
     private readonly List<IActorRef> _requesters = [];
     private bool _isActive;
+    private bool _isLeaderReady;
     private bool _hasStartedEffects;
 
     // In cluster time. The log may hold a later time than _persistedTicks: it is read only when a checkpoint seems due.
@@ -38,10 +39,29 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
         TimeCheckpoints.Next(_persistedTicks, _due.Span[0], _leaderSinceTicks, _host.Settings.TimerCheckpointInterval);
 
     /// <summary>Takes over the scheduled work once the leader is ready.</summary>
-    public void TakeOver() => machine.Tell(DescribeScheduledWork.Instance, _host.Me);
+    public void TakeOver()
+    {
+        _isLeaderReady = true;
+        machine.Tell(DescribeScheduledWork.Instance, _host.Me);
+    }
+
+    /// <summary>Drives the scheduled work only while the site is the primary.</summary>
+    public void OnSiteRoleChanged()
+    {
+        if (!_host.Site.TakesCommands)
+            Deactivate();
+        else if (_isLeaderReady && !_isActive)
+            TakeOver();
+    }
 
     /// <summary>Stops driving the scheduled work when leadership is lost.</summary>
     public void Stop()
+    {
+        _isLeaderReady = false;
+        Deactivate();
+    }
+
+    private void Deactivate()
     {
         if (!_isActive)
             return;
@@ -74,7 +94,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
     public void OnUpdate(ScheduledWorkChanged update)
     {
         // Ignore changes before the first full update, which includes them.
-        if (incarnation.Role != RoleKind.Leader || !(_isActive || update.IsFull))
+        if (incarnation.Role != RoleKind.Leader || !(_isActive || update.IsFull) || !_host.Site.TakesCommands)
             return;
         if (!_isActive)
             (_leaderSinceTicks, _persistedTicks) = (incarnation.Core.ClusterTimeAt(_host.Now).Ticks, 0);

@@ -24,6 +24,9 @@ internal static class GroupPaths
     /// <summary>The name of the actor whose existence shows that the node can decompress messages, under <c>/system</c>.</summary>
     public const string Compression = "smr-compression";
 
+    /// <summary>The name of the actor that knows the role of the node's site, under <c>/system</c>.</summary>
+    public const string Site = "smr-site";
+
     /// <summary>The name of a group's replica, under <c>/system</c>.</summary>
     public static string Replica(string group) => $"smr-replica-{group}";
 

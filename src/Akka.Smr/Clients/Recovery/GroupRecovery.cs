@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 
@@ -26,8 +27,11 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
 
     private readonly RecoveryRequest _inspect = new(client.Group, RecoveryStep.Inspect);
 
+    /// <summary>For a promotion, the position up to which the successor keeps the log; null to keep all of it.</summary>
+    public CutPosition? Cut { get; init; }
+
     public async Task<SurvivorSet> Inspect(IReadOnlyList<string> addresses, bool discovers) => new(
-        client.Group, await Survey(_inspect, addresses, IsKnown, discovers: discovers).ConfigureAwait(false));
+        client.Group, await Survey(_inspect, addresses, IsKnown, discovers: discovers).ConfigureAwait(false), Cut);
 
     public async Task<RecoveryReport> Recover(RecoveryPlan plan, RecoveryOptions options)
     {
@@ -117,7 +121,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             }
 
             if (reports.TrueForAll(IsFenced))
-                return new SurvivorSet(client.Group, reports);
+                return new SurvivorSet(client.Group, reports, Cut);
         }
 
         // A replica with empty storage stores its fence if it finds the old group.
@@ -135,6 +139,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             Step = RecoveryStep.Found,
             Configuration = configuration,
             Revision = options.Revision,
+            UpTo = source.Group == Cut?.Group ? Cut.Last : null,
             KeepsMissingEvents = fenced.Participants.Any(
                 report => report != source && report is { HasData: true, Self.IsWitness: false }
                     && configuration.Find(report.Self.Identity) is not null),
@@ -210,7 +215,8 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             && report.Group.Epoch >= epoch && report.CommitIndex > report.Gap.UpTo + 1;
     }
 
-    private async Task<List<SurvivorReport>> Survey(
+    /// <inheritdoc cref="SurveyRequest" />
+    public async Task<List<SurvivorReport>> Survey(
         RecoveryRequest request, IReadOnlyList<string> addresses, Predicate<SurvivorReport> isSettled, bool discovers = false,
         bool needsOnlyOne = false)
     {

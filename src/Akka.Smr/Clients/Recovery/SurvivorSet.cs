@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Members = Akka.Smr.Raft.Membership.Configuration;
@@ -14,12 +15,15 @@ internal sealed class SurvivorSet
     // The last configuration that the source knows; empty if there is none.
     private readonly Member[] _members;
 
-    public SurvivorSet(string group, IReadOnlyList<SurvivorReport> reports)
+    /// <param name="group">The group's name.</param>
+    /// <param name="reports">The reports.</param>
+    /// <param name="cut">For a promotion, the position that the source must be able to provide.</param>
+    public SurvivorSet(string group, IReadOnlyList<SurvivorReport> reports, CutPosition? cut = null)
     {
         (_group, All) = (group, reports);
 
         // Among equal logs the choice is arbitrary, but every caller must make the same one.
-        Source = reports.Where(static report => report is { HasData: true, Self.IsWitness: false })
+        Source = reports.Where(report => report is { HasData: true, Self.IsWitness: false } && (cut is null || CanPromote(report, cut)))
             .MaxBy(static report => (Rank(report), report.Self.Id.Value, report.Self.Identity.Storage.Value));
         _members = Source?.Configuration?.Members.ToArray() ?? [];
         Participants = [.. reports.Where(report => IsUsable(report) && !IsLeftBehind(report))];
@@ -165,6 +169,11 @@ internal sealed class SurvivorSet
     private DateTimeOffset? LastEntryAt => Source is { LastUtcTicks: > 0 } source
         ? new DateTimeOffset(Math.Min(source.LastUtcTicks, DateTime.MaxValue.Ticks), TimeSpan.Zero)
         : null;
+
+    // The second case is a successor that an earlier call has founded from the cut.
+    private static bool CanPromote(SurvivorReport report, CutPosition cut) => report.Group == cut.Group
+        ? report.CommitIndex <= cut.Index && cut.Index <= report.Last.Index.Value
+        : report.Group.Succeeds(cut.Group) && report.Configuration?.Find(report.Self.Identity) is not null;
 
     private static (long Epoch, long Term, long Index) Rank(SurvivorReport report) =>
         (report.Group.Epoch, report.Last.Term.Value, report.Last.Index.Value);

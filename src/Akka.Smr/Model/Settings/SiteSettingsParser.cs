@@ -25,6 +25,7 @@ internal static class SiteSettingsParser
             OtherName = other,
             OtherNodes = other.Length > 0 ? reader.Section("nodes").Members(other) : [],
             LocalGroups = reader.Texts("local-groups", "[\"coordination\"]") is { Count: > 0 } local ? [.. local] : [],
+            SnapshotPluginId = reader.Text("snapshot-plugin-id"),
             CutInterval = reader.Time("cut-interval"),
             MaxPause = reader.Time("max-pause"),
             HeartbeatInterval = reader.Time("heartbeat-interval"),

@@ -21,6 +21,9 @@ public sealed record SiteSettings
     /// <summary>The groups and regions that each site runs for itself. The standby does not follow them.</summary>
     public IReadOnlyList<string> LocalGroups { get; init; } = [];
 
+    /// <summary>The snapshot store in which the node keeps its site's role. If empty, that of <c>akka.smr.group</c>.</summary>
+    public string SnapshotPluginId { get; init; } = "";
+
     /// <summary>The time between two consistent cuts, while the primary takes commands.</summary>
     public TimeSpan CutInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 

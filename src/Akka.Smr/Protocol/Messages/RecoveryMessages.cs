@@ -18,6 +18,9 @@ internal enum RecoveryStep : byte
 
     /// <summary>Tells a fenced replica that the successor exists without it.</summary>
     Supersede = 3,
+
+    /// <summary>For a switch-over: makes the leader change the group's members to those of the request. No successor is founded.</summary>
+    Move = 4,
 }
 
 /// <summary>
@@ -32,8 +35,11 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
     /// <inheritdoc cref="RecoveryFence.Round" />
     public ulong Round { get; init; }
 
-    /// <summary>The successor's initial configuration, for <see cref="RecoveryStep.Found"/>.</summary>
+    /// <summary>The successor's initial configuration, for <see cref="RecoveryStep.Found"/>; or the target of a move.</summary>
     public Raft.Membership.Configuration? Configuration { get; init; }
+
+    /// <summary>For a promotion, the last entry that the successor keeps; null to keep the whole log.</summary>
+    public EntryId? UpTo { get; init; }
 
     /// <inheritdoc cref="RecoveryOptions.Revision" />
     public long Revision { get; init; }
@@ -100,6 +106,8 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     public RestoreIndexGap Gap { get; init; }
 
     public string? Fault { get; init; }
+
+    public bool IsLeader { get; init; }
 
     /// <summary>True if the replica holds any part of a group's log.</summary>
     public bool HasData => Configuration is not null || Last.Index > LogIndex.Zero;

@@ -8,6 +8,9 @@ namespace Akka.Smr.Protocol.Records;
 /// <param name="UpTo">The index at which the new log begins.</param>
 internal readonly record struct RestoreIndexGap(long After, long UpTo)
 {
+    /// <summary>Proxies follow the leader with the highest term, so the terms of a new group continue at the next multiple of this.</summary>
+    public const long TermGap = 1_000_000;
+
     private const int GapBits = 32;
 
     /// <summary>The term of the entry at <see cref="After"/>; zero for a gap in a feed, and after a restore by version 1.0.0.</summary>
@@ -17,6 +20,10 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
     /// Returns the index at which the log of a restored group begins. The old group would need four billion commands to reach it.
     /// </summary>
     public static long StartIndexAfter(long last) => ((last >> GapBits) + 2) << GapBits;
+
+    /// <summary>Returns true if the restored log includes a committed entry of the old group. An entry of an older group does not count.</summary>
+    public bool Includes(Raft.Log.EntryId entry) =>
+        entry.Index.Value <= After && entry.Term.Value <= AfterTerm && entry.Term.Value / TermGap == AfterTerm / TermGap;
 
     public bool Contains(long index) => index > After && index <= UpTo;
 }

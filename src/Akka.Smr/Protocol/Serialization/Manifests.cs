@@ -16,4 +16,6 @@ internal static class Manifests
     public const string SnapshotPiece = "SP1";
     public const string SnapshotManifest = "SM1";
     public const string SnapshotList = "SL1";
+
+    public const string SiteState = "DS1";
 }

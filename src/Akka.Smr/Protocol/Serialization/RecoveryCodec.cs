@@ -20,12 +20,14 @@ internal static class RecoveryCodec
         Revision = request.Revision,
         KeepsMissingEvents = request.KeepsMissingEvents,
         Attempt = request.Attempt,
+        UpToIndex = request.UpTo?.Index.Value ?? 0,
+        UpToTerm = request.UpTo?.Term.Value ?? 0,
     }.ToByteArray();
 
     public static RecoveryRequest ReadRequest(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.RecoveryRequest.Parser.Read(bytes);
-        return new RecoveryRequest(message.GroupName, (RecoveryStep)Small(message.Step, (int)RecoveryStep.Supersede))
+        return new RecoveryRequest(message.GroupName, (RecoveryStep)Small(message.Step, (int)RecoveryStep.Move))
         {
             Successor = message.Successor.ToCore(),
             Round = message.Round,
@@ -33,6 +35,7 @@ internal static class RecoveryCodec
             Revision = Count(message.Revision),
             KeepsMissingEvents = message.KeepsMissingEvents,
             Attempt = message.Attempt,
+            UpTo = message.UpToIndex == 0 ? null : new EntryId(new LogIndex(Count(message.UpToIndex)), new Term(Count(message.UpToTerm))),
         };
     }
 
@@ -54,6 +57,7 @@ internal static class RecoveryCodec
             GapAfter = report.Gap.After,
             GapUpTo = report.Gap.UpTo,
             GapAfterTerm = report.Gap.AfterTerm,
+            IsLeader = report.IsLeader,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -75,6 +79,7 @@ internal static class RecoveryCodec
             MissingEvents = Count(message.MissingEvents),
             Gap = new RestoreIndexGap(Count(message.GapAfter), Count(message.GapUpTo)) { AfterTerm = Count(message.GapAfterTerm) },
             Fault = message.HasFault ? message.Fault : null,
+            IsLeader = message.IsLeader,
         };
     }
 

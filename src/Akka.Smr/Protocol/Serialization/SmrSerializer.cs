@@ -6,6 +6,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Serialization;
@@ -79,6 +80,15 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<EventsPage>("EP1", FeedCodec.Write, b => FeedCodec.ReadPage(b)),
         Row<AwaitIndex>("EI1", FeedCodec.Write, b => FeedCodec.ReadAwaitIndex(b)),
         Row<IndexKnown>("EK1", FeedCodec.Write, b => FeedCodec.ReadIndexKnown(b)),
+
+        Row<FetchEntries>("DF1", FetchCodec.Write, b => FetchCodec.ReadRequest(b)),
+        Row<FetchedEntries>("DE1", FetchCodec.Write, b => FetchCodec.ReadAnswer(b)),
+        Row<CutRequest>("DC1", SiteCodec.Write, b => SiteCodec.Read<CutRequest>(b)),
+        Row<CutReply>("DD1", SiteCodec.Write, b => SiteCodec.Read<CutReply>(b)),
+        Row<SiteHello>("DH1", SiteCodec.Write, b => SiteCodec.Read<SiteHello>(b)),
+        Row<SiteRequest>("DQ1", SiteCodec.Write, b => SiteCodec.Read<SiteRequest>(b)),
+        Row<SiteReport>("DA1", SiteCodec.Write, b => SiteCodec.Read<SiteReport>(b)),
+        Row<SiteState>(Manifests.SiteState, SiteCodec.Write, b => SiteCodec.Read<SiteState>(b)),
 
         Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
         Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),

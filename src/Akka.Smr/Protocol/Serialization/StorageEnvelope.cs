@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using System.Text;
 using Akka.Persistence.Journal;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Serialization;
 
@@ -36,6 +37,7 @@ internal static class StorageEnvelope
             MarkList m => (Manifests.MarkList, HighWaterMarkCodec.Write(m)),
             SnapshotManifest m => (Manifests.SnapshotManifest, StoredSnapshotCodec.Write(m)),
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
+            SiteState m => (Manifests.SiteState, SiteCodec.Write(m)),
             _ => throw new ArgumentException($"{message.GetType().Name} is not a type of stored record.", nameof(message)),
         };
         return Write(encoded.Name, encoded.Body.Span);
@@ -106,6 +108,7 @@ internal static class StorageEnvelope
             Manifests.SnapshotPiece => StoredSnapshotCodec.ReadPiece(body),
             Manifests.SnapshotManifest => StoredSnapshotCodec.ReadManifest(body),
             Manifests.SnapshotList => StoredSnapshotCodec.ReadList(body),
+            Manifests.SiteState => SiteCodec.Read<SiteState>(body),
             _ => throw new SerializationException($"The record has the unknown manifest '{name}': a newer version has written it."),
         };
     }

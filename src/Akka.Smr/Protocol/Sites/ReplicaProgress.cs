@@ -38,6 +38,9 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     /// <summary>True while it receives or installs a snapshot.</summary>
     public bool IsCopying { get; init; }
 
+    /// <summary>True while it reads its storage, so that it may have more than it reports.</summary>
+    public bool IsLoading { get; init; }
+
     /// <summary>True while it needs a snapshot, and keeps its state instead because that is part of the last cut.</summary>
     public bool IsHolding { get; init; }
 
@@ -48,5 +51,5 @@ internal sealed record ReplicaProgress(string Name, string Owner)
 
     /// <summary>Returns true if the replica can provide the group's state as of a position.</summary>
     public bool Has(CutPosition position) =>
-        Group == position.Group && !IsWitness && !IsCopying && Floor <= position.Index && position.Index <= Stored;
+        Group == position.Group && !IsWitness && !IsCopying && !IsLoading && Floor <= position.Index && position.Index <= Stored;
 }

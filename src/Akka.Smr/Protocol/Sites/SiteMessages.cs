@@ -1,10 +1,12 @@
+using Akka.Event;
+
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>The part of a node's knowledge that it stores.</summary>
 /// <param name="Record">The record of the primary.</param>
 internal sealed record SiteState(SiteRecord Record) : ISmrMessage
 {
-    /// <summary>The node's site and name, which show whether the settings belong to this storage.</summary>
+    /// <summary>The node's site, which shows whether the settings belong to this storage.</summary>
     public string Site { get; init; } = "";
 
     /// <summary>The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.</summary>
@@ -25,9 +27,10 @@ internal sealed record SiteDecision(long Term, SiteCut? Cut, bool KeepsWholeLogs
 /// <param name="Record">The sender's record.</param>
 /// <param name="Groups">The groups outside regions of which the sender runs a replica.</param>
 /// <param name="Regions">The regions of which the sender runs a replica.</param>
-internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<string> Groups, IReadOnlyList<string> Regions) : ISmrMessage
+internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<string> Groups, IReadOnlyList<string> Regions)
+    : ISmrMessage, IDeadLetterSuppression
 {
-    /// <summary>True while the sender has no stored record, so that its record is only the one in its settings.</summary>
+    /// <summary>True while the sender does not know its role, because it has not heard from a node that does.</summary>
     public bool IsStarting { get; init; }
 
     /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
@@ -48,13 +51,16 @@ internal enum SiteStep : byte
 }
 
 /// <summary>A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.</summary>
-internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : ISmrMessage
+internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>A cut that the standby has stored completely.</summary>
     public SiteCut? Cut { get; init; }
 
     /// <inheritdoc cref="SiteView.NextCut" />
     public SiteCut? NextCut { get; init; }
+
+    /// <summary>True if <see cref="NextCut"/> applies, even if it is null.</summary>
+    public bool IsFromDriver { get; init; }
 
     /// <summary>A decision, which the node stores unless it knows of a later term.</summary>
     public SiteDecision? Decision { get; init; }
@@ -71,7 +77,7 @@ internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : 
 /// <param name="Node">The node's name.</param>
 /// <param name="Address">The node's address.</param>
 /// <param name="State">What the node has stored.</param>
-internal sealed record SiteReport(long Id, string Node, string Address, SiteState State) : ISmrMessage
+internal sealed record SiteReport(long Id, string Node, string Address, SiteState State) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>The node's replicas, for <see cref="SiteStep.Update"/>.</summary>
     public IReadOnlyList<ReplicaProgress> Replicas { get; init; } = [];

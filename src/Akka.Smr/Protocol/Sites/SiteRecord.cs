@@ -23,13 +23,16 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     /// <summary>True once all groups run at the new primary.</summary>
     public bool IsComplete { get; init; }
 
+    /// <summary>True once the regions have also returned to service there.</summary>
+    public bool IsFinished { get; init; }
+
     /// <summary>True once the operator has made the old primary the standby, after a promotion.</summary>
     public bool IsRejoined { get; init; }
 
     /// <summary>A standby replica may discard entries that a successor lacks if that successor's epoch is at most this.</summary>
     public long DiscardEpoch { get; init; }
 
-    public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true };
+    public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true, IsFinished = true };
 
     public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
     {
@@ -48,6 +51,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
         : this with
         {
             IsComplete = IsComplete || other.IsComplete,
+            IsFinished = IsFinished || other.IsFinished,
             IsRejoined = IsRejoined || other.IsRejoined,
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
         };

@@ -5,8 +5,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Backups;
 
 /// <summary>
-/// Holds back a leader's new commands while a region's backup fixes its cut. A pause ends after <c>backup.max-pause</c> even if the caller
-/// has died. The time limit affects only availability: a cut succeeds only while its own pause is still in force.
+/// Holds back a leader's new commands while a region's backup or a site fixes its cut. A pause ends at its time limit even if the
+/// caller has died. That limit affects only availability: a cut succeeds only while its own pause is still in force.
 /// </summary>
 internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmission admission)
 {
@@ -14,14 +14,14 @@ internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmis
     private readonly List<Pause> _pauses = [];
 
     /// <summary>Starts a caller's pause unless it is in force, and returns its number. A later pause gets another number.</summary>
-    public long Start(long caller)
+    public long Start(long caller, TimeSpan limit)
     {
         if (Of(caller) is { } running)
             return running.Number;
         var pause = new Pause(caller, _host.Random.NextLong() | 1, incarnation.Core.Term);
         _pauses.Add(pause);
         admission.IsPaused = true;
-        _host.Timers.StartSingleTimer(pause, pause, _host.Settings.Backup.MaxPause);
+        _host.Timers.StartSingleTimer(pause, pause, limit);
         return pause.Number;
     }
 

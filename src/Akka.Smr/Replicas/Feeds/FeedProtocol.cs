@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas.Feeds;
 /// <summary>To <see cref="FeedActor"/>, from its replica: serve a request for events.</summary>
 /// <param name="Request">The request.</param>
 /// <param name="ReplyTo">The recipient of the reply.</param>
-/// <param name="IsFollowing">True if this replica receives new events: it is a member and knows a leader.</param>
+/// <param name="IsFollowing">True if this replica receives new events: it is a standby, or a member that knows a leader.</param>
 internal sealed record ServeEvents(ReadEvents Request, IActorRef ReplyTo, bool IsFollowing) : ILocalMessage;
 
 /// <summary>

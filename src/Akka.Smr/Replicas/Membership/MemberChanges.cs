@@ -66,6 +66,15 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             RequestChange(configuration.Intended with { Sessions = change.Limits }, _host.Sender);
     }
 
+    /// <summary>On the leader, replaces all members for a switch-over. The caller repeats the request until it sees the result.</summary>
+    public void MoveTo(Raft.Membership.Configuration target)
+    {
+        var members = target.Members.ToArray();
+        if (incarnation.Core is { Role: RoleKind.Leader, Configuration.Intended: var intended }
+            && !intended.Members.Select(static member => member.Identity).ToHashSet().SetEquals(members.Select(static one => one.Identity)))
+            RequestChange(intended with { Members = members }, ActorRefs.Nobody);
+    }
+
     /// <summary>
     /// Asks a new member for its identity until it replies, because its node may still be starting and the request can be lost.
     /// </summary>

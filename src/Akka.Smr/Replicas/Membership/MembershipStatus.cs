@@ -106,7 +106,7 @@ internal sealed class MembershipStatus(
     /// <summary>Replies to a hello with what its sender needs to know about the group.</summary>
     public void OnHello(BootstrapHello hello)
     {
-        if (_host.Sender.IsNobody() || hello.Self.Identity == incarnation.Self)
+        if (_host.Sender.IsNobody() || hello.Self.Identity == incarnation.Self || incarnation.IsCopy)
             return;
         incarnation.RecordSenderAddress(hello.Self.Identity);
 
@@ -182,7 +182,20 @@ internal sealed class MembershipStatus(
             Report(RemovedMessage);
     }
 
-    private void Report(string detail) => _host.Health.Report(ReplicaFault.NotAMember, detail, isRunning: true);
+    /// <summary>Only at the primary is it a fault not to be a member.</summary>
+    public void OnSiteRoleChanged()
+    {
+        if (_host.Health.Fault == ReplicaFault.NotAMember && !_host.Site.TakesCommands)
+            _host.Health.Recover();
+        _needsCheck = true;
+        Check();
+    }
+
+    private void Report(string detail)
+    {
+        if (_host.Site.TakesCommands)
+            _host.Health.Report(ReplicaFault.NotAMember, detail, isRunning: true);
+    }
 
     /// <summary>
     /// Returns true if any stored configuration includes this replica. A new member first receives the configurations from before it was

@@ -67,7 +67,7 @@ internal sealed class DivergenceHandler(
         {
             requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
         }
-        else if (incarnation.Leader is null)
+        else if (incarnation.Leader is null && !incarnation.IsCopy)
         {
             const string Why = "The group has no leader whose state could be taken. Restart the members with the previous code, or call "
                 + "AcceptChangedResults.";
@@ -88,7 +88,7 @@ internal sealed class DivergenceHandler(
         _host.Timers.StartSingleTimer(CheckDivergence.Instance, CheckDivergence.Instance, _host.Settings.Raft.ElectionTimeoutMax);
 
         // A member that does not campaign has no other way to wake a quiesced leader.
-        if (incarnation.Leader is null)
+        if (incarnation.Leader is null && !incarnation.IsCopy)
             membership.SendHellos();
 
         // The operator's acceptance of another member's results covers this member too.

@@ -16,6 +16,9 @@ internal sealed record FoundingOrder(GroupId Group, Raft.Membership.Configuratio
     /// <summary>The group and stored state of a survivor; null to read the backup that the settings name.</summary>
     public (GroupId Group, RecoveredState State)? Survivor { get; init; }
 
+    /// <inheritdoc cref="Protocol.Messages.RecoveryRequest.UpTo" />
+    public EntryId? UpTo { get; init; }
+
     /// <inheritdoc cref="Protocol.Messages.RecoveryRequest.KeepsMissingEvents" />
     public bool KeepsMissingEvents { get; init; }
 }
@@ -30,10 +33,18 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
     /// <summary>The file that holds the snapshot and the events; null if this replica's store holds them.</summary>
     public BackupFile? Backup { get; init; }
 
-    /// <summary>Takes a survivor's whole stored log. Any of its entries may have been acknowledged.</summary>
-    public static FoundingSource Of(GroupId group, RecoveredState state) => new(
-        group, state.Snapshot, state.Entries,
-        new EntryId(state.Entries.Count > 0 ? state.Entries[^1].Index : state.Snapshot?.Id.Index ?? default, state.HardState.Term));
+    /// <summary>
+    /// Takes a survivor's whole stored log, because any of its entries may have been acknowledged, or a standby's log up to a cut. Throws
+    /// <see cref="InvalidDataException"/> if the log does not have the cut.
+    /// </summary>
+    public static FoundingSource Of(GroupId group, RecoveredState state, EntryId? upTo)
+    {
+        var last = state.Entries.Count > 0 ? state.Entries[^1].Index : state.Snapshot?.Id.Index ?? default;
+        if (upTo is { } cut && state.Snapshot?.Id != cut && !state.Entries.Any(entry => entry.Id == cut))
+            throw new InvalidDataException($"Its log covers indexes {state.Snapshot?.Id.Index} to {last}, and lacks the cut at {cut}.");
+        var entries = state.Entries.TakeWhile(entry => !(entry.Index > upTo?.Index));
+        return new FoundingSource(group, state.Snapshot, entries, new EntryId(last, state.HardState.Term));
+    }
 
     /// <summary>Opens a backup. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if it cannot be used.</summary>
     public static FoundingSource OfBackup(GroupSettings settings)

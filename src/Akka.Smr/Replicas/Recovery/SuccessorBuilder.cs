@@ -24,9 +24,6 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private const int BatchEntries = 1024;
     private const int BatchBytes = 4 << 20;
 
-    // Proxies follow the leader with the highest term, so the terms continue far above those that the earlier group may have reached.
-    private const long TermGap = 1_000_000;
-
     private readonly HashSet<long> _restoredChunks = [];
     private readonly List<FilledChunk> _closed = [];
     private SnapshotStoreClient _client = null!;
@@ -102,7 +99,9 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     /// <summary>Each step starts an operation, and yields the test for the message that completes it.</summary>
     private IEnumerable<Predicate<object>> Steps()
     {
-        var source = order.Survivor is var (group, state) ? FoundingSource.Of(group, state) : FoundingSource.OfBackup(settings);
+        var source = order.Survivor is var (group, state)
+            ? FoundingSource.Of(group, state, order.UpTo)
+            : FoundingSource.OfBackup(settings);
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
@@ -198,6 +197,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         }
 
         // A survivor may have copied tables that are ahead of its log.
+        if (_restored.At.Index > order.UpTo?.Index)
+            throw new InvalidDataException($"Its tables are at index {_restored.At.Index}, after the cut at {order.UpTo}.");
         if (_restored.At.Index > last.Index)
             (last, clusterTime, hasCommands) = (_restored.At, _restored.ClusterTimeTicks, true);
         yield return Store([]);
@@ -219,7 +220,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         // The clock keeps two groups that are founded from the same log from using the same indexes, which are also session ids.
         var now = (Context.System.Scheduler.Now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var index = Math.Max(RestoreIndexGap.StartIndexAfter(source.Highest.Index.Value), now);
-        var term = ((Math.Max(lastTerm.Value, source.Highest.Term.Value) / TermGap) + 1) * TermGap;
+        var term = ((Math.Max(lastTerm.Value, source.Highest.Term.Value) / RestoreIndexGap.TermGap) + 1) * RestoreIndexGap.TermGap;
         var succession = new Succession
         {
             IsRecovery = source.Backup is null,

@@ -19,6 +19,7 @@ internal static class SurvivorReports
             LastUtcTicks = core.Read(last.Index, last.Index, 1).Span is [var entry] ? entry.UtcTicks : 0,
             CommitIndex = core.CommitIndex.Value,
             Configuration = core.Configuration,
+            IsLeader = core.Role == RoleKind.Leader,
         };
     }
 

@@ -22,7 +22,8 @@ internal sealed class AppliedIndexWaiters(IReplicaIncarnation incarnation, LogIn
     public void OnRequest(AwaitIndex request)
     {
         // A replica without a leader would keep the requester waiting for entries that it will not receive.
-        if (incarnation.IsWitness || incarnation.Leader is null || incarnation.OwnGroup == default || _waiting.Count >= MaxWaiters)
+        var isFollowing = incarnation.IsCopy || (incarnation.Leader is not null && incarnation.OwnGroup != default);
+        if (incarnation.IsWitness || !isFollowing || _waiting.Count >= MaxWaiters)
         {
             _host.Sender.Tell(new IndexKnown(request.Id, 0), _host.Me);
             return;

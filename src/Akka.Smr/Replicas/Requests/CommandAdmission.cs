@@ -79,8 +79,8 @@ internal sealed class CommandAdmission
         ProposeAgain();
     }
 
-    /// <summary>True while a region's backup fixes its cut. The leader admits no command meanwhile.</summary>
-    public bool IsPaused { get; set; }
+    /// <summary>True while a cut is being fixed, or the site is not the primary. The leader admits no command meanwhile.</summary>
+    public bool IsPaused { get => field || !_host.Site.TakesCommands; set; }
 
     /// <summary>The reason to reject the commands of clients to entities; see <see cref="FeedArchive.Backlog"/>.</summary>
     public string? ArchiveBacklog { get; set; }

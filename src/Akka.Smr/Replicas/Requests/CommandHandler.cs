@@ -46,6 +46,14 @@ internal sealed class CommandHandler
 
     public void OnBatch(CommandBatch batch)
     {
+        if (!_host.Site.TakesCommands && _incarnation.Role == RoleKind.Leader)
+        {
+            foreach (var request in batch.Requests)
+                _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.Transferring);
+            _incarnation.SendAnswers();
+            return;
+        }
+
         foreach (var request in batch.Requests)
         {
             if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))

@@ -65,9 +65,9 @@ internal sealed class QueryHandler
 
     public void OnBatch(QueryBatch batch)
     {
-        if (_incarnation.IsWitness)
+        if (_incarnation.IsWitness || (_dispatchedIndex == LogIndex.Zero && _incarnation.IsCopy))
         {
-            // A witness has no state to query.
+            // A witness has no state to query, and a new standby only the initial state.
             foreach (var request in batch.Requests)
                 _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.NotLeader);
             _incarnation.SendAnswers();

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -66,7 +67,7 @@ internal static class JournalGuard
         }
     }
 
-    private static void CheckSnapshotStore(Config config, GroupSettings settings)
+    public static void CheckSnapshotStore(Config config, GroupSettings settings)
     {
         var id = PluginId(config, settings.SnapshotPluginId, SnapshotStore, settings, "snapshot-plugin-id");
         var plugin = config.GetConfig(id);
@@ -132,5 +133,7 @@ internal static class JournalGuard
             || connection.Contains("mode=memory", StringComparison.OrdinalIgnoreCase);
     }
 
-    private static string KeyOf(GroupSettings settings, string key) => $"akka.smr.groups.{settings.Name}.{key}";
+    private static string KeyOf(GroupSettings settings, string key) => (settings.Name, key) is (GroupPaths.Site, "snapshot-plugin-id")
+        ? $"akka.smr.site.{key}"
+        : $"akka.smr.groups.{settings.Name}.{key}";
 }

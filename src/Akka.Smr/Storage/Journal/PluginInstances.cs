@@ -58,6 +58,15 @@ internal static class PluginInstances
         return settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
     }
 
+    /// <summary>Like <see cref="DeclareAndValidate"/>, for a component that uses only a snapshot store.</summary>
+    public static GroupSettings DeclareAndValidateStore(ExtendedActorSystem system, GroupSettings settings)
+    {
+        JournalGuard.CheckSnapshotStore(system.Settings.Config, settings);
+        var own = Declare(system, settings);
+        JournalGuard.CheckFolders(system.Settings.Config, own with { JournalPluginId = own.SnapshotPluginId });
+        return own;
+    }
+
     /// <summary>
     /// Moves the embedded journal's actor to the replicas' threads, which saves a thread wake-up; it only forwards records to its writer
     /// thread. A dispatcher that the user has chosen is kept.

@@ -1,0 +1,30 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>Rejects the requests that only the primary site can serve, so that callers at a standby need not wait for a timeout.</summary>
+internal sealed class SiteGate(ActorSystem system, string owner)
+{
+    private readonly SiteContext? _site = SiteContext.Of(system) is var site && site.Covers(owner) ? site : null;
+
+    /// <summary>Returns the reason to reject a request, or null. A request of unknown kind is checked again once that is known.</summary>
+    public string? RefusalOf(PendingRequest request, MessageKind kind)
+    {
+        if (_site?.View is not { Role: SiteRole.Standby or SiteRole.Promoting or SiteRole.HandingOver or SiteRole.Halted } view)
+            return null;
+        var isLocal = request.Consistency == ReadConsistency.Local || request.Bound is { Age: null };
+        if (view.Role != SiteRole.Halted
+            && (kind == MessageKind.None || (kind == MessageKind.Query && (isLocal || view.Role == SiteRole.HandingOver))))
+            return null;
+        var (own, primary) = (_site.Settings.Name, view.Record.Primary);
+        return view.Role switch
+        {
+            SiteRole.Halted => $"The site {own} has halted, because {primary} was promoted. Send the request to {primary}.",
+            SiteRole.HandingOver => $"The site {own} is switching over to {primary}. Send the request to {primary}.",
+            SiteRole.Promoting => $"The site {own} is being promoted. Send the request again when that has completed.",
+            _ => $"The site {own} is the standby. It serves only event streams, and queries with ReadConsistency.Local or "
+                + $"ReadBound.AtLeast. Send other requests to the primary, {primary}.",
+        };
+    }
+}

@@ -1,0 +1,233 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Compressing;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Replicas.Standby;
+
+/// <summary>
+/// Serves this replica's committed entries and its snapshot to standby replicas. A member serves the other site, and a standby replica
+/// serves its own. The requester drives every transfer and has one request in flight, so a slow link queues nothing here.
+/// </summary>
+internal sealed class FetchServer(
+    IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, QueryHandler queries)
+{
+    private const int MaxRequesters = 128;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<Requester> _requesters = [];
+    private LogIndex? _retained;
+    private int _held;
+
+    private LogIndex Committed => follower.IsCopy ? incarnation.Core.CopiedIndex : incarnation.Core.CommitIndex;
+
+    public void OnRequest(FetchEntries request)
+    {
+        var isAvailable = !incarnation.IsWitness && _host.IsFollowed
+            && (request.IsSibling ? follower.IsCopy : incarnation.Leader is not null && incarnation.OwnGroup != default);
+        if (!isAvailable || request.Group != incarnation.Core.Group || Find(request) is not { } requester)
+        {
+            var kind = isAvailable && request.Group != incarnation.Core.Group ? FetchAnswer.Described : FetchAnswer.Unavailable;
+            _host.Sender.Tell(Describe(request.Id, kind, _host.Clock) with { Gap = queries.IndexGap }, _host.Me);
+            return;
+        }
+
+        Release(requester);
+        (requester.Request, requester.ReplyTo, requester.ArrivedAt) = (request, _host.Sender, _host.Clock);
+        if (!request.IsSibling)
+            MessageCompressor.Of(_host.Context.System).MarkDistant(_host.Sender.Path.Address);
+        Serve(requester);
+        Retain();
+    }
+
+    /// <summary>Answers the held requests for which there are entries now. Called after each step of the core.</summary>
+    public void Check()
+    {
+        if (_held == 0)
+            return;
+        foreach (var requester in _requesters)
+        {
+            if (requester.IsHeld && Committed > requester.Request.After.Index)
+                Answer(requester);
+        }
+    }
+
+    /// <summary>Handles a timer's message. Returns false for any other message.</summary>
+    public bool Receive(object message)
+    {
+        if (message is Requester { IsHeld: true } requester)
+            Answer(requester);
+        else if (message is RetentionDue)
+            Retain();
+        return message is Requester or RetentionDue;
+    }
+
+    /// <summary>Lets a failed transfer start again. A complete one is remembered while the requester copies its tables.</summary>
+    public void OnSnapshotSent(SnapshotSent sent)
+    {
+        if (!sent.Succeeded && _requesters.Find(one => one.Request.From.Member == sent.To && one.Sending == sent.Transfer) is { } failed)
+            failed.Sending = null;
+    }
+
+    private Requester? Find(FetchEntries request)
+    {
+        if (_requesters.Find(known => known.Request.From == request.From) is { } requester)
+            return requester;
+        if (_requesters.Count >= MaxRequesters)
+            return null;
+        _requesters.Add(new Requester { Request = request });
+        return _requesters[^1];
+    }
+
+    private void Serve(Requester requester)
+    {
+        var (request, core) = (requester.Request, incarnation.Core);
+        if (request.MinSnapshot is not null || request.After.Index < core.LogBase.Index)
+        {
+            Offer(requester);
+            return;
+        }
+
+        requester.Sending = null;
+        if (request.After.Index <= Committed && core.IdAt(request.After.Index) != request.After)
+        {
+            Send(requester, Describe(requester, FetchAnswer.Unconfirmed));
+        }
+        else if (Committed > request.After.Index && request.MaxBytes > 0)
+        {
+            Answer(requester);
+        }
+        else
+        {
+            (requester.IsHeld, _held) = (true, _held + 1);
+            _host.Timers.StartSingleTimer(requester, requester, _host.SiteSettings.HeartbeatInterval);
+        }
+    }
+
+    private void Answer(Requester requester)
+    {
+        Release(requester);
+        var (core, previous) = (incarnation.Core, requester.Request.After);
+        if (previous.Index > Committed || core.IdAt(previous.Index) != previous)
+        {
+            Send(requester, Describe(requester, FetchAnswer.Unconfirmed));
+            return;
+        }
+
+        var answer = Describe(requester, FetchAnswer.Entries);
+        for (var (room, hasMore) = ((long)requester.Request.MaxBytes, true); hasMore;)
+        {
+            var entries = room > 0 ? Frame(previous.Index.Next, ref room) : default;
+            var last = entries.IsEmpty ? previous : entries.Span[^1].Id;
+            hasMore = room > 0 && last.Index < Committed;
+            Send(requester, answer with { Previous = previous, Entries = entries, HasMore = hasMore });
+            previous = last;
+        }
+    }
+
+    /// <summary>Returns as many entries as an append may have, and at least one if there is any.</summary>
+    private ReadOnlyMemory<Entry> Frame(LogIndex first, ref long room)
+    {
+        var entries = incarnation.Core.Read(first, Committed, _host.Settings.Raft.MaxAppendEntries);
+        var (count, bytes) = (0, 0L);
+        while (count < entries.Length && (count == 0 || bytes + entries.Span[count].Size <= _host.Settings.Raft.MaxAppendBytes))
+            bytes += entries.Span[count++].Size;
+        room -= bytes;
+        return entries[..count];
+    }
+
+    private void Offer(Requester requester)
+    {
+        var (request, latest) = (requester.Request, snapshots.Latest);
+        if (request.Staging is { } staging && staging == requester.Sending)
+        {
+            Send(requester, Describe(requester, FetchAnswer.Described));
+            return;
+        }
+
+        requester.Sending = null;
+        if (latest is null || latest.Id.Index.Value < (request.MinSnapshot ?? 0) || latest.Id.Index <= request.After.Index
+            && request.MinSnapshot is null)
+        {
+            Send(requester, Describe(requester, FetchAnswer.Described));
+            incarnation.Step(Input.SnapshotWanted());
+        }
+        else if (request.Staging == latest.Transfer)
+        {
+            requester.Sending = latest.Transfer;
+            store.Tell(new SendSnapshotTo(request.From, requester.ReplyTo, latest) { PeerName = $"{requester.ReplyTo.Path.Address}" }, _host.Me);
+            Send(requester, Describe(requester, FetchAnswer.Described));
+        }
+        else
+        {
+            Send(requester, Describe(requester, FetchAnswer.Snapshot) with { Offer = (latest, incarnation.Self) });
+        }
+    }
+
+    /// <summary>Forgets the requesters that have been silent for too long, and keeps the entries that the others lack.</summary>
+    private void Retain()
+    {
+        var (settings, core) = (_host.SiteSettings, incarnation.Core);
+        var keepFor = settings.RetainFor > settings.Timeout ? settings.RetainFor : settings.Timeout;
+        _requesters.RemoveAll(requester => !requester.IsHeld && _host.Clock - requester.ArrivedAt >= keepFor);
+        var retained = _requesters.Select(static requester => requester.Sending?.Id.Index ?? requester.Request.After.Index)
+            .Where(index => index >= core.LogBase.Index).Select(static index => (LogIndex?)index).Min();
+        if (_requesters.Count > 0 && !_host.Timers.IsTimerActive(RetentionDue.Instance))
+            _host.Timers.StartSingleTimer(RetentionDue.Instance, RetentionDue.Instance, keepFor / 4);
+        if (retained == _retained)
+            return;
+        _retained = retained;
+        incarnation.Step(Input.Retained(retained));
+    }
+
+    private void Release(Requester requester)
+    {
+        if (!requester.IsHeld)
+            return;
+        (requester.IsHeld, _held) = (false, _held - 1);
+        _host.Timers.Cancel(requester);
+    }
+
+    private FetchedEntries Describe(Requester requester, FetchAnswer kind) => Describe(requester.Request.Id, kind, requester.ArrivedAt);
+
+    private FetchedEntries Describe(long id, FetchAnswer kind, TimeSpan arrivedAt) => new(id, kind, incarnation.Core.Group)
+    {
+        PrimaryIndex = follower.IsCopy ? follower.Lag.PrimaryIndex : Committed.Value,
+        ObservedAfter = (follower.IsCopy ? follower.Lag.ObservedAt : _host.Clock) - arrivedAt,
+        IsConnected = !follower.IsCopy || follower.IsConnected,
+    };
+
+    private void Send(Requester requester, FetchedEntries answer)
+    {
+        if (requester.Request.IsSibling || answer.Entries.IsEmpty)
+            requester.ReplyTo.Tell(answer, _host.Me);
+        else
+            MessageCompressor.Of(_host.Context.System).TellCompressed(requester.ReplyTo, answer, _host.Me);
+    }
+
+    /// <summary>A standby replica and its last request. It is also the message of the timer that ends the holding of that request.</summary>
+    private sealed class Requester : ILocalMessage
+    {
+        public required FetchEntries Request { get; set; }
+
+        public IActorRef ReplyTo { get; set; } = ActorRefs.Nobody;
+
+        public TimeSpan ArrivedAt { get; set; }
+
+        public bool IsHeld { get; set; }
+
+        /// <summary>The snapshot that it is being sent, or was sent last.</summary>
+        public TransferId? Sending { get; set; }
+    }
+
+    private sealed record RetentionDue : ILocalMessage
+    {
+        public static RetentionDue Instance { get; } = new();
+    }
+}

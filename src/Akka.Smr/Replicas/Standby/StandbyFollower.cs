@@ -1,0 +1,286 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas.Standby;
+
+/// <summary>To a standby replica, from itself: give up the log, and follow this successor of the group.</summary>
+internal sealed record FollowSuccessor(GroupId Successor) : ILocalMessage;
+
+/// <summary>
+/// Makes a replica at a standby site copy its group's log. It stores all committed entries, and lets the core apply them up to the site's
+/// last consistent cut. It reports its progress to the site, which derives the next cut from the reports of all replicas.
+/// </summary>
+/// <param name="incarnation">The replica.</param>
+/// <param name="stateAt">Returns the index of the state if tables are ahead of the log, or null while a snapshot is being loaded.</param>
+internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogIndex?> stateAt)
+{
+    // Entries that are fetched together compress better, and cost the source less.
+    private static readonly TimeSpan MinFetchInterval = TimeSpan.FromMilliseconds(25);
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly SourceSelector _sources = new(incarnation.Host, incarnation.Self);
+    private readonly TimeSpan _startedAt = incarnation.Host.Clock;
+    private int _window = incarnation.Host.SiteSettings.WindowBytes;
+    private bool _isFetching;
+    private bool _isHolding;
+    private bool _isCutOff;
+    private string? _conflict;
+    private EntryId _released;
+
+    // The request in flight, and the last time at which its source was heard from.
+    private (long Id, TimeSpan SentAt)? _request;
+    private TimeSpan _heardAt;
+
+    // A restarted replica does not know how much of its log is committed. It first asks whether all of it is.
+    private bool _offersWholeLog = true;
+
+    public LagTracker Lag { get; } = new();
+
+    /// <summary>True if this replica is a copy of the other site's group.</summary>
+    public bool IsCopy => _host.Site is var site && (site.Role == SiteRole.Standby || (site.HasCopies && incarnation.OwnGroup == default));
+
+    /// <summary>True if this replica receives the primary's entries, so that later replicas of its site can copy from it.</summary>
+    public bool IsConnected => _isFetching && _sources.IsConnected && !_isHolding && _conflict is null;
+
+    /// <summary>The replica from which it copies; null for none.</summary>
+    public IActorRef? Source => _isFetching ? _sources.Source : null;
+
+    private RaftReplica Core => incarnation.Core;
+
+    private CutPosition? OwnPosition => _host.Site.Cut?.Find(_host.Settings.Name);
+
+    // A promotion decides on the logs as they are, so they stop changing.
+    private bool MustFetch => IsCopy && _host.Site.Role != SiteRole.Promoting;
+
+    /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
+    public void OnSiteChanged()
+    {
+        if (MustFetch != _isFetching)
+        {
+            (_isFetching, _request, _isHolding, _conflict) = (MustFetch, null, false, null);
+            _sources.Drop();
+            OnTick();
+        }
+
+        if (_host.Site.HasCopies && OwnPosition is { } position && position.Group == Core.Group && position.Last != _released)
+            incarnation.Step(Input.Released(_released = position.Last));
+        Report();
+    }
+
+    /// <summary>Handles an answer or a timer's message. Returns false for any other message.</summary>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case FetchedEntries answer when _isFetching && MustFetch:
+                OnAnswer(answer);
+                break;
+            case Tick:
+                OnTick();
+                break;
+            case FetchDue:
+                Fetch();
+                break;
+            default:
+                return message is FetchedEntries;
+        }
+
+        Report();
+        return true;
+    }
+
+    /// <summary>Publishes this replica's progress, if its site has copies. Called after each step of the core.</summary>
+    public void Report()
+    {
+        if (!_host.Site.HasCopies || incarnation.HasEnded)
+            return;
+        Lag.OnApplied(Core.AppliedIndex);
+        var progress = Progress();
+        _host.ReportToSite(progress);
+        _host.Metrics.Standby = IsCopy ? new StandbyLag(progress.LagEntries, progress.CurrentAt ?? _startedAt, _host.ClockSource) : null;
+    }
+
+    private ReplicaProgress Progress()
+    {
+        var state = stateAt();
+        var known = Math.Max(Lag.PrimaryIndex, Core.CopiedIndex.Value);
+        return _host.ProgressOf(Core.Group) with
+        {
+            IsWitness = incarnation.IsWitness,
+            Floor = LogIndex.Max(Core.CommitIndex, state ?? default).Value,
+            Stored = LogIndex.Min(Core.CopiedIndex, Core.DurableIndex).Value,
+            Applied = Core.AppliedIndex.Value,
+            PrimaryIndex = known,
+
+            // The indexes of a successor begin far above zero, and those before its snapshot are not entries.
+            LagEntries = Core.Configuration is null ? 0 : Math.Max(0, known - LogIndex.Max(Core.AppliedIndex, Core.SnapshotId.Index).Value),
+            CurrentAt = Lag.CurrentAt,
+            IsCopying = Core.Configuration is null || (Core.Staging is not null && _isFetching),
+            IsLoading = state is null,
+            IsHolding = _isHolding,
+            Problem = _conflict ?? _host.Health.Detail ?? (_isCutOff ? "No member at the primary has answered it." : null),
+        };
+    }
+
+    private void OnTick()
+    {
+        if (!_isFetching)
+            return;
+        _host.Timers.StartSingleTimer(Tick.Instance, Tick.Instance, _host.SiteSettings.HeartbeatInterval / 2);
+        if (_request is not null && _host.Clock - _heardAt >= _host.SiteSettings.Timeout)
+        {
+            // The link may be too slow for a whole window, and the source would queue another behind it.
+            (_request, _window) = (null, Math.Max(1, _window / 4));
+            _sources.Drop();
+        }
+
+        _isCutOff = _sources.IsCutOff;
+        _sources.Probe();
+        Fetch();
+    }
+
+    private void Fetch()
+    {
+        if (!_isFetching || !MustFetch || _request is not null || _sources.Source is not { } source || _conflict is not null)
+            return;
+        _host.Timers.Cancel(FetchDue.Instance);
+        var id = incarnation.NextNumber() + _host.Clock.Ticks;
+        (_request, _heardAt) = ((id, _host.Clock), _host.Clock);
+        source.Tell(
+            new FetchEntries(id, incarnation.Self, _sources.IsSibling)
+            {
+                Group = Core.Group,
+                After = _offersWholeLog ? Core.LastEntry : Core.IdAt(Core.CopiedIndex)!.Value,
+                MaxBytes = HasRoom ? _window : 0,
+                MinSnapshot = Core.Configuration is null ? 0 : Core.WantedSnapshot > LogIndex.Zero ? Core.WantedSnapshot.Value : null,
+                Staging = Core.Staging,
+            },
+            _host.Me);
+    }
+
+    /// <summary>A full log still takes the entries of the next cut, because only that cut lets it apply and compact anything.</summary>
+    private bool HasRoom => Core.LogBytes <= _host.Settings.Raft.MaxLogBytes
+        || (Core.AppliedIndex == Core.CommitIndex && _host.Site.NextCut?.Find(_host.Settings.Name)?.Index > Core.CopiedIndex.Value);
+
+    private void OnAnswer(FetchedEntries answer)
+    {
+        if (answer.Id != SourceSelector.ProbeId && answer.Id != _request?.Id)
+            return;
+        if (answer.Kind != FetchAnswer.Unavailable && answer.Group != Core.Group && !OnOtherGroup(answer))
+            answer = answer with { Kind = FetchAnswer.Unavailable };
+        else if (answer.Kind != FetchAnswer.Unavailable && answer.IsConnected)
+            _conflict = null;
+        var isNewSource = _sources.OnAnswer(answer);
+        if (isNewSource || _sources.Source is null)
+            _request = null;
+        if (answer.Id == SourceSelector.ProbeId || _request is not var (_, sentAt))
+        {
+            if (isNewSource)
+                Fetch();
+            return;
+        }
+
+        _heardAt = _host.Clock;
+        if (answer.ObservedAfter is { } after && answer.Group == Core.Group)
+            Lag.Observe(answer.PrimaryIndex, sentAt + after < _host.Clock ? sentAt + after : _host.Clock);
+        var isUrgent = Apply(answer);
+        if (answer.HasMore || incarnation.HasEnded)
+            return;
+        _request = null;
+        if (isUrgent)
+            _host.Timers.StartSingleTimer(FetchDue.Instance, FetchDue.Instance, sentAt + MinFetchInterval - _host.Clock);
+    }
+
+    /// <summary>Passes an answer to the core. Returns false if the next request can wait for the next tick.</summary>
+    private bool Apply(FetchedEntries answer)
+    {
+        switch (answer.Kind)
+        {
+            case FetchAnswer.Entries:
+                (_offersWholeLog, _isHolding) = (false, false);
+                if (!answer.HasMore && _host.Clock - _request!.Value.SentAt < _host.SiteSettings.Timeout / 3)
+                    _window = (int)Math.Min(_host.SiteSettings.WindowBytes, 2L * _window);
+                incarnation.Step(Input.Copied(answer.Previous, answer.Entries));
+                return HasRoom;
+            case FetchAnswer.Unconfirmed:
+                var wasWhole = _offersWholeLog;
+                _offersWholeLog = false;
+                return wasWhole;
+            case FetchAnswer.Snapshot when answer.Offer is var (snapshot, from):
+                _isHolding = MustKeepState(snapshot);
+                if (_isHolding)
+                    return false;
+                if (snapshot.Length > 0 && Core.Staging is null)
+                    _host.Announce(LogLevel.InfoLevel, $"the standby {_host.Settings.NodeName} copies a snapshot.", $"It has {snapshot.Length} bytes.");
+                incarnation.Step(Input.CopyOffered(from, snapshot));
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>
+    /// A snapshot beyond the last cut destroys this replica's part of that cut, and the primary may be lost before there is a later one. So
+    /// only the first running replica of a group installs it. The others wait until the site has a cut that they no longer have.
+    /// </summary>
+    private bool MustKeepState(SnapshotMeta? snapshot) =>
+        !incarnation.IsWitness && Core.WantedSnapshot == LogIndex.Zero && _sources.HasSibling && Core.Staging is null
+        && OwnPosition is { } position && Progress().Has(position) && !(snapshot?.Id.Index.Value <= position.Index);
+
+    /// <summary>Handles an answer from another group or epoch. Returns true if its sender is worth asking again.</summary>
+    private bool OnOtherGroup(FetchedEntries answer)
+    {
+        var (own, last) = (Core.Group, Core.LastEntry);
+        if (answer.Group.Id != own.Id)
+        {
+            OnConflict(
+                $"The primary's group is {answer.Group}, but this replica has the data of {own}. The primary was bootstrapped again or "
+                + "restored. If that was a mistake, this site has the data: promote it. Otherwise wipe this node's storage.");
+        }
+        else if (answer.Group.Succeeds(own) && MustKeepState(snapshot: null))
+        {
+            _isHolding = true;
+            return true;
+        }
+        else if (answer.Group.Succeeds(own))
+        {
+            if (last == EntryId.Zero || answer.Group.Epoch <= _host.Site.Record.DiscardEpoch || answer.Gap.Includes(last))
+            {
+                _host.Me.Tell(new FollowSuccessor(answer.Group), _host.Me);
+            }
+            else if (answer.Gap != default)
+            {
+                OnConflict(
+                    $"The primary's group was recovered up to index {answer.Gap.After}, but this replica has entries up to {last.Index}. "
+                    + "Copy its storage if you need those commands. Then call SiteClient.Rejoin, which discards them.");
+            }
+        }
+
+        return false;
+    }
+
+    private void OnConflict(string conflict)
+    {
+        if (_conflict is null)
+            _host.Announce(LogLevel.ErrorLevel, $"the standby {_host.Settings.NodeName} has stopped following.", conflict);
+        _conflict = conflict;
+    }
+
+    private sealed record Tick : ILocalMessage
+    {
+        public static Tick Instance { get; } = new();
+    }
+
+    private sealed record FetchDue : ILocalMessage
+    {
+        public static FetchDue Instance { get; } = new();
+    }
+}

@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// Serves the standby's requests at a node of the primary. The cut covers every group that any node of this site is known to run, so a
+/// group that the standby lacks cannot go unnoticed.
+/// </summary>
+internal sealed class CutService(IActorContext context, SiteContext site, SitePeers peers) : IDisposable
+{
+    private const int Attempts = 3;
+
+    private readonly ActorSystem _system = context.System;
+    private readonly IActorRef _self = context.Self;
+    private readonly IActorRef _rounds = context.ActorOnSameDispatcher(CutRound.Props(site.Settings));
+    private readonly CancellationTokenSource _stopped = new();
+
+    /// <summary>Splits groups into the names of those outside regions, and the names of their regions.</summary>
+    public static (string[] Groups, string[] Regions) OwnersOf(IEnumerable<(string Name, string Owner)> groups)
+    {
+        var owners = groups.ToLookup(static group => group.Name == group.Owner, static group => group.Owner);
+        return ([.. owners[true].Order(StringComparer.Ordinal)], [.. owners[false].Distinct().Order(StringComparer.Ordinal)]);
+    }
+
+    public void Dispose()
+    {
+        _stopped.Cancel();
+        _stopped.Dispose();
+    }
+
+    /// <summary>Executes a step, and sends the report. It reads the site actor's state only before its first wait.</summary>
+    public async Task Serve(SiteRequest request, SiteReport report, IActorRef requester)
+    {
+        var own = OwnersOf(site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
+        var groups = Covered(own.Groups.Concat(request.Groups).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Groups)));
+        var regions = Covered(own.Regions.Concat(request.Regions).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Regions)));
+        var (record, cancellationToken) = (report.State.Record, _stopped.Token);
+        try
+        {
+            if (record.RoleOf(site.Settings.Name) is not (SiteRole.Primary or SiteRole.HandingOver) and var role)
+                throw Failed($"its site has the role {role}.");
+            var participants = regions.Select(region => (Name: region, Participant: site.Participants.GetValueOrDefault(region)
+                ?? throw Failed($"it has not started the region {region}. Start the region or its proxy on a listed node."))).ToList();
+            if (request.Step == SiteStep.Prepare)
+                await Task.WhenAll(participants.Select(region => region.Participant.Prepare(cancellationToken))).ConfigureAwait(false);
+            else
+                report = report with { Taken = await Take(record.Term, groups, participants, cancellationToken).ConfigureAwait(false) };
+        }
+        catch (Exception failure)
+        {
+            var action = request.Step == SiteStep.Prepare ? "prepare the switch-over" : "take a cut";
+            report = report with { Problem = $"The node {report.Node} of the primary can't {action}: {failure.Message}" };
+        }
+
+        requester.Tell(report, _self);
+    }
+
+    private static SmrRejectedException Failed(string why) => new(SmrRejection.Unavailable, why);
+
+    private string[] Covered(IEnumerable<string> owners) => [.. owners.Distinct().Where(site.Covers).Order(StringComparer.Ordinal)];
+
+    private async Task<SiteCut> Take(
+        long term, string[] groups, List<(string Name, ISiteParticipant Participant)> regions, CancellationToken cancellationToken)
+    {
+        string[] nodes = [.. site.Settings.Nodes.Select(static node => node.Address)];
+        var before = await Describe().ConfigureAwait(false);
+        for (var attempt = 1; ; attempt++)
+        {
+            var caller = new TaskRequestCompletion<SiteCut>(Continuations.In(_system));
+            caller.StopWaitingWith(cancellationToken, CancellationToken.None);
+            List<ScopedGroup> all = [.. groups.Select(group => new ScopedGroup(group, nodes)), .. before.SelectMany(static one => one.Groups)];
+            _rounds.Tell(new CutRound.Start(all, caller), ActorRefs.NoSender);
+            var result = await caller.Result.ConfigureAwait(false);
+            if (!result.IsDone)
+                throw Failed(result.Detail ?? "the node is stopping.");
+
+            // A region may have created a shard, and given it slices, since it was described.
+            var after = await Describe().ConfigureAwait(false);
+            if (after.Select(static scope => scope.Version).SequenceEqual(before.Select(static scope => scope.Version)))
+                return result.Value! with { Term = term };
+            before = attempt < Attempts ? after : throw Failed("the plan of a region changed during each attempt.");
+        }
+
+        Task<SiteScope[]> Describe() => Task.WhenAll(regions.Select(region => region.Participant.Describe(cancellationToken)));
+    }
+}

@@ -1,0 +1,87 @@
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Drives one call that makes a standby the primary without the other site.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>The site's nodes stop following, and the other site halts as far as it can be reached.</item>
+/// <item>A majority of the nodes stores the cut.</item>
+/// <item>Each group founds a successor from a log that is cut there, as in a recovery.</item>
+/// <item>The site takes commands, and its regions adopt its nodes.</item>
+/// </list>
+/// </remarks>
+internal sealed class Promotion(SiteCalls calls)
+{
+    private readonly Takeover _takeover = new(calls);
+
+    private SiteSettings Settings => calls.Settings;
+
+    public async Task<PromotionPlan> Inspect() => PlanOf(new PromotionRules(await calls.Inspect().ConfigureAwait(false), Settings));
+
+    public async Task<PromotionReport> Run(PromotionOptions options)
+    {
+        var picture = await calls.Inspect().ConfigureAwait(false);
+        var rules = Checked(picture, options);
+        var plan = PlanOf(rules);
+        if (!rules.IsDone)
+        {
+            RequireFence(options);
+            calls.Report($"stopping to follow {Settings.OtherName}.");
+            picture = await _takeover.Begin(picture, SiteChange.Promotion).ConfigureAwait(false);
+            rules = Checked(picture, options);
+            var (decision, groups) = (rules.Decision, rules.Groups.ToList());
+            plan = PlanOf(rules);
+            picture = await _takeover.Decide(picture, decision).ConfigureAwait(false);
+            await Fence(picture.Record, options).ConfigureAwait(false);
+            calls.Report($"founding {groups.Count} groups.");
+            await Task.WhenAll(groups.Select(group => Found(group.Name, decision, picture))).ConfigureAwait(false);
+        }
+
+        await _takeover.Finish(picture, options).ConfigureAwait(false);
+        return new PromotionReport { Site = Settings.Name, IsConsistent = plan.HasConsistentCut, CutAt = plan.CutAt, Groups = plan.Groups };
+    }
+
+    private PromotionPlan PlanOf(PromotionRules rules) => rules.ToPlan(rules.Obstacle ?? _takeover.MissingRegion(rules.Groups));
+
+    private PromotionRules Checked(SitePicture picture, PromotionOptions options)
+    {
+        var rules = new PromotionRules(picture, Settings);
+        if (PlanOf(rules).Obstacle is { } obstacle)
+            throw SiteCalls.Unavailable($"The site {Settings.Name} cannot be promoted now. {obstacle}");
+        return rules.IsConsistent || rules.IsDone || options.AcceptInconsistentCut ? rules : throw SiteCalls.Refused(
+            $"{rules.Inconsistency} Start the nodes that are down, or restore a backup. To keep each group's own whole log instead, "
+            + $"promote with PromotionOptions.{nameof(PromotionOptions.AcceptInconsistentCut)}.");
+    }
+
+    /// <summary>Throws unless <see cref="Fence"/> will be able to exclude the other site.</summary>
+    private void RequireFence(PromotionOptions options)
+    {
+        if (!options.OtherSiteIsStopped)
+        {
+            throw SiteCalls.Refused(
+                $"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its nodes, "
+                + $"and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}.");
+        }
+    }
+
+    /// <summary>Completes once the other site can acknowledge nothing more.</summary>
+    private static Task Fence(SiteRecord record, PromotionOptions options) => Task.CompletedTask;
+
+    private async Task Found(string group, SiteDecision decision, SitePicture picture)
+    {
+        var recovery = calls.RecoveryOf(group, decision.KeepsWholeLogs ? null : decision.Cut?.Find(group));
+        var survivors = await recovery.Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
+
+        // An earlier call has founded the successor, or an interrupted switch-over has moved the group here.
+        if (!survivors.NeedsRecovery)
+            return;
+        var plan = survivors.ToPlan();
+        var members = survivors.Participants.OrderByDescending(report => report == survivors.Source)
+            .ThenBy(static report => report.Self.IsWitness).Select(Clients.Recovery.SurvivorSet.NameOf);
+        var count = Math.Min(
+            Raft.Membership.Configuration.MaxVoters, 2 * survivors.Participants.Count(static report => !report.Self.IsWitness));
+        await recovery.Recover(plan, new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(count)] })
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,117 @@
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Derives what a promotion keeps from the reports of the site's nodes. It is a pure function of the reports.</summary>
+internal sealed class PromotionRules
+{
+    private readonly SitePicture _picture;
+    private readonly SiteSettings _settings;
+
+    // The decision of an earlier call, or else the site's cut.
+    private readonly SiteDecision _wanted;
+
+    // The groups of that cut that no replica can provide.
+    private readonly List<CutPosition> _lacking;
+
+    public PromotionRules(SitePicture picture, SiteSettings settings)
+    {
+        (_picture, _settings) = (picture, settings);
+        _wanted = picture.Decision ?? new SiteDecision(0, picture.Cut, KeepsWholeLogs: picture.Cut is null);
+        _lacking = IsDone ? [] : [.. (_wanted.Cut?.Groups ?? []).Where(position => !FullReplicas(position.Name).Any(one => Has(one, position)))];
+    }
+
+    public bool IsConsistent => _wanted.Cut is not null && _lacking.Count == 0;
+
+    /// <summary>True if the groups are promoted already.</summary>
+    public bool IsDone => _picture.Role == SiteRole.Primary;
+
+    public SiteDecision Decision => IsConsistent ? _wanted : new SiteDecision(0, null, KeepsWholeLogs: true);
+
+    /// <summary>
+    /// The groups to promote. A shard that is newer than the cut had no slices at that moment. Any other such group keeps its whole log.
+    /// </summary>
+    public IEnumerable<(string Name, string Owner)> Groups =>
+        from replicas in _picture.Replicas
+        let owner = replicas.First().Replica.Owner
+        where Decision.Cut?.Find(replicas.Key) is not null
+            || (FullReplicas(replicas.Key).Any(HasData) && Decision.Cut?.Groups.Any(position => position.Owner == owner) != true)
+        select (replicas.Key, owner);
+
+    /// <summary>Explains why there is no consistent cut.</summary>
+    public string Inconsistency => _wanted.Cut is null
+        ? $"The site {_settings.Name} has no consistent cut, because it has not completed its first copy or is not a standby."
+        : $"No running replica has {SitePicture.List(_lacking.Select(static position => position.Name))} as of the cut of "
+            + $"{_wanted.Cut.At:u}. Either its nodes are down, or it has replaced that state with a later snapshot.";
+
+    public string? Obstacle
+    {
+        get
+        {
+            if (IsDone)
+            {
+                return _picture.Record is { Change: SiteChange.Promotion } or { IsFinished: false }
+                    ? null
+                    : $"The site {_settings.Name} is already the primary.";
+            }
+
+            if (_picture.OwnMinority is { } minority)
+                return minority;
+            var loading = _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
+                .Select(static group => group.Key).ToList();
+            if (!IsConsistent && loading.Count > 0)
+                return $"Replicas of {SitePicture.List(loading)} are still reading their storage. Inspect again in a moment.";
+            return Groups.Any() ? null : $"The site {_settings.Name} has no data. Start its groups and regions, or restore a backup.";
+        }
+    }
+
+    public PromotionPlan ToPlan(string? obstacle) => new()
+    {
+        Site = _settings.Name,
+        Obstacle = obstacle,
+        HasConsistentCut = IsConsistent,
+        CutAt = Decision.Cut?.At,
+        IsOtherSiteReachable = _picture.Others.Count > 0,
+        Groups = [.. Groups.Select(static group => group.Name).Order(StringComparer.Ordinal).Select(Describe)],
+        Warnings = IsDone ? [] : [.. Warnings()],
+    };
+
+    private static bool HasData(ReplicaProgress replica) => replica.Group != default && (replica.Stored > 0 || !replica.IsCopying);
+
+    // The last case is a successor that an earlier call has founded.
+    private bool Has(ReplicaProgress replica, CutPosition position) => replica.Has(position)
+        || (_wanted.KeepsWholeLogs && replica.Group == position.Group && replica.Stored >= position.Index)
+        || (_picture.Decision is not null && replica.Group.Succeeds(position.Group) && HasData(replica));
+
+    private IEnumerable<ReplicaProgress> FullReplicas(string group) => _picture.ReplicasOf(group).Where(static one => !one.IsWitness);
+
+    private PromotedGroup Describe(string group)
+    {
+        var position = Decision.Cut?.Find(group);
+        var replicas = FullReplicas(group).Where(replica => position is null || replica.Group == position.Group).ToList();
+        var stored = replicas.Select(static replica => replica.Stored).DefaultIfEmpty().Max();
+        var index = position is null ? stored : Decision.KeepsWholeLogs ? Math.Max(position.Index, stored) : position.Index;
+        return new PromotedGroup(group, index, Math.Max(stored, replicas.Select(static one => one.PrimaryIndex).Append(index).Max()) - index);
+    }
+
+    private IEnumerable<string> Warnings()
+    {
+        yield return IsConsistent
+            ? $"Commands that {_settings.OtherName} acknowledged after {_wanted.Cut!.At:yyyy-MM-dd HH:mm:ss.fff}Z, by its clock, may be lost."
+            : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
+        if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name)
+            yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
+        var promoted = Groups.Select(static group => group.Name).ToList();
+        if (IsConsistent && promoted.FindAll(group => _wanted.Cut!.Find(group) is null) is [_, ..] newer)
+            yield return $"These groups are newer than the cut, and keep their whole logs: {SitePicture.List(newer)}.";
+        var empty = _picture.Replicas.Where(static group => group.Key == group.First().Replica.Owner).Select(static group => group.Key)
+            .Union(_lacking.Select(static position => position.Name)).Except(promoted).ToList();
+        if (empty.Count > 0)
+            yield return $"This site has no data of {SitePicture.List(empty)}. Whatever the primary had in them is lost.";
+        if (promoted.FindAll(group => FullReplicas(group).All(static replica => replica.MissingEvents > 0)) is [_, ..] incomplete)
+            yield return $"Some published events of {SitePicture.List(incomplete)} have not been copied, and are lost.";
+        foreach (var problem in _picture.Own.Select(static report => report.Problem).OfType<string>().Distinct())
+            yield return problem;
+    }
+}

@@ -1,0 +1,34 @@
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// Drives one call that lets a site discard what only it has, and follow the primary. The permission covers the groups that the primary
+/// runs now, and no successor that a later recovery founds.
+/// </summary>
+internal sealed class Rejoin(SiteCalls calls)
+{
+    public async Task Run(bool isConfirmed)
+    {
+        var (picture, own, other) = (await calls.Inspect().ConfigureAwait(false), calls.Settings.Name, calls.Settings.OtherName);
+        if (picture.Role is not (SiteRole.Halted or SiteRole.Standby))
+            throw SiteCalls.Refused($"The site {own} has the role {picture.Role}. Only a halted site or a standby can rejoin.");
+        if (!picture.Record.IsFinished)
+            throw SiteCalls.Refused($"{other} has not finished becoming the primary, so {own} keeps its data. Repeat that call first.");
+        if (!isConfirmed)
+        {
+            throw SiteCalls.Refused(
+                $"Rejoining discards the commands that {own} has and {other} lacks. Copy the storage of {own} if you need them. Then "
+                + "confirm with discardLostCommands.");
+        }
+
+        // The cut also shows that all groups of the primary work, before the only other copy is given up.
+        var cut = (await calls.AskPrimary(SiteCalls.CutRequest(picture.Record, null, []), picture).ConfigureAwait(false)).Taken!;
+        var record = picture.Record with
+        {
+            IsRejoined = true,
+            DiscardEpoch = cut.Groups.Select(static position => position.Group.Epoch).Append(picture.Record.DiscardEpoch).Max(),
+        };
+        await calls.Update(new SiteRequest(1, SiteStep.Update, record), picture.Addresses).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,309 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Smr.Clients;
+using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// Knows the role of its node's site. It stores that role, exchanges it with the nodes of both sites, and publishes it to the node's
+/// replicas and proxies. At the primary it takes cuts, and at the standby it stores them.
+/// </summary>
+internal sealed class SiteActor : UntypedActor
+{
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ActorTimers _timers = new(Context);
+    private readonly SiteContext _site = SiteContext.Of(Context.System);
+    private readonly GroupSettings _defaults;
+    private readonly string _node;
+    private readonly SitePeers _peers;
+    private readonly SiteStore _store;
+    private readonly CutService _cuts;
+    private readonly CutDriver _driver;
+    private readonly TimeSpan _startedAt = Now;
+
+    // The state that is stored or is being stored; null until the store has been read.
+    private SiteState? _state;
+    private SiteCut? _nextCut;
+    private bool _isRoleKnown;
+    private bool _isLoading;
+    private string? _fault;
+
+    public SiteActor(GroupSettings defaults, string node)
+    {
+        (_defaults, _node) = (defaults, node);
+        _peers = new SitePeers((ExtendedActorSystem)Context.System, Settings);
+        _store = new SiteStore(Context, defaults, node, OnStored, OnFault);
+        _cuts = new CutService(Context, _site, _peers);
+        _driver = new CutDriver(Context, _timers, _site, _peers);
+    }
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private SiteSettings Settings => _site.Settings;
+
+    /// <summary>Starts the actor if the node belongs to a site. Throws a <see cref="ConfigurationException"/> for unsuitable settings.</summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="clients">Returns the client of a group that was started on this node, or null.</param>
+    public static SiteClient Start(ExtendedActorSystem system, Func<string, SmrClient?> clients)
+    {
+        var (settings, own) = (SiteContext.Of(system).Settings, system.Provider.DefaultAddress);
+        if (!settings.IsEnabled)
+            return new SiteClient(system, calls: null);
+        var defaults = GroupSettings.Create(GroupPaths.Site, system.Settings.Config);
+        var listed = settings.Nodes.FirstOrDefault(node => node.Address == own.ToString());
+        var node = listed?.Name ?? (defaults.NodeName.Length > 0 ? defaults.NodeName : MemberList.NameOf(own));
+        if (settings.OtherNodes.FirstOrDefault(other => other.Address == own.ToString() || other.Name == defaults.NodeName) is { } foreign)
+        {
+            throw new ConfigurationException(
+                $"akka.smr.site.name = \"{settings.Name}\", but akka.smr.site.nodes lists this node in {settings.OtherName}, as "
+                + $"{foreign.Name}. Set the name of this node's own site.");
+        }
+
+        // The store is an instance of its own, like that of a group.
+        defaults = defaults with { StorageName = "" };
+        if (settings.SnapshotPluginId.Length > 0)
+            defaults = defaults with { SnapshotPluginId = settings.SnapshotPluginId };
+        defaults = PluginInstances.DeclareAndValidateStore(system, defaults);
+        var actor = system.SystemActorOf(
+            Props.Create(() => new SiteActor(defaults, node)).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Site);
+        var anchor = new SmrClient(GroupPaths.Site, actor, system);
+        return new SiteClient(system, (progress, cancellationToken) => new SiteCalls(anchor, clients, progress, cancellationToken));
+    }
+
+    protected override void PreStart()
+    {
+        SiteMetrics.Add(_site, _node);
+        OnHeartbeat();
+    }
+
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        _cuts.Dispose();
+        SiteMetrics.Remove(_site);
+    }
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case SnapshotStoreCall.Answered answer:
+                _store.OnAnswered(answer);
+                break;
+            case HeartbeatDue:
+                OnHeartbeat();
+                break;
+            case SiteHello hello when _state is not null && IsOfDeployment(hello.Site, hello.Record):
+                OnHello(hello);
+                break;
+            case SiteRequest request when _state is not null && IsOfDeployment(Settings.Name, request.Record):
+                OnRequest(request);
+                break;
+            case SiteSurveyRequest survey:
+                Context.ActorOnSameDispatcher(SiteSurvey.Props(survey, Settings));
+                break;
+            case SurveyRequest survey:
+                var replicas = new ReplicaRefs(ReplicaRefs.In(Context.System, survey.Message.GroupName));
+                Context.ActorOnSameDispatcher(SurveyCall.Props(survey, _defaults, [], replicas));
+                break;
+            case SiteHello or SiteRequest:
+                break;
+            default:
+                if (!_driver.Receive(message))
+                    Unhandled(message);
+                break;
+        }
+    }
+
+    private void OnHeartbeat()
+    {
+        _timers.StartSingleTimer(HeartbeatDue.Instance, HeartbeatDue.Instance, Settings.HeartbeatInterval);
+        if (_state is null)
+        {
+            if (!_isLoading)
+                _store.Load(OnLoaded);
+            _isLoading = true;
+            return;
+        }
+
+        _store.Retry();
+        if (Now - _startedAt >= Settings.Timeout)
+            ConfirmRole();
+        SendHellos();
+    }
+
+    private void OnLoaded(SiteState? stored)
+    {
+        if (stored is not null && (stored.Site != Settings.Name || !IsKnown(stored.Record.Primary)))
+        {
+            Report(
+                $"This node has stored that it belongs to the site {stored.Site}, and that {stored.Record.Primary} is the primary, but "
+                + $"akka.smr.site has the sites {Settings.Name} (this node's) and {Settings.OtherName}. Its groups do not start. Restore "
+                + "the names of the sites, or wipe the node's storage.");
+            return;
+        }
+
+        (_state, _fault) = (stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary)) { Site = Settings.Name }, null);
+
+        // A node that takes itself for the primary asks first, because the other site may have been promoted while it was down.
+        if (stored is not null && stored.Record.RoleOf(Settings.Name) != SiteRole.Primary)
+            ConfirmRole();
+        SendHellos();
+    }
+
+    private void OnHello(SiteHello hello)
+    {
+        var address = Sender.Path.Address.ToString();
+        _peers.Record(address, hello);
+        if (hello.Record.Term == 0 && _state!.Record.Term == 0 && hello.Record.Primary != _state.Record.Primary)
+        {
+            Report(
+                $"The node at {address} takes {hello.Record.Primary} for the initial primary, and this node {_state.Record.Primary}. Give "
+                + "all nodes the same akka.smr.site.initial-primary, and wipe the storage of those that had the wrong one.");
+            return;
+        }
+
+        Update(_state! with { Record = _state.Record.Merge(hello.Record) });
+        if (!hello.IsStarting || _peers.HaveAllAnswered)
+            ConfirmRole();
+        if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
+            Sender.Tell(CreateHello() with { IsReply = true }, Self);
+    }
+
+    private void OnRequest(SiteRequest request)
+    {
+        var (requester, self, record) = (Sender, Self, _state!.Record.Merge(request.Record));
+        var state = _state with { Record = record };
+        if (record.Term == request.Record.Term && record.Primary == Settings.Name && !record.IsComplete)
+            state = state with { Decision = request.Decision ?? state.Decision };
+
+        // A promotion reads the cuts of all nodes, so they stop changing.
+        if (record.RoleOf(Settings.Name) is SiteRole.Standby or SiteRole.TakingOver)
+        {
+            state = state with { Cut = SiteCut.Union(state.Cut, request.Cut) };
+            if (request.IsFromDriver && (request.NextCut?.Number, request.NextCut?.Groups.Count) != (_nextCut?.Number, _nextCut?.Groups.Count))
+            {
+                _nextCut = request.NextCut;
+                if (_isRoleKnown && _site.View.HasCopies)
+                    _site.Publish(_site.View with { NextCut = _nextCut });
+            }
+        }
+
+        // The request comes from a node that knows its role.
+        Update(state);
+        ConfirmRole();
+        _store.Save(_state, stored =>
+        {
+            var report = new SiteReport(request.Id, _node, _peers.OwnAddress, stored);
+            if (request.Step == SiteStep.Update)
+                requester.Tell(report with { Replicas = Replicas(), Problem = _fault ?? _driver.Problem }, self);
+            else
+                _ = _cuts.Serve(request, report, requester);
+        });
+    }
+
+    private ReplicaProgress[] Replicas() =>
+    [
+        .. _site.Replicas.Values.OrderBy(static replica => replica.Name, StringComparer.Ordinal)
+            .Select(static replica => replica with { CurrentAt = Now - replica.CurrentAt }),
+    ];
+
+    private void Update(SiteState state)
+    {
+        var role = state.Record.RoleOf(Settings.Name);
+        var keepsDecision = state.Record.Primary == Settings.Name && state.Decision?.Term >= state.Record.FirstTerm;
+        var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver;
+        _state = state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null };
+        if (!_isRoleKnown)
+            return;
+
+        // Halting is safe whether or not it is stored, and must not wait for a disk.
+        if (role == SiteRole.Halted)
+            OnStored(_state);
+        _store.Save(_state);
+    }
+
+    private void ConfirmRole()
+    {
+        if (_isRoleKnown)
+            return;
+        _isRoleKnown = true;
+        _store.Save(_state!, OnStored);
+    }
+
+    private void OnStored(SiteState state)
+    {
+        var (before, role) = (_site.View, state.Record.RoleOf(Settings.Name));
+        if (state.Record.Merge(before.Record) != state.Record && before.Role != SiteRole.Starting)
+            return;
+        var view = new SiteView(role, state.Record) { Cut = state.Cut };
+        _nextCut = view.HasCopies ? _nextCut : null;
+        view = view with { NextCut = _nextCut };
+        if (view == before)
+            return;
+        _site.Publish(view);
+        if (view.Record == before.Record && role == before.Role)
+            return;
+        _fault = null;
+        if (role != before.Role)
+        {
+            _log.Write(
+                role == SiteRole.Halted ? LogLevel.ErrorLevel : LogLevel.InfoLevel, "Site {0} has the role {1}. The primary is {2}.",
+                Settings.Name, role, state.Record.Primary);
+        }
+
+        _driver.OnRecordChanged();
+        SendHellos();
+    }
+
+    private void OnFault(string fault)
+    {
+        _isLoading = false;
+        Report($"{fault} This is retried. The store is {_defaults.SnapshotPluginId}; see akka.smr.site.snapshot-plugin-id.");
+    }
+
+    private void Report(string fault)
+    {
+        if (fault != _fault)
+            _log.Error("Site {0}: {1}", Settings.Name, fault);
+        _fault = fault;
+    }
+
+    private bool IsKnown(string site) => site == Settings.Name || site == Settings.OtherName;
+
+    private bool IsOfDeployment(string site, SiteRecord record)
+    {
+        if (IsKnown(site) && IsKnown(record.Primary))
+            return true;
+        Report($"The node at {Sender.Path.Address} has other sites, so it is ignored. Give all nodes the same akka.smr.site.nodes.");
+        return false;
+    }
+
+    private void SendHellos()
+    {
+        var hello = CreateHello();
+        foreach (var address in _peers.Listed)
+            SitePeers.At(Context.System, address).Tell(hello, Self);
+    }
+
+    private SiteHello CreateHello()
+    {
+        var (groups, regions) = CutService.OwnersOf(_site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
+        return new SiteHello(Settings.Name, _state!.Record, groups, regions) { IsStarting = !_isRoleKnown };
+    }
+
+    private sealed record HeartbeatDue : ILocalMessage
+    {
+        public static HeartbeatDue Instance { get; } = new();
+    }
+}

@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Makes the requests of one operator's call, through this node's site actor.</summary>
+/// <param name="anchor">A client whose proxy is the site actor.</param>
+/// <param name="clients">Returns the client of a group that was started on this node, or null.</param>
+/// <param name="progress">Receives a sentence for each step.</param>
+/// <param name="cancellationToken">Cancels the call.</param>
+internal sealed class SiteCalls(
+    SmrClient anchor, Func<string, SmrClient?> clients, IProgress<string>? progress, CancellationToken cancellationToken)
+{
+    public ActorSystem System => anchor.System;
+
+    public SiteContext Site { get; } = SiteContext.Of(anchor.System);
+
+    public SiteSettings Settings => Site.Settings;
+
+    public TimeSpan Now => System.Scheduler.MonotonicClock;
+
+    public IProgress<string>? Progress => progress;
+
+    public CancellationToken CancellationToken => cancellationToken;
+
+    /// <summary>
+    /// Creates the request for a cut. It names the groups that the standby runs and has in its last cut, in case all their nodes at the
+    /// primary are down. A group leaves the cut only when neither site runs it.
+    /// </summary>
+    public static SiteRequest CutRequest(SiteRecord record, SiteCut? last, IEnumerable<ReplicaProgress> replicas)
+    {
+        var running = replicas.Select(static replica => replica.Owner).ToHashSet();
+        var (groups, regions) = CutService.OwnersOf(
+            (last?.Groups ?? []).Where(position => running.Contains(position.Owner)).Select(static one => (one.Name, one.Owner)));
+        return new SiteRequest(1, SiteStep.TakeCut, record) { Groups = groups, Regions = regions };
+    }
+
+    public static SmrRejectedException Refused(string why) => new(SmrRejection.InvalidChange, why);
+
+    public static SmrRejectedException Unavailable(string why) => new(SmrRejection.Unavailable, why);
+
+    public SmrClient? ClientOf(string group) => clients(group);
+
+    public void Report(string step) => progress?.Report($"{Settings.Name}: {step}");
+
+    /// <summary>Asks all nodes of both sites what they have.</summary>
+    public Task<SitePicture> Inspect() => Site.View is { Role: not SiteRole.Starting, Record: var record }
+        ? Update(new SiteRequest(1, SiteStep.Update, record), Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address))
+        : throw Unavailable("This node does not know the role of its site yet. Call again in a moment, or see its log.");
+
+    /// <summary>Sends a request to some nodes, and returns the picture of those that have answered.</summary>
+    public async Task<SitePicture> Update(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay = default) =>
+        new(Settings, request.Record, await Ask(request, addresses, delay).ConfigureAwait(false), System.Scheduler.Now);
+
+    /// <summary>Asks one node of the other site after another, until one has executed a step.</summary>
+    public async Task<SiteReport> AskPrimary(SiteRequest request, SitePicture picture)
+    {
+        var problem = $"No node of {Settings.OtherName} has answered.";
+        foreach (var node in picture.Others.Concat(picture.Others))
+        {
+            if (await Ask(request, [node.Address], default).ConfigureAwait(false) is not [var report])
+                continue;
+            if (report.Problem is null)
+                return report;
+            problem = report.Problem;
+        }
+
+        throw Unavailable(problem);
+    }
+
+    /// <summary>Returns the driver of a group's recovery. It needs no proxy of that group on this node.</summary>
+    public GroupRecovery RecoveryOf(string group, CutPosition? cut = null) =>
+        new(anchor.For(group), progress, cancellationToken) { Cut = cut };
+
+    private async Task<List<SiteReport>> Ask(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay)
+    {
+        var caller = anchor.NewCaller<List<SiteReport>>(cancellationToken);
+        anchor.Proxy.Tell(new SiteSurveyRequest(request, [.. addresses], caller) { Delay = delay }, ActorRefs.NoSender);
+        var result = await caller.Result.ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return result.IsDone ? result.Value! : throw new SmrRejectedException(SmrRejection.NodeLeaving, result.Detail ?? "");
+    }
+}

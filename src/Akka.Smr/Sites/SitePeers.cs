@@ -1,0 +1,40 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>What a node has last heard from the other nodes of both sites.</summary>
+internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings settings)
+{
+    // Nodes that are not listed are remembered too, up to this number.
+    private const int MaxPeers = 1024;
+
+    private readonly SortedDictionary<string, (SiteHello Hello, TimeSpan At)> _heard = new(StringComparer.Ordinal);
+
+    public string OwnAddress { get; } = system.Provider.DefaultAddress.ToString();
+
+    /// <summary>The addresses of all listed nodes but this one.</summary>
+    public IEnumerable<string> Listed =>
+        settings.Nodes.Concat(settings.OtherNodes).Select(static node => node.Address).Where(address => address != OwnAddress);
+
+    /// <summary>The last hellos of this site's nodes, however old. A node that is down may still have replicas.</summary>
+    public IEnumerable<SiteHello> OfOwnSite => _heard.Values.Select(static one => one.Hello).Where(hello => hello.Site == settings.Name);
+
+    public bool HaveAllAnswered => Listed.All(_heard.ContainsKey);
+
+    /// <summary>Returns the site actor of a node.</summary>
+    public static IActorRef At(ActorSystem system, string address) => AddressCache.TryParse(address, out var node)
+        ? ((ExtendedActorSystem)system).Provider.ResolveActorRef(AddressCache.SystemAt(node) / GroupPaths.Site)
+        : ActorRefs.Nobody;
+
+    public void Record(string address, SiteHello hello)
+    {
+        if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
+            _heard[address] = (hello, system.Scheduler.MonotonicClock);
+    }
+
+    /// <summary>Returns true if a node knows its role, and was heard from within <c>site.timeout</c>.</summary>
+    public bool IsUp(string address) => _heard.TryGetValue(address, out var last) && !last.Hello.IsStarting
+        && system.Scheduler.MonotonicClock - last.At < settings.Timeout;
+}

@@ -1,0 +1,137 @@
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Draws the conclusions from the reports of the nodes of both sites. It is a pure function of the reports.</summary>
+internal sealed class SitePicture
+{
+    private const int MaxNames = 8;
+
+    private readonly SiteSettings _settings;
+    private readonly DateTimeOffset _now;
+
+    public SitePicture(SiteSettings settings, SiteRecord known, IReadOnlyList<SiteReport> reports, DateTimeOffset now)
+    {
+        (_settings, _now) = (settings, now);
+        Own = [.. reports.Where(report => report.State.Site == settings.Name)];
+        Others = [.. reports.Where(report => report.State.Site == settings.OtherName)];
+        Record = reports.Select(static report => report.State.Record).Aggregate(known, static (all, one) => all.Merge(one));
+        Replicas = ReplicasOf(Own);
+    }
+
+    /// <summary>The reports of this site's nodes.</summary>
+    public IReadOnlyList<SiteReport> Own { get; }
+
+    public IReadOnlyList<SiteReport> Others { get; }
+
+    /// <summary>The addresses of all nodes that have answered.</summary>
+    public IEnumerable<string> Addresses => Own.Concat(Others).Select(static report => report.Address);
+
+    public SiteRecord Record { get; }
+
+    public SiteRole Role => Record.RoleOf(_settings.Name);
+
+    /// <summary>This site's replicas, by group name.</summary>
+    public ILookup<string, (SiteReport Node, ReplicaProgress Replica)> Replicas { get; }
+
+    /// <summary>The union of the cuts that this site's nodes have stored. None of their replicas was told to apply more.</summary>
+    public SiteCut? Cut => CutOf(Own);
+
+    /// <summary>The latest decision of the current change that a node of this site has stored.</summary>
+    public SiteDecision? Decision => Own.Select(static report => report.State.Decision)
+        .Where(decision => Record.Primary == _settings.Name && decision?.Term >= Record.FirstTerm).MaxBy(static decision => decision!.Term);
+
+    /// <summary>Explains why too few of this site's nodes have answered to decide anything; null if a majority has.</summary>
+    public string? OwnMinority => MinorityOf(_settings.Name, _settings.Nodes, Own);
+
+    public string? OtherMinority => MinorityOf(_settings.OtherName, _settings.OtherNodes, Others);
+
+    /// <summary>Lists names for a message, and abbreviates a long list.</summary>
+    public static string List(IEnumerable<string> names) => names.ToList() is { Count: > MaxNames } many
+        ? $"{string.Join(", ", many.Take(MaxNames))} and {many.Count - MaxNames} more"
+        : string.Join(", ", names);
+
+    public IEnumerable<ReplicaProgress> ReplicasOf(string group) => Replicas[group].Select(static one => one.Replica);
+
+    public IEnumerable<string> AddressesOf(string group) => Replicas[group].Select(static one => one.Node.Address);
+
+    public SiteStatus ToStatus()
+    {
+        var standby = Record.Primary == _settings.Name && Record.IsComplete ? Others : Own;
+        var (replicas, cut) = (ReplicasOf(standby), CutOf(standby));
+        var isFollowing = Record.RoleOf(standby == Own ? _settings.Name : _settings.OtherName) is SiteRole.Standby or SiteRole.TakingOver;
+        return new SiteStatus
+        {
+            Site = _settings.Name,
+            Role = Role,
+            Primary = Record.Primary,
+            Nodes = [.. NodesOf(_settings.Name, _settings.Nodes, Own), .. NodesOf(_settings.OtherName, _settings.OtherNodes, Others)],
+            Groups = isFollowing ? [.. replicas.OrderBy(static group => group.Key, StringComparer.Ordinal).Select(one => Describe(one, cut))] : [],
+            CutAt = cut?.At,
+            Problems = [.. ProblemsOf(standby, isFollowing).Distinct()],
+        };
+    }
+
+    private static SiteCut? CutOf(IEnumerable<SiteReport> reports) =>
+        reports.Select(static report => report.State.Cut).Aggregate(default(SiteCut), SiteCut.Union);
+
+    private static ILookup<string, (SiteReport Node, ReplicaProgress Replica)> ReplicasOf(IEnumerable<SiteReport> reports) =>
+        reports.SelectMany(static report => report.Replicas.Select(replica => (report, replica))).ToLookup(static one => one.replica.Name);
+
+    private static string? MinorityOf(string site, IReadOnlyList<MemberAddress> nodes, IReadOnlyList<SiteReport> reports) =>
+        reports.Count > nodes.Count / 2 ? null
+        : $"Only {reports.Count} of the {nodes.Count} nodes of {site} have answered, and a majority is needed. Start "
+            + $"{List(nodes.Where(node => reports.All(report => report.Address != node.Address)).Select(static node => node.Name))}, with "
+            + "empty storage if theirs is lost.";
+
+    private static IEnumerable<SiteNodeStatus> NodesOf(string site, IReadOnlyList<MemberAddress> nodes, IReadOnlyList<SiteReport> reports) =>
+        nodes.Select(node => new SiteNodeStatus(
+            site, node.Name, node.Address, reports.FirstOrDefault(report => report.Address == node.Address)?.State.Record.RoleOf(site)));
+
+    private StandbyGroupStatus Describe(IGrouping<string, (SiteReport Node, ReplicaProgress Replica)> group, SiteCut? cut)
+    {
+        var replicas = group.Select(static one => one.Replica).ToList();
+        var best = replicas.MaxBy(static replica => (!replica.IsWitness, replica.Group.Epoch, replica.Applied, replica.Stored))!;
+
+        // A standby that has restarted without its primary knows only the time of its cut, on the primary's clock.
+        var sinceCut = cut?.Find(group.Key) is null ? default(TimeSpan?) : _now > cut.At ? _now - cut.At : TimeSpan.Zero;
+        return new StandbyGroupStatus
+        {
+            Group = group.Key,
+            PrimaryIndex = replicas.Max(static replica => replica.PrimaryIndex),
+            StoredIndex = replicas.Max(static replica => replica.Stored),
+            AppliedIndex = best.Applied,
+            LagEntries = best.LagEntries,
+            Lag = replicas.Min(static replica => replica.CurrentAt) ?? sinceCut,
+            IsCopying = best.IsCopying || best.IsHolding,
+            Replicas = [.. group.Select(static one => one.Node.Node)],
+        };
+    }
+
+    private IEnumerable<string> ProblemsOf(IReadOnlyList<SiteReport> standby, bool isFollowing)
+    {
+        var (primary, other) = (Record.Primary, Record.Primary == _settings.Name ? _settings.OtherName : _settings.Name);
+        if (!Record.IsFinished)
+        {
+            yield return Record.Change == SiteChange.Promotion
+                ? $"The promotion of {primary} has not finished. If it is not running, call SiteClient.Promote at {primary} again."
+                : $"The switch-over to {primary} has not finished. If it is not running, call SiteClient.SwitchOver at {primary} again.";
+        }
+        else if (Record.RoleOf(other) == SiteRole.Halted)
+        {
+            yield return $"There is no standby, because {other} was replaced by a promotion. Call SiteClient.Rejoin at {other}.";
+        }
+        else if (standby.Count == 0)
+        {
+            yield return $"No node of the standby, {other}, has answered.";
+        }
+
+        foreach (var problem in Own.Concat(Others).Select(static report => report.Problem).OfType<string>())
+            yield return problem;
+        foreach (var node in isFollowing ? standby : [])
+        {
+            foreach (var same in node.Replicas.Where(static replica => replica.Problem is not null).GroupBy(static one => one.Problem))
+                yield return $"The replica of {List(same.Select(static replica => replica.Name))} on {node.Node}: {same.Key}";
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// Keeps a node's <see cref="SiteState"/> in the snapshot store. One write is in flight at a time, and it has the latest state. Each write
+/// has a higher sequence number, so that an abandoned write that lands late is not mistaken for the current one.
+/// </summary>
+/// <param name="context">The site actor's context.</param>
+/// <param name="settings">The settings that name the store.</param>
+/// <param name="node">The node's name.</param>
+/// <param name="onStored">Called when a state is durable.</param>
+/// <param name="onFailed">Called with the reason if a call has failed. The owner must call <see cref="Retry"/> later.</param>
+internal sealed class SiteStore(
+    IActorContext context, GroupSettings settings, string node, Action<SiteState> onStored, Action<string> onFailed)
+{
+    private const int MaxWaiters = 1024;
+
+    // No group's name can collide with this id.
+    private readonly string _id = $"smr:=site:{node}";
+    private readonly SnapshotStoreClient _store = new(context, settings);
+    private List<Action<SiteState>> _waiters = [];
+    private SiteState? _stored;
+    private SiteState? _wanted;
+    private long _number;
+    private bool _isWriting;
+
+    public void OnAnswered(SnapshotStoreCall.Answered answer) => _store.OnAnswered(answer);
+
+    /// <summary>Reads the state, and calls back with it, or with null if the node has stored none.</summary>
+    public void Load(Action<SiteState?> loaded) => _store.LoadHighest(_id, long.MaxValue, outcome =>
+    {
+        if (outcome.Failure is not null || outcome.Found is not (null or SiteState))
+        {
+            onFailed($"The stored role of the site can't be read: {outcome.Failure ?? "its format is unknown."}");
+            return;
+        }
+
+        // Writes of an earlier process that are still in flight have numbers below the current time.
+        _number = Math.Max(outcome.Number, _store.Hundredths);
+        loaded(_stored = _wanted = (SiteState?)outcome.Found);
+    });
+
+    /// <summary>Stores a state unless it is unchanged, and calls back once it or a later one is durable.</summary>
+    public void Save(SiteState state, Action<SiteState>? done = null)
+    {
+        if (state == _stored && state == _wanted && !_isWriting)
+        {
+            done?.Invoke(state);
+            return;
+        }
+
+        _wanted = state;
+        if (done is not null && _waiters.Count < MaxWaiters)
+            _waiters.Add(done);
+        Retry();
+    }
+
+    public void Retry()
+    {
+        if (_isWriting || _wanted is not { } state || (state == _stored && _waiters.Count == 0))
+            return;
+        if (state == _stored)
+        {
+            Notify(TakeWaiters(), state);
+            return;
+        }
+
+        var (number, waiters) = (++_number, TakeWaiters());
+        _isWriting = true;
+        _store.Save(_id, number, state, outcome =>
+        {
+            _isWriting = false;
+            if (outcome.Failure is { } failure)
+            {
+                // The requests of the waiters are repeated by their senders.
+                onFailed($"The role of the site can't be stored: {failure}");
+                return;
+            }
+
+            _store.DeleteUpTo(_id, number - 1, static _ => { });
+            onStored(_stored = state);
+            Notify(waiters, state);
+            Retry();
+        });
+    }
+
+    private List<Action<SiteState>> TakeWaiters()
+    {
+        var waiters = _waiters;
+        _waiters = [];
+        return waiters;
+    }
+
+    private static void Notify(List<Action<SiteState>> waiters, SiteState state) => waiters.ForEach(waiter => waiter(state));
+}

@@ -1,0 +1,113 @@
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// The steps that a promotion and a switch-over share. They hold no state that the nodes lack, so a call may stop at any step.
+/// </summary>
+/// <remarks>
+/// <see cref="Begin"/> and <see cref="Decide"/> are the two phases of single-decree Paxos among the site's nodes. So all calls that
+/// continue one change use the same cut, even if they reach different nodes.
+/// </remarks>
+internal sealed class Takeover(SiteCalls calls)
+{
+    // The low bits of a term are the position of the calling node, so that no two nodes choose the same term.
+    private const int NodeBits = 8;
+
+    private SiteSettings Settings => calls.Settings;
+
+    /// <summary>Returns the reason why this node cannot finish a change for these groups; null if it can.</summary>
+    public string? MissingRegion(IEnumerable<(string Name, string Owner)> groups) =>
+        CutService.OwnersOf(groups).Regions.FirstOrDefault(region => !calls.Site.Participants.ContainsKey(region)) is { } missing
+            ? $"This node has not started the region {missing}. Make the call through a node that has started all regions."
+            : null;
+
+    /// <summary>Makes a majority of this site, and the nodes of the other that answer, store that this site is becoming the primary.</summary>
+    public async Task<SitePicture> Begin(SitePicture before, SiteChange change)
+    {
+        var (record, own) = (before.Record, ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString());
+
+        // The clock orders two changes that know nothing of each other.
+        var position = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).Order(StringComparer.Ordinal)
+            .TakeWhile(address => address != own).Count();
+        var term = (Math.Max((record.Term >> NodeBits) + 1, calls.System.Scheduler.Now.ToUnixTimeMilliseconds()) << NodeBits) + position;
+        var next = new SiteRecord(term, Settings.Name, change)
+        {
+            FirstTerm = record.Primary == Settings.Name && !record.IsComplete ? record.FirstTerm : term,
+        };
+        return await Store(new SiteRequest(1, SiteStep.Update, next), before).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes a majority of this site store the decision.</summary>
+    public Task<SitePicture> Decide(SitePicture begun, SiteDecision decision) =>
+        Store(new SiteRequest(1, SiteStep.Update, begun.Record) { Decision = decision with { Term = begun.Record.Term } }, begun);
+
+    /// <summary>Lets this site take commands, and returns its regions to service.</summary>
+    public async Task Finish(SitePicture picture, PromotionOptions options)
+    {
+        if (picture.Record.IsFinished)
+            return;
+        calls.Report("taking commands.");
+        picture = await Store(new SiteRequest(1, SiteStep.Update, picture.Record with { IsComplete = true }), picture).ConfigureAwait(false);
+        foreach (var region in Regions(picture))
+        {
+            var groups = picture.Replicas.Where(group => group.First().Replica.Owner == region).Select(static group => group.Key).ToList();
+            var members = await Task.WhenAll(groups.Select(group => MembersOf(group, picture))).ConfigureAwait(false);
+            await ParticipantOf(region).Adopt(
+                groups.Zip(members).Where(static group => group.Second.Count > 0).ToDictionary(), options, calls.Progress,
+                calls.CancellationToken).ConfigureAwait(false);
+        }
+
+        await Store(new SiteRequest(1, SiteStep.Update, picture.Record with { IsFinished = true }), picture).ConfigureAwait(false);
+    }
+
+    public async Task Resume()
+    {
+        var picture = calls.Site.View is { Role: SiteRole.Primary, Record: var record }
+            ? await calls.Update(new SiteRequest(1, SiteStep.Update, record), Settings.Nodes.Select(static node => node.Address))
+                .ConfigureAwait(false)
+            : throw SiteCalls.Refused($"The site {Settings.Name} has the role {calls.Site.View.Role}. Resume the primary.");
+        var (groups, regions) = OwnersOf(picture);
+        foreach (var region in regions)
+            await ParticipantOf(region).Resume(calls.CancellationToken).ConfigureAwait(false);
+        foreach (var client in groups.Select(calls.ClientOf).OfType<SmrClient>())
+        {
+            if (await client.ResumeAfterRestore(calls.CancellationToken).ConfigureAwait(false) is { IsDone: false } failed)
+                throw SiteCalls.Unavailable($"The group {client.Group} has not resumed, so call again. {failed.Detail}");
+        }
+
+        if (Array.FindAll(groups, group => calls.ClientOf(group) is null) is [_, ..] elsewhere)
+        {
+            throw SiteCalls.Unavailable(
+                $"This node has not started {SitePicture.List(elsewhere)}. All other groups have resumed. Call ResumeAfterRestore for "
+                + "those on a node that runs them.");
+        }
+    }
+
+    private static (string[] Groups, string[] Regions) OwnersOf(SitePicture picture) =>
+        CutService.OwnersOf(picture.Replicas.Select(static group => (group.Key, group.First().Replica.Owner)));
+
+    private static string[] Regions(SitePicture picture) => OwnersOf(picture).Regions;
+
+    private ISiteParticipant ParticipantOf(string region) =>
+        calls.Site.Participants.GetValueOrDefault(region) ?? throw SiteCalls.Refused(MissingRegion([("", region)])!);
+
+    /// <summary>Returns the voters of a group that runs at this site; none for a copy that has not become a group.</summary>
+    private async Task<IReadOnlyList<MemberAddress>> MembersOf(string group, SitePicture picture)
+    {
+        var survivors = await calls.RecoveryOf(group).Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
+        var members = survivors.Source?.Configuration?.Members.ToArray() ?? [];
+        return members.Any(member => survivors.Find(member) is not null)
+            ? [.. members.Select(static member => new MemberAddress(MemberNames.NameOf(member), MemberNames.AddressOf(member)))]
+            : [];
+    }
+
+    private async Task<SitePicture> Store(SiteRequest request, SitePicture before)
+    {
+        var picture = await calls.Update(request, before.Addresses).ConfigureAwait(false);
+        if (picture.Record.Term != request.Record.Term)
+            throw SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+        return picture.OwnMinority is { } minority ? throw SiteCalls.Unavailable($"{minority} Then call again.") : picture;
+    }
+}
