@@ -141,7 +141,10 @@ internal sealed partial class ReplicaActor
     private void OnGroupSeen(GroupId group, bool isStopped = false)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
-            Require(new StorageChange(own.HasData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
+        {
+            var keepsData = own.HasData && !IsCopyLeftByPromotion(own);
+            Require(new StorageChange(keepsData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
+        }
     }
 
     private void Require(StorageChange change, bool isStopped)

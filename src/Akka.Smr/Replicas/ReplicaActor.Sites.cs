@@ -1,6 +1,8 @@
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Replicas.Standby;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
@@ -43,13 +45,21 @@ internal sealed partial class ReplicaActor
     }
 
     /// <summary>Tells the site what a replica without a core has.</summary>
-    private void ReportStoredLog(Protocol.Messages.SurvivorReport? log) => _host.ReportToSite(_host.ProgressOf(log?.Group ?? default) with
+    private void ReportStoredLog(SurvivorReport? log) => _host.ReportToSite(_host.ProgressOf(log?.Group ?? default) with
     {
         Floor = log?.CommitIndex ?? 0,
         Stored = log?.Last.Index.Value ?? 0,
         IsCopying = log is not { HasData: true },
         Problem = _host.Health.Detail,
     });
+
+    /// <summary>
+    /// True for a standby replica that was down while its site was promoted. Its entries after the cut were given up with that promotion.
+    /// </summary>
+    private bool IsCopyLeftByPromotion(SurvivorReport own) =>
+        _host.Site is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion } && own.Configuration is { } configuration
+        && !configuration.Members.ToArray().Any(member => member.Identity == own.Self.Identity
+            || _host.SiteSettings.Nodes.Any(node => node.Address == MemberNames.AddressOf(member)));
 
     private bool OnSiteMessage(object message)
     {

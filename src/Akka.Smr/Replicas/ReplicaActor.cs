@@ -157,7 +157,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _host.Health.Report(fault, detail);
         ReleaseIncarnation();
-        ReportStoredLog(_lastLog);
+        ReportStoredLog(fault is ReplicaFault.StorageDamaged or ReplicaFault.Quarantined ? null : _lastLog);
         var restarts = _host.RestartsOnRequest
             || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck or ReplicaFault.RestoreFailed;
         _host.RestartsOnRequest = false;

@@ -188,7 +188,9 @@ internal sealed partial class ReplicaIncarnation
                 Snapshots.OnSent(sent);
                 break;
             case SnapshotStagedHere staged when IsFrom(Store):
-                Tables.OnStaged(staged.Transfer);
+                // A promotion relies on the state that the snapshot would replace.
+                if (Host.Site.Role != SiteRole.Promoting || !IsCopy || Core.Leader != Raft.Membership.Identity.None)
+                    Tables.OnStaged(staged.Transfer);
                 break;
             case JournalGrown when IsFrom(Journal):
                 Step(Input.SnapshotWanted());

@@ -210,7 +210,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
 
     private List<IActorRef> Sources()
     {
-        if (incarnation.IsCopy)
+        if (incarnation.IsCopy && incarnation.Core.Leader == Identity.None)
             return incarnation.CopySource is { } source ? [source] : [];
         var members = incarnation.Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
         return [.. members.Where(static member => !member.IsWitness).Select(static member => member.Identity)

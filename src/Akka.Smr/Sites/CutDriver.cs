@@ -34,12 +34,9 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
     private bool _hasWarned;
 
     /// <summary>The reason why the standby's cut does not advance; null if it does, or if this node is not the driver.</summary>
-    public string? Problem =>
-        _activeSince is null ? null
-        : _pending is [var (cut, at), ..] && Now - at >= Settings.Timeout && Absent(_pending[^1].Cut) is [_, ..] absent
-            ? $"The primary runs {SitePicture.List(absent)}, but no running node of the standby does, so the standby has no cut after "
-                + $"{cut.At:u}. Start them at the standby, or list them in akka.smr.site.local-groups."
-        : Now - _takenAt >= 2 * Settings.Timeout ? _failure
+    public string? Problem => _activeSince is null ? null
+        : Now - _takenAt >= 2 * Settings.Timeout && _failure is not null ? _failure
+        : _pending is [var (_, at), ..] && Now - at >= 2 * Settings.Timeout ? DescribeDelay()
         : null;
 
     private SiteSettings Settings => site.Settings;
@@ -177,8 +174,19 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
         Poll();
     }
 
-    private List<string> Absent(SiteCut cut) =>
-        [.. cut.Groups.Select(static position => position.Name).Except(Replicas.Select(static replica => replica.Name))];
+    private string DescribeDelay()
+    {
+        var (replicas, cut) = (Replicas.ToLookup(static replica => replica.Name), _pending[^1].Cut);
+        if (cut.Groups.Where(position => !replicas.Contains(position.Name)).ToList() is [_, ..] absent)
+        {
+            return $"The primary runs {SitePicture.List(absent.Select(static position => position.Name))}, but no running node of the "
+                + "standby does. That stops the cuts of all groups. Start them at the standby, or list them in akka.smr.site.local-groups.";
+        }
+
+        var behind = _pending[0].Cut.Groups.Where(position => !CutRules.IsStored(position, replicas[position.Name]));
+        return $"The standby has not stored {SitePicture.List(behind.Select(static position => position.Name))} as of "
+            + $"{_pending[0].Cut.At:u} yet. If it is not making its first copy, check those replicas and the capacity of the link.";
+    }
 
     private sealed record Tick : ILocalMessage
     {

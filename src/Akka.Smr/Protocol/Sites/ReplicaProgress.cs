@@ -35,7 +35,7 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     /// </summary>
     public TimeSpan? CurrentAt { get; init; }
 
-    /// <summary>True while it receives or installs a snapshot.</summary>
+    /// <summary>True while it has no data, or receives a snapshot. Its state stays intact until that is complete.</summary>
     public bool IsCopying { get; init; }
 
     /// <summary>True while it reads its storage, so that it may have more than it reports.</summary>
@@ -51,5 +51,5 @@ internal sealed record ReplicaProgress(string Name, string Owner)
 
     /// <summary>Returns true if the replica can provide the group's state as of a position.</summary>
     public bool Has(CutPosition position) =>
-        Group == position.Group && !IsWitness && !IsCopying && !IsLoading && Floor <= position.Index && position.Index <= Stored;
+        Group == position.Group && !IsWitness && !IsLoading && Floor <= position.Index && position.Index <= Stored;
 }

@@ -42,6 +42,9 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
     /// <summary>True if no source with a connection has answered for <c>site.timeout</c>.</summary>
     public bool IsCutOff => !IsConnected && host.Clock - _primaryHeardAt >= host.SiteSettings.Timeout;
 
+    /// <summary>True if the current message is from an earlier replica of this site.</summary>
+    public bool IsFromSibling => Siblings.Contains(host.Sender.Path.Address.ToString());
+
     private IEnumerable<string> Siblings => host.SiteMembers.TakeWhile(member => member.Name != host.Settings.NodeName)
         .Where(static member => !member.IsWitness).Select(static member => member.Address);
 
@@ -56,7 +59,7 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
         Probe(host, known.Count > 0 && !asksAll ? known : known.Union(listed), new FetchEntries(ProbeId, self, IsSibling: false));
     }
 
-    /// <summary>Looks for a better source than the current one, at most once in a heartbeat interval.</summary>
+    /// <summary>Looks for a better source than the current one, at most twice in a heartbeat interval.</summary>
     public void Probe()
     {
         if (_preference == Preference.Sibling || host.Clock - _probedAt < host.SiteSettings.HeartbeatInterval / 2)
@@ -72,7 +75,7 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
     /// <summary>Records an answer from the current sender. Returns true if the sender has become the source.</summary>
     public bool OnAnswer(FetchedEntries answer)
     {
-        var isSibling = Siblings.Contains(host.Sender.Path.Address.ToString());
+        var isSibling = IsFromSibling;
         var preference = answer.Kind == FetchAnswer.Unavailable ? Preference.None
             : !isSibling ? Preference.Primary
             : answer.IsConnected ? Preference.Sibling

@@ -149,7 +149,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
 
     private void Fetch()
     {
-        if (!_isFetching || !MustFetch || _request is not null || _sources.Source is not { } source || _conflict is not null)
+        if (!_isFetching || !MustFetch || _request is not null || _sources.Source is not { } source)
             return;
         _host.Timers.Cancel(FetchDue.Instance);
         var id = incarnation.NextNumber() + _host.Clock.Ticks;
@@ -219,7 +219,11 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                 if (_isHolding)
                     return false;
                 if (snapshot.Length > 0 && Core.Staging is null)
-                    _host.Announce(LogLevel.InfoLevel, $"the standby {_host.Settings.NodeName} copies a snapshot.", $"It has {snapshot.Length} bytes.");
+                {
+                    _host.Announce(
+                        LogLevel.InfoLevel, $"the standby {_host.Settings.NodeName} copies a snapshot.", $"It has {snapshot.Length} bytes.");
+                }
+
                 incarnation.Step(Input.CopyOffered(from, snapshot));
                 return true;
             default:
@@ -244,6 +248,11 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             OnConflict(
                 $"The primary's group is {answer.Group}, but this replica has the data of {own}. The primary was bootstrapped again or "
                 + "restored. If that was a mistake, this site has the data: promote it. Otherwise wipe this node's storage.");
+        }
+        else if (own.Succeeds(answer.Group))
+        {
+            if (!_sources.IsFromSibling)
+                OnConflict($"The primary's group is {answer.Group}, but this replica has the data of its successor {own}. Wipe this node.");
         }
         else if (answer.Group.Succeeds(own) && MustKeepState(snapshot: null))
         {
