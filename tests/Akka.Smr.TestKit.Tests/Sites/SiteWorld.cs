@@ -30,6 +30,12 @@ internal sealed class SiteWorld
     /// <summary>The groups that a node starts.</summary>
     public IReadOnlyList<string> Groups { get; set; }
 
+    /// <summary>The state machine that a node starts.</summary>
+    public Props Machine { get; set; } = Props.Create<Notebook>();
+
+    /// <summary>The node that starts as a witness; null for none.</summary>
+    public string? Witness { get; set; }
+
     /// <summary>The attempts to execute an effect, with their nodes. None is answered.</summary>
     public List<(string Node, EffectCall Call)> Calls { get; } = [];
 
@@ -67,7 +73,11 @@ internal sealed class SiteWorld
         {
             var smr = Smr.Get(World[node].Start());
             foreach (var group in Groups)
-                smr.Start(group, Props.Create<Notebook>(), Props.Create(() => new SilentWorker(node, Calls)));
+            {
+                var settings = GroupSettings.Create(group, World[node].System.Settings.Config);
+                settings = settings with { Members = [.. settings.Members.Select(one => one with { IsWitness = one.Name == Witness })] };
+                smr.Start(settings, Machine, Props.Create(() => new SilentWorker(node, Calls)));
+            }
         }
     }
 

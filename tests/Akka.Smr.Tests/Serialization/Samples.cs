@@ -277,6 +277,7 @@ internal static class Samples
         new AwaitIndex(0, 0, TimeSpan.Zero),
         new IndexKnown(3, 12),
         new IndexKnown(0, 0),
+        .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),
     ];

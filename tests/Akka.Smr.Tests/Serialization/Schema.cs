@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Protocol.Serialization.Proto;
 using Akka.Smr.Raft.Messages;
 using Google.Protobuf;
@@ -17,6 +18,8 @@ internal static class Schema
             ChecksummedPayload => nameof(Proto.Sealed),
             GetStatus or GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
+            FetchEntries or FetchedEntries => message.GetType().Name,
+            _ when message.GetType().Namespace == typeof(SiteState).Namespace => nameof(Proto.SiteMessage),
             _ => message.GetType().Name,
         };
         var parsed = Find(name).Parser.ParseFrom(bytes);

@@ -57,7 +57,7 @@ public partial class ReferenceTests
     {
         var properties = Properties(typeof(GroupSettings), "").Except(WithoutKey).Order();
         Assert.Equal(properties, AllGroupKeys().Select(PropertyOf).Distinct().Order());
-        Assert.Equal(Properties(typeof(SmrSettings), "").Except(["Groups"]).Order(), AllNodeKeys().Select(PropertyOf).Order());
+        Assert.Equal(Properties(typeof(SmrSettings), "").Except(["Groups", "Site"]).Order(), AllNodeKeys().Select(PropertyOf).Order());
     }
 
     [Fact]
@@ -85,9 +85,11 @@ public partial class ReferenceTests
 
     private static IEnumerable<string> AllGroupKeys() => Keys(SmrSettings.Reference.GetValue("akka.smr.group"), "");
 
+    // The keys of a site depend on each other, so SiteSettingsTests covers them.
     private static IEnumerable<string> AllNodeKeys() =>
         Keys(SmrSettings.Reference.GetValue("akka.smr"), "").Where(
-            key => !key.StartsWith("group", StringComparison.Ordinal) && !key.StartsWith("dispatchers.", StringComparison.Ordinal));
+            key => !key.StartsWith("group", StringComparison.Ordinal) && !key.StartsWith("dispatchers.", StringComparison.Ordinal)
+                && !key.StartsWith("site.", StringComparison.Ordinal));
 
     private static IEnumerable<string> Keys(HoconValue section, string path)
     {

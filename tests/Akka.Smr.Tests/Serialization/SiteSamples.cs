@@ -1,0 +1,53 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+
+namespace Akka.Smr.Tests.Serialization;
+
+/// <summary>The part of <see cref="Samples.All"/> that concerns sites.</summary>
+internal static class SiteSamples
+{
+    public static IEnumerable<object> Of(SnapshotMeta snapshot, ReadOnlyMemory<Entry> entries)
+    {
+        var (group, member) = (snapshot.Group, snapshot.Configuration.Members[0]);
+        var position = new CutPosition("bank.1", "bank", group, 300, 5) { Addresses = ["here"], Parameters = "3" };
+        var cut = new SiteCut(7, 8, 9, [position]);
+        var record = new SiteRecord(7, "west", SiteChange.Promotion)
+        {
+            FirstTerm = 6,
+            IsComplete = true,
+            IsFinished = true,
+            IsRejoined = true,
+            DiscardEpoch = 4000,
+        };
+        var state = new SiteState(record) { Site = "west", Cut = cut, Decision = new SiteDecision(7, null, KeepsWholeLogs: true) };
+        return
+        [
+            new FetchEntries(0, default, false),
+            new FetchEntries(1, member.Identity, true)
+            {
+                Group = group, After = snapshot.Id, MaxBytes = 2, MinSnapshot = 0, Staging = snapshot.Transfer,
+            },
+            new FetchedEntries(0, FetchAnswer.Unavailable, default),
+            new FetchedEntries(1, FetchAnswer.Snapshot, group)
+            {
+                PrimaryIndex = 2, ObservedAfter = TimeSpan.FromTicks(-3), IsConnected = true, Previous = snapshot.Id, Entries = entries,
+                HasMore = true, Offer = (snapshot, member.Identity), Gap = new RestoreIndexGap(4, 5) { AfterTerm = 6 },
+            },
+            new CutRequest(-1, CutStep.Cut, 2),
+            new CutReply(-1, CutStep.Cut, "bank.1", true) { Token = 2, Leader = "here", Position = position },
+            new SiteHello("east", SiteRecord.Initial("east"), ["notes"], ["bank"]) { IsStarting = true, IsReply = true },
+            new SiteRequest(1, SiteStep.TakeCut, record) { NextCut = cut, IsFromDriver = true, Groups = ["notes"], Regions = ["bank"] },
+            new SiteReport(1, "w1", "there", new SiteState(record))
+            {
+                Replicas = [new ReplicaProgress("bank.1", "bank") { Group = group, Stored = 3, CurrentAt = TimeSpan.FromTicks(4) }],
+                Problem = "none",
+            },
+            state,
+            new RecoveryRequest("bank", RecoveryStep.Move) { UpTo = snapshot.Id },
+            new SurvivorReport(member, SurvivorStage.Running) { IsLeader = true },
+        ];
+    }
+}
