@@ -132,7 +132,9 @@ public readonly struct Input
     /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
     public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
 
-    /// <summary>Committed entries that follow <paramref name="previous"/> have arrived from any replica. They are not applied yet.</summary>
+    /// <summary>
+    /// Committed entries that follow <paramref name="previous"/> have arrived from any replica. They are not applied yet.
+    /// </summary>
     public static Input Copied(EntryId previous, ReadOnlyMemory<Entry> entries) => new(InputKind.Copied, body: (previous, entries));
 
     /// <summary>Any replica has offered its snapshot. Installing it applies everything that it covers, released or not.</summary>

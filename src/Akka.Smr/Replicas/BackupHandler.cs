@@ -138,7 +138,8 @@ internal sealed class BackupHandler(
         var refusal = !LeadsIn(request.Token) ? LeaderChanged
             : _pins.OfCaller(request.Id) is not null ? "The request is a late duplicate."
             : null;
-        requester.Tell(refusal is null ? EmptyPart with { Token = pauses.Start(request.Id, _host.Settings.Backup.MaxPause) } : Refusal(refusal), _host.Me);
+        var limit = _host.Settings.Backup.MaxPause;
+        requester.Tell(refusal is null ? EmptyPart with { Token = pauses.Start(request.Id, limit) } : Refusal(refusal), _host.Me);
     }
 
     /// <summary>

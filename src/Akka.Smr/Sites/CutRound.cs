@@ -116,7 +116,8 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
     }
 
     private void Succeed() => Finish(Results.Done(
-        new SiteCut(0, 0, _utcTicks, [.. _groups.Values.Select(static group => group.Position! with { Parameters = group.Scope.Parameters })]),
+        new SiteCut(0, 0, _utcTicks,
+            [.. _groups.Values.Select(static group => group.Position! with { Parameters = group.Scope.Parameters })]),
         default));
 
     private void Fail(List<Group> failed)

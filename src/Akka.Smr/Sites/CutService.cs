@@ -71,7 +71,8 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
         {
             var caller = new TaskRequestCompletion<SiteCut>(Continuations.In(_system));
             caller.StopWaitingWith(cancellationToken, CancellationToken.None);
-            List<ScopedGroup> all = [.. groups.Select(group => new ScopedGroup(group, nodes)), .. before.SelectMany(static one => one.Groups)];
+            List<ScopedGroup> all =
+                [.. groups.Select(group => new ScopedGroup(group, nodes)), .. before.SelectMany(static one => one.Groups)];
             _rounds.Tell(new CutRound.Start(all, caller), ActorRefs.NoSender);
             var result = await caller.Result.ConfigureAwait(false);
             if (!result.IsDone)

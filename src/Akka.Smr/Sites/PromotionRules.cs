@@ -19,7 +19,8 @@ internal sealed class PromotionRules
     {
         (_picture, _settings) = (picture, settings);
         _wanted = picture.Decision ?? new SiteDecision(0, picture.Cut, KeepsWholeLogs: picture.Cut is null);
-        _lacking = IsDone ? [] : [.. (_wanted.Cut?.Groups ?? []).Where(position => !FullReplicas(position.Name).Any(one => Has(one, position)))];
+        _lacking =
+            IsDone ? [] : [.. (_wanted.Cut?.Groups ?? []).Where(position => !FullReplicas(position.Name).Any(one => Has(one, position)))];
     }
 
     public bool IsConsistent => _wanted.Cut is not null && _lacking.Count == 0;
@@ -58,7 +59,8 @@ internal sealed class PromotionRules
 
             if (_picture.OwnMinority is { } minority)
                 return minority;
-            var loading = _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
+            var loading =
+                _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
                 .Select(static group => group.Key).ToList();
             if (!IsConsistent && loading.Count > 0)
                 return $"Replicas of {SitePicture.List(loading)} are still reading their storage. Inspect again in a moment.";
@@ -92,13 +94,15 @@ internal sealed class PromotionRules
         var replicas = FullReplicas(group).Where(replica => position is null || replica.Group == position.Group).ToList();
         var stored = replicas.Select(static replica => replica.Stored).DefaultIfEmpty().Max();
         var index = position is null ? stored : Decision.KeepsWholeLogs ? Math.Max(position.Index, stored) : position.Index;
-        return new PromotedGroup(group, index, Math.Max(stored, replicas.Select(static one => one.PrimaryIndex).Append(index).Max()) - index);
+        var known = replicas.Select(static replica => replica.PrimaryIndex).Append(stored).Append(index).Max();
+        return new PromotedGroup(group, index, known - index);
     }
 
     private IEnumerable<string> Warnings()
     {
         yield return IsConsistent
-            ? $"Commands that {_settings.OtherName} acknowledged after {_wanted.Cut!.At:yyyy-MM-dd HH:mm:ss.fff}Z, by its clock, may be lost."
+            ? $"Commands that {_settings.OtherName} acknowledged after {_wanted.Cut!.At:yyyy-MM-dd HH:mm:ss.fff}Z, by its clock, may "
+                + "be lost."
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";

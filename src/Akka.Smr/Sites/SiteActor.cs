@@ -15,7 +15,7 @@ namespace Akka.Smr.Sites;
 /// Knows the role of its node's site. It stores that role, exchanges it with the nodes of both sites, and publishes it to the node's
 /// replicas and proxies. At the primary it takes cuts, and at the standby it stores them.
 /// </summary>
-internal sealed class SiteActor : UntypedActor
+internal sealed class SiteActor : UntypedActor, IDisposable
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorTimers _timers = new(Context);
@@ -48,7 +48,9 @@ internal sealed class SiteActor : UntypedActor
 
     private SiteSettings Settings => _site.Settings;
 
-    /// <summary>Starts the actor if the node belongs to a site. Throws a <see cref="ConfigurationException"/> for unsuitable settings.</summary>
+    /// <summary>
+    /// Starts the actor if the node belongs to a site. Throws a <see cref="ConfigurationException"/> for unsuitable settings.
+    /// </summary>
     /// <param name="system">The actor system.</param>
     /// <param name="clients">Returns the client of a group that was started on this node, or null.</param>
     public static SiteClient Start(ExtendedActorSystem system, Func<string, SmrClient?> clients)
@@ -77,6 +79,8 @@ internal sealed class SiteActor : UntypedActor
         return new SiteClient(system, (progress, cancellationToken) => new SiteCalls(anchor, clients, progress, cancellationToken));
     }
 
+    public void Dispose() => _cuts.Dispose();
+
     protected override void PreStart()
     {
         SiteMetrics.Add(_site, _node);
@@ -86,7 +90,7 @@ internal sealed class SiteActor : UntypedActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        _cuts.Dispose();
+        Dispose();
         SiteMetrics.Remove(_site);
     }
 
@@ -191,7 +195,8 @@ internal sealed class SiteActor : UntypedActor
         if (record.RoleOf(Settings.Name) is SiteRole.Standby or SiteRole.TakingOver)
         {
             state = state with { Cut = SiteCut.Union(state.Cut, request.Cut) };
-            if (request.IsFromDriver && (request.NextCut?.Number, request.NextCut?.Groups.Count) != (_nextCut?.Number, _nextCut?.Groups.Count))
+            if (request.IsFromDriver
+                && (request.NextCut?.Number, request.NextCut?.Groups.Count) != (_nextCut?.Number, _nextCut?.Groups.Count))
             {
                 _nextCut = request.NextCut;
                 if (_isRoleKnown && _site.View.HasCopies)

@@ -46,7 +46,8 @@ internal sealed class SiteCalls(
 
     /// <summary>Asks all nodes of both sites what they have.</summary>
     public Task<SitePicture> Inspect() => Site.View is { Role: not SiteRole.Starting, Record: var record }
-        ? Update(new SiteRequest(1, SiteStep.Update, record), Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address))
+        ? Update(new SiteRequest(1, SiteStep.Update, record),
+            Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address))
         : throw Unavailable("This node does not know the role of its site yet. Call again in a moment, or see its log.");
 
     /// <summary>Sends a request to some nodes, and returns the picture of those that have answered.</summary>

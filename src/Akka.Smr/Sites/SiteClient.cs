@@ -22,7 +22,9 @@ public sealed class SiteClient
     /// <summary>The role of this node's site, as this node knows it now.</summary>
     public SiteRole Role => _context.View.Role;
 
-    /// <summary>Asks the nodes of both sites for their roles and for the standby's lag. It waits <c>timeout</c> for nodes that are down.</summary>
+    /// <summary>
+    /// Asks the nodes of both sites for their roles and for the standby's lag. It waits <c>timeout</c> for nodes that are down.
+    /// </summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SmrRejectedException">No site is configured, or this node does not know its role yet.</exception>
     public async Task<SiteStatus> Status(CancellationToken cancellationToken = default) =>

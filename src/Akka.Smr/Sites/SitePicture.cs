@@ -66,7 +66,9 @@ internal sealed class SitePicture
             Role = Role,
             Primary = Record.Primary,
             Nodes = [.. NodesOf(_settings.Name, _settings.Nodes, Own), .. NodesOf(_settings.OtherName, _settings.OtherNodes, Others)],
-            Groups = isFollowing ? [.. replicas.OrderBy(static group => group.Key, StringComparer.Ordinal).Select(one => Describe(one, cut))] : [],
+            Groups = isFollowing
+                ? [.. replicas.OrderBy(static group => group.Key, StringComparer.Ordinal).Select(one => Describe(one, cut))]
+                : [],
             CutAt = cut?.At,
             Problems = [.. ProblemsOf(standby, isFollowing).Distinct()],
         };
@@ -84,7 +86,8 @@ internal sealed class SitePicture
             + $"{List(nodes.Where(node => reports.All(report => report.Address != node.Address)).Select(static node => node.Name))}, with "
             + "empty storage if theirs is lost.";
 
-    private static IEnumerable<SiteNodeStatus> NodesOf(string site, IReadOnlyList<MemberAddress> nodes, IReadOnlyList<SiteReport> reports) =>
+    private static IEnumerable<SiteNodeStatus> NodesOf(
+        string site, IReadOnlyList<MemberAddress> nodes, IReadOnlyList<SiteReport> reports) =>
         nodes.Select(node => new SiteNodeStatus(
             site, node.Name, node.Address, reports.FirstOrDefault(report => report.Address == node.Address)?.State.Record.RoleOf(site)));
 

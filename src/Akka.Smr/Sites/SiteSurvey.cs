@@ -27,7 +27,8 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
         Deadline,
     }
 
-    public static Props Props(SiteSurveyRequest request, SiteSettings settings) => Actor.Props.Create(() => new SiteSurvey(request, settings));
+    public static Props Props(SiteSurveyRequest request, SiteSettings settings) =>
+        Actor.Props.Create(() => new SiteSurvey(request, settings));
 
     protected override void PreStart()
     {

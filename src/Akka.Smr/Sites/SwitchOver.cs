@@ -102,7 +102,9 @@ internal sealed class SwitchOver(SiteCalls calls)
         }
     }
 
-    /// <summary>Before anything changes, all replicas must be there. Later a majority will do, because waiting prolongs the outage.</summary>
+    /// <summary>
+    /// Before anything changes, all replicas must be there. Later a majority will do, because waiting prolongs the outage.
+    /// </summary>
     private static string? ReasonToWait(CutPosition position, SitePicture picture, bool mustBeComplete)
     {
         var replicas = picture.ReplicasOf(position.Name).Where(static replica => !replica.IsWitness).ToList();

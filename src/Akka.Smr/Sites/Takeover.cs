@@ -23,7 +23,9 @@ internal sealed class Takeover(SiteCalls calls)
             ? $"This node has not started the region {missing}. Make the call through a node that has started all regions."
             : null;
 
-    /// <summary>Makes a majority of this site, and the nodes of the other that answer, store that this site is becoming the primary.</summary>
+    /// <summary>
+    /// Makes a majority of this site, and the nodes of the other that answer, store that this site is becoming the primary.
+    /// </summary>
     public async Task<SitePicture> Begin(SitePicture before, SiteChange change)
     {
         var (record, own) = (before.Record, ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString());
@@ -49,7 +51,8 @@ internal sealed class Takeover(SiteCalls calls)
         if (picture.Record.IsFinished)
             return;
         calls.Report("taking commands.");
-        picture = await Store(new SiteRequest(1, SiteStep.Update, picture.Record with { IsComplete = true }), picture).ConfigureAwait(false);
+        picture =
+            await Store(new SiteRequest(1, SiteStep.Update, picture.Record with { IsComplete = true }), picture).ConfigureAwait(false);
         foreach (var region in Regions(picture))
         {
             var groups = picture.Replicas.Where(group => group.First().Replica.Owner == region).Select(static group => group.Key).ToList();

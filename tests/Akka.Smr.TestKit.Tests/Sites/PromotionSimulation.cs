@@ -68,7 +68,8 @@ public sealed class PromotionSimulation
             if (_random.Chance(0.3))
                 Restart(_standby);
             sites.AwaitRole(_standby, SiteRole.Standby);
-            sites.Until(() => sites.Site(_standby[0]).InspectPromotion(), static plan => plan is { Obstacle: null, HasConsistentCut: true });
+            sites.Until(
+                () => sites.Site(_standby[0]).InspectPromotion(), static plan => plan is { Obstacle: null, HasConsistentCut: true });
             PromotionReport? report = null;
             RepeatWithInterruptions(async node => report = await sites.Site(node).Promote(Confirmed).ConfigureAwait(false), () => false);
 
@@ -116,7 +117,8 @@ public sealed class PromotionSimulation
             _writers.ForEach(static writer => writer.IsStopped = true);
             _world.RunFor(TimeSpan.FromSeconds(5));
             (_primary, _standby) = (_standby, _primary);
-            var kept = sites.Groups.SelectMany(group => sites.Read(_primary[0], group: group)).ToLookup(static number => number / WriterSpan);
+            var kept =
+                sites.Groups.SelectMany(group => sites.Read(_primary[0], group: group)).ToLookup(static number => number / WriterSpan);
             foreach (var writer in _writers)
             {
                 var own = kept[writer.Id].Select(static number => number % WriterSpan).Order().ToList();

@@ -117,12 +117,14 @@ internal sealed class SiteWorld
         }
     }
 
-    public void AwaitRole(IEnumerable<string> nodes, SiteRole role) => World.RunUntil(() => nodes.All(node => Site(node).Role == role), Long);
+    public void AwaitRole(IEnumerable<string> nodes, SiteRole role) =>
+        World.RunUntil(() => nodes.All(node => Site(node).Role == role), Long);
 
     public SiteStatus AwaitStatus(string node, Predicate<SiteStatus> isRight)
     {
         World.RunUntil(() => Site(node).Role != SiteRole.Starting, Long);
-        return Until(() => Site(node).Status(), isRight, static status => $"{status}: {string.Join(' ', [.. status.Problems, .. status.Groups])}");
+        return Until(
+            () => Site(node).Status(), isRight, static status => $"{status}: {string.Join(' ', [.. status.Problems, .. status.Groups])}");
     }
 
     /// <summary>Waits until the standby has all groups, and lacks nothing.</summary>

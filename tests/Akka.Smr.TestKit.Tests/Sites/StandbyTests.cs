@@ -82,7 +82,8 @@ public sealed class StandbyTests
             sites.Start(West);
 
             sites.AwaitNotes(West, Enumerable.Range(1, 70));
-            sites.Until(() => sites["w3"].Status(), static status => status is { SnapshotIndex: > 0, MissingEvents: 0, IsCountingEvents: false });
+            sites.Until(
+                () => sites["w3"].Status(), static status => status is { SnapshotIndex: > 0, MissingEvents: 0, IsCountingEvents: false });
             sites.Crash(East);
             Assert.Equal(1, ((Note)sites.Until(() => sites["w3"].ReadEvents(0), static events => events.Count > 0)[0].Event!).Number);
         },
@@ -248,7 +249,8 @@ public sealed class StandbyTests
 
         var plan = sites.Await(sites["w1"].InspectSurvivors());
 
-        Assert.Contains("SiteClient.Promote", sites.Rejection(sites["w1"].Recover(plan, RecoveryWorld.Confirmed)), StringComparison.Ordinal);
+        Assert.Contains("SiteClient.Promote", sites.Rejection(sites["w1"].Recover(plan, RecoveryWorld.Confirmed)),
+            StringComparison.Ordinal);
         sites.AwaitNotes(West, [1]);
     });
 }

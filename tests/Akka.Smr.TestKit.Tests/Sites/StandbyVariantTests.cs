@@ -61,7 +61,8 @@ public sealed class StandbyVariantTests
         sites.Write("e1", 1, 3);
 
         sites.AwaitStatus("w1", static status => status.Problems.Any(
-            static problem => problem.StartsWith("The replica of notes on w3: The replica has stopped applying", StringComparison.Ordinal)));
+            static problem =>
+                problem.StartsWith("The replica of notes on w3: The replica has stopped applying", StringComparison.Ordinal)));
         sites.AwaitNotes(["w1", "w2"], [1, 2, 3]);
         Assert.True(sites.Await(sites["w3"].ReplaceDivergedState(new GroupMember("w3", SimulatedGroup.AddressOf("w3"), ""))).IsDone);
 

@@ -8,7 +8,9 @@ internal static class SiteSettingsParser
     private const string Path = "akka.smr.site";
     private const int MaxNodes = 64;
 
-    /// <summary>Reads a configuration that includes the reference. Throws a <see cref="ConfigurationException"/> that names the key.</summary>
+    /// <summary>
+    /// Reads a configuration that includes the reference. Throws a <see cref="ConfigurationException"/> that names the key.
+    /// </summary>
     public static SiteSettings Read(Config whole)
     {
         var reader = new SettingsReader(whole.GetConfig(Path), Path);
@@ -47,7 +49,8 @@ internal static class SiteSettingsParser
         errors.Require(sites.Contains(settings.InitialPrimary), "initial-primary", settings.InitialPrimary, choice);
         errors.Throw();
         foreach (var (site, nodes) in new[] { (settings.Name, settings.Nodes), (settings.OtherName, settings.OtherNodes) })
-            errors.Require(nodes.Count is > 0 and <= MaxNodes, $"nodes.{site}", $"[{nodes.Count} nodes]", $"it needs 1 to {MaxNodes} nodes");
+            errors.Require(nodes.Count is > 0 and <= MaxNodes, $"nodes.{site}", $"[{nodes.Count} nodes]",
+                $"it needs 1 to {MaxNodes} nodes");
         var all = settings.Nodes.Concat(settings.OtherNodes);
         var twice = all.Select(static node => node.Name).Concat(all.Select(static node => node.Address))
             .CountBy(static text => text).FirstOrDefault(static count => count.Value > 1).Key;

@@ -15,7 +15,9 @@ public sealed record SiteStatus
     /// <summary>The nodes of both sites, this site's first.</summary>
     public required IReadOnlyList<SiteNodeStatus> Nodes { get; init; }
 
-    /// <summary>The groups that the standby follows, sorted by name. A region has one for each shard. Empty if no standby answers.</summary>
+    /// <summary>
+    /// The groups that the standby follows, sorted by name. A region has one for each shard. Empty if no standby answers.
+    /// </summary>
     public required IReadOnlyList<StandbyGroupStatus> Groups { get; init; }
 
     /// <summary>The primary's time at the standby's last consistent cut; null if it has none.</summary>

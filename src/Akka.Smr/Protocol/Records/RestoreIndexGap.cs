@@ -8,7 +8,9 @@ namespace Akka.Smr.Protocol.Records;
 /// <param name="UpTo">The index at which the new log begins.</param>
 internal readonly record struct RestoreIndexGap(long After, long UpTo)
 {
-    /// <summary>Proxies follow the leader with the highest term, so the terms of a new group continue at the next multiple of this.</summary>
+    /// <summary>
+    /// Proxies follow the leader with the highest term, so the terms of a new group continue at the next multiple of this.
+    /// </summary>
     public const long TermGap = 1_000_000;
 
     private const int GapBits = 32;
@@ -21,7 +23,9 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
     /// </summary>
     public static long StartIndexAfter(long last) => ((last >> GapBits) + 2) << GapBits;
 
-    /// <summary>Returns true if the restored log includes a committed entry of the old group. An entry of an older group does not count.</summary>
+    /// <summary>
+    /// Returns true if the restored log includes a committed entry of the old group. An entry of an older group does not count.
+    /// </summary>
     public bool Includes(Raft.Log.EntryId entry) =>
         entry.Index.Value <= After && entry.Term.Value <= AfterTerm && entry.Term.Value / TermGap == AfterTerm / TermGap;
 

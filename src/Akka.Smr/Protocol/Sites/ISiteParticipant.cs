@@ -12,7 +12,9 @@ internal interface ISiteParticipant
     /// </summary>
     Task<SiteScope> Describe(CancellationToken cancellationToken);
 
-    /// <summary>At the primary, before a switch-over: stops all changes of the groups and their members until <see cref="Adopt"/>.</summary>
+    /// <summary>
+    /// At the primary, before a switch-over: stops all changes of the groups and their members until <see cref="Adopt"/>.
+    /// </summary>
     Task Prepare(CancellationToken cancellationToken);
 
     /// <summary>At a site that has just become the primary: returns the component to service on that site's nodes.</summary>

@@ -68,5 +68,6 @@ internal sealed record CutPosition(string Name, string Owner, GroupId Group, lon
     [JsonIgnore]
     public EntryId Last => new(new LogIndex(Index), new Term(Term));
 
-    public bool IsAfter(CutPosition other) => Group.Id == other.Group.Id && (Group.Epoch, Index).CompareTo((other.Group.Epoch, other.Index)) > 0;
+    public bool IsAfter(CutPosition other) =>
+        Group.Id == other.Group.Id && (Group.Epoch, Index).CompareTo((other.Group.Epoch, other.Index)) > 0;
 }

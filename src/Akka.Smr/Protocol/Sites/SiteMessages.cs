@@ -9,7 +9,9 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     /// <summary>The node's site, which shows whether the settings belong to this storage.</summary>
     public string Site { get; init; } = "";
 
-    /// <summary>The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.</summary>
+    /// <summary>
+    /// The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.
+    /// </summary>
     public SiteCut? Cut { get; init; }
 
     /// <summary>The decision of the change that makes this site the primary; null if it was not made yet.</summary>
@@ -50,7 +52,9 @@ internal enum SiteStep : byte
     Prepare = 2,
 }
 
-/// <summary>A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.</summary>
+/// <summary>
+/// A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.
+/// </summary>
 internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>A cut that the standby has stored completely.</summary>

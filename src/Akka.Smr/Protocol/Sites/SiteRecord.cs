@@ -44,7 +44,9 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
         _ => SiteRole.Standby,
     };
 
-    /// <summary>Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.</summary>
+    /// <summary>
+    /// Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.
+    /// </summary>
     public SiteRecord Merge(SiteRecord other) =>
         other.Term > Term ? other
         : other.Term < Term || other.Primary != Primary ? this

@@ -3,7 +3,6 @@ using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
@@ -81,7 +80,7 @@ internal sealed class FetchServer(
             return requester;
         if (_requesters.Count >= MaxRequesters)
             return null;
-        _requesters.Add(new Requester { Request = request });
+        _requesters.Add(new Requester { Request = request, ReplyTo = _host.Sender });
         return _requesters[^1];
     }
 
@@ -152,8 +151,7 @@ internal sealed class FetchServer(
         }
 
         requester.Sending = null;
-        if (latest is null || latest.Id.Index.Value < (request.MinSnapshot ?? 0) || latest.Id.Index <= request.After.Index
-            && request.MinSnapshot is null)
+        if (latest is null || latest.Id.Index.Value < (request.MinSnapshot ?? request.After.Index.Next.Value))
         {
             Send(requester, Describe(requester, FetchAnswer.Described));
             incarnation.Step(Input.SnapshotWanted());
@@ -161,7 +159,8 @@ internal sealed class FetchServer(
         else if (request.Staging == latest.Transfer)
         {
             requester.Sending = latest.Transfer;
-            store.Tell(new SendSnapshotTo(request.From, requester.ReplyTo, latest) { PeerName = $"{requester.ReplyTo.Path.Address}" }, _host.Me);
+            var name = requester.ReplyTo.Path.Address.ToString();
+            store.Tell(new SendSnapshotTo(request.From, requester.ReplyTo, latest) { PeerName = name }, _host.Me);
             Send(requester, Describe(requester, FetchAnswer.Described));
         }
         else
@@ -211,12 +210,14 @@ internal sealed class FetchServer(
             MessageCompressor.Of(_host.Context.System).TellCompressed(requester.ReplyTo, answer, _host.Me);
     }
 
-    /// <summary>A standby replica and its last request. It is also the message of the timer that ends the holding of that request.</summary>
+    /// <summary>
+    /// A standby replica and its last request. It is also the message of the timer that ends the holding of that request.
+    /// </summary>
     private sealed class Requester : ILocalMessage
     {
         public required FetchEntries Request { get; set; }
 
-        public IActorRef ReplyTo { get; set; } = ActorRefs.Nobody;
+        public required IActorRef ReplyTo { get; set; }
 
         public TimeSpan ArrivedAt { get; set; }
 

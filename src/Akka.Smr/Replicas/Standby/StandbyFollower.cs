@@ -220,8 +220,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                     return false;
                 if (snapshot.Length > 0 && Core.Staging is null)
                 {
-                    _host.Announce(
-                        LogLevel.InfoLevel, $"the standby {_host.Settings.NodeName} copies a snapshot.", $"It has {snapshot.Length} bytes.");
+                    var size = $"It has {snapshot.Length} bytes.";
+                    _host.Announce(LogLevel.InfoLevel, $"the standby {_host.Settings.NodeName} copies a snapshot.", size);
                 }
 
                 incarnation.Step(Input.CopyOffered(from, snapshot));
