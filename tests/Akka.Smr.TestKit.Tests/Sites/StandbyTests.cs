@@ -171,6 +171,7 @@ public sealed class StandbyTests
             static problem => problem.StartsWith("The primary runs copies, but", StringComparison.Ordinal)));
 
         Assert.Null(status.CutAt);
+        Assert.False(sites.Await(sites["w1"].Query<int[]>(new GetNotes(), ReadConsistency.Local)).IsDone);
     });
 
     [Fact]
