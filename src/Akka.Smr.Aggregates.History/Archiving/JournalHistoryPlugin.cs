@@ -85,7 +85,7 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     private async Task<bool> Leads(RegionArchive archive)
     {
         var coordinator = archive.Coordinator;
-        if (!archive.Smr.Groups.Any(group => group.Name == coordinator.Group && group.HasReplica))
+        if (!archive.Site.TakesCommands || !archive.Smr.Groups.Any(group => group.Name == coordinator.Group && group.HasReplica))
             return false;
         try
         {

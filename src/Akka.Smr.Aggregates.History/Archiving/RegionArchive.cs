@@ -7,6 +7,7 @@ using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
 
@@ -23,6 +24,8 @@ internal sealed class RegionArchive(Smr smr, string region)
     public Smr Smr => smr;
 
     public RegionSettings Settings => _groups.Settings;
+
+    public SiteView Site => _groups.Site;
 
     public SmrClient Coordinator => ShardOf(0);
 

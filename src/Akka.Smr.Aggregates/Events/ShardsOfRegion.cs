@@ -53,6 +53,9 @@ internal sealed class ShardsOfRegion
                     : ((plan, ReadConsistency.Local), Connect(plan, known));
             }
 
+            // A standby cannot tell whether the shard exists, so the reader waits until the standby has it.
+            if (answer is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotPrimary })
+                return ((known, ReadConsistency.Local), ShardChanges.None);
             if (answer.IsDone)
                 await _coordinator.WaitForIndexAfter(answer.Index).ConfigureAwait(false);
         }

@@ -37,6 +37,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         DeclareGrowth();
         DeclareRecovery();
         DeclareRestore();
+        DeclareSites();
         Snapshot(static state => state, static state => state);
     }
 

@@ -13,7 +13,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// voted. The local replica of group 0 is therefore not stopped until the group has answered a command from this node. If the group does
 /// not answer, a replica is started from whatever is in local storage.
 /// </remarks>
-internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
+internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
     private readonly RestoreSource _restore = new(settings, smr.System.Log);
@@ -31,22 +31,28 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     /// </summary>
     public void ApplyPlan(RegionPlan before, RegionPlan plan)
     {
+        if (_site is var (view, stored))
+        {
+            LeavePlan(view, stored);
+            return;
+        }
+
         _orphans.ApplyPlan(plan, Now);
         WarnOfSingleSeedNode(before, plan);
         ApplyDecisions(before, plan);
         foreach (var removed in before.Groups.Where(
             group => (group.IsUnused || plan.AbandonedShards.Contains(group.Number)) && plan.Find(group.Number) is null
                 && smr.HasReplica(groups.NameOf(group.Number))))
-            smr.StopReplica(groups.NameOf(removed.Number), before.AddressesOf(removed));
+            StopReplica(removed.Number, before.AddressesOf(removed));
         foreach (var group in plan.Groups)
         {
             var hasReplica = smr.HasReplica(groups.NameOf(group.Number));
             if (group.Needs(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
                 TryStartReplica(group.Number, groups.ForReplica(group, plan), plan);
             else if (hasReplica && !group.Needs(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isRegistered))
-                smr.StopReplica(groups.NameOf(group.Number), plan.AddressesOf(group));
+                StopReplica(group.Number, plan.AddressesOf(group));
             else if (hasReplica && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
-                smr.UpdateMembers(groups.ForReplica(group, plan));
+                UpdateMembers(group.Number, groups.ForReplica(group, plan));
         }
     }
 
@@ -60,7 +66,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     /// <summary>Called after a heartbeat has completed or failed, and after the plan in its reply has been applied.</summary>
     public void OnHeartbeatCompleted(bool isDone, RegionPlan plan)
     {
-        if (_isRegistered)
+        if (_isRegistered || _site is not null)
             return;
         _isRegistered = isDone;
         if (isDone)
@@ -73,7 +79,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     public void StartNextCleanup(IActorContext region, RegionPlan plan)
     {
         if (_orphans.StartNext(Now) is { } shard)
-            region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard));
+            region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard, isStandby: _site is not null));
     }
 
     /// <summary>Lets <see cref="DiskUpkeep"/> look for work. A region in memory does not start that actor.</summary>
@@ -146,5 +152,18 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             smr.StartReplica(replica, Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups));
         else
             smr.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
+        _running[number] = replica.Members;
+    }
+
+    private void StopReplica(int number, IReadOnlyList<string> addresses)
+    {
+        smr.StopReplica(groups.NameOf(number), addresses);
+        _running.Remove(number);
+    }
+
+    private void UpdateMembers(int number, GroupSettings replica)
+    {
+        smr.UpdateMembers(replica);
+        _running[number] = replica.Members;
     }
 }

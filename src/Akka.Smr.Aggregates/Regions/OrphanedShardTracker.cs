@@ -18,14 +18,18 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     public int? Current { get; private set; }
 
     /// <summary>Updates the tracked shards from a new plan.</summary>
-    public void ApplyPlan(RegionPlan plan, TimeSpan now)
+    public void ApplyPlan(RegionPlan plan, TimeSpan now) =>
+        Track([.. plan.Groups.Where(group => group.Number > 0 && plan.MayErase(group, node)).Select(static group => group.Number)], now, delay);
+
+    /// <summary>Replaces the tracked shards. Those that are new become due after the given time; zero for never.</summary>
+    public void Track(HashSet<int> away, TimeSpan now, TimeSpan after)
     {
-        var away = plan.Groups.Where(group => group.Number > 0 && plan.MayErase(group, node) && delay > TimeSpan.Zero)
-            .Select(static group => group.Number).ToHashSet();
+        if (after == TimeSpan.Zero)
+            away.Clear();
         foreach (var shard in _due.Keys.Where(shard => !away.Contains(shard)).ToList())
             _due.Remove(shard);
         foreach (var shard in away)
-            _due.TryAdd(shard, now + delay);
+            _due.TryAdd(shard, now + after);
     }
 
     /// <summary>Makes the next due shard the current one and returns it; null if none is due or a cleanup is in progress.</summary>

@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class PlanWatch
 {
-    // The poll interval while the region is bootstrapping or a move or handover is in progress.
+    // The poll interval while the region is bootstrapping, a move or handover is in progress, or this site is not the primary.
     private static readonly TimeSpan FastPollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ActorTimers _timers;
@@ -45,9 +45,19 @@ internal sealed class PlanWatch
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
     public string? LastError { get; private set; }
 
+    /// <summary>False while this site is not the primary, or the plan does not list its nodes yet. The node then only reads.</summary>
+    public bool SendsHeartbeats { get; set; } = true;
+
     /// <summary>Polls for a newer plan.</summary>
     public void Poll(RegionPlan plan)
     {
+        if (!SendsHeartbeats)
+        {
+            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Local);
+            PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, PollDue.Instance));
+            return;
+        }
+
         // Any current or former replica can return the plan, even without a leader.
         if (!_hasAggregates || !plan.IsFounded)
             Ask(new GetPlan(plan.Version), MessageKind.Query);
@@ -76,7 +86,7 @@ internal sealed class PlanWatch
             ? found
             : null;
         RecordError(completed.Result);
-        if (newer is not null && _hasAggregates)
+        if (newer is not null && _hasAggregates && SendsHeartbeats)
             _restore.Check(newer);
         if (completed.About is SmrQuery)
             _isRefreshing = false;
@@ -86,7 +96,7 @@ internal sealed class PlanWatch
             Ask(new EnableDecisions(OnlyIfNew: true), MessageKind.Command);
         else if (completed.About is EnableDecisions)
             OnDecisionsRequested(completed.Result, plan);
-        else if (completed.About is NodeHeartbeat || !_hasAggregates)
+        else if (completed.About is NodeHeartbeat or PollDue || !_hasAggregates)
             SchedulePoll(newer ?? plan);
         return newer;
     }
@@ -160,7 +170,7 @@ internal sealed class PlanWatch
     private void SchedulePoll(RegionPlan plan)
     {
         var again = PollDue.Instance;
-        var delay = plan.IsFounded && !plan.IsMoving ? _settings.BeaconInterval : FastPollInterval;
+        var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats ? _settings.BeaconInterval : FastPollInterval;
         _timers.StartSingleTimer(again, again, delay < _settings.BeaconInterval ? delay : _settings.BeaconInterval);
     }
 

@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -16,7 +17,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// The actor for a region's <see cref="IActorRef"/> on one node. It finds each aggregate's shard in the <see cref="RoutingTable"/> and
 /// forwards the message to that shard's proxy, which replies to the caller.
 /// </summary>
-internal sealed class RegionActor : UntypedActor
+internal sealed partial class RegionActor : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
@@ -48,7 +49,7 @@ internal sealed class RegionActor : UntypedActor
         RegionMetrics metrics,
         IActorRef log)
     {
-        (_metrics, _log) = (metrics, log);
+        (_metrics, _log, _groups, _site) = (metrics, log, groups, groups.Site);
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
         _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
@@ -86,12 +87,14 @@ internal sealed class RegionActor : UntypedActor
     protected override void PreStart()
     {
         _metrics.StartReporting();
+        WatchSite();
         _watch.Poll(Plan);
     }
 
     protected override void PostStop()
     {
         _timers.CancelAll();
+        Context.System.EventStream.Unsubscribe(Self);
         _metrics.StopReporting();
         foreach (var request in _waiting.RemoveWhere(static _ => true))
             Reject(request, SmrRejection.Unavailable, "The region has stopped on this node.");
@@ -111,6 +114,17 @@ internal sealed class RegionActor : UntypedActor
     {
         switch (message)
         {
+            case PlanWatch.PollDue when !IsInService:
+                _watch.Poll(Plan);
+                if (_site.Role == SiteRole.Standby)
+                    _replicas?.StartNextCleanup(Context, Plan);
+                break;
+            case SiteView:
+                OnSiteChanged();
+                break;
+            case RoutingTable.RedirectedQuery redirected:
+                _routes.Resend(redirected, Now);
+                break;
             case PlanWatch.PollDue:
                 _watch.Poll(Plan);
                 _reconciler?.StartIfDue(Plan, Now);
@@ -121,7 +135,8 @@ internal sealed class RegionActor : UntypedActor
                 break;
             case ShardDataCleaner.CleanupCompleted cleanup:
                 _replicas!.OnCleanupCompleted(cleanup.IsClean, Plan);
-                _replicas.StartNextCleanup(Context, Plan);
+                if (IsInService || _site.Role == SiteRole.Standby)
+                    _replicas.StartNextCleanup(Context, Plan);
                 break;
             case RoutingTable.OwnerLookup search:
                 _routes.LookUpOwner(search);
@@ -208,6 +223,12 @@ internal sealed class RegionActor : UntypedActor
         };
         if (_routes.TrySend(request, now))
             return;
+        if (NeedsPrimary(request))
+        {
+            RejectAsNotPrimary(request);
+            return;
+        }
+
         if (_waiting.Count >= _settings.Group.MaxPendingRequests)
         {
             var what = Plan.IsFounded ? "aggregates that are moving" : "the region to start";
@@ -225,9 +246,6 @@ internal sealed class RegionActor : UntypedActor
 
     private void ApplyPlan(RegionPlan plan, bool isFromLeader)
     {
-        // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
-        if (_replicas is null && plan.IsFounded)
-            _coordinator.UpdateMembers(plan.AddressesOf(0));
         if (_replicas is not null && plan.IsFounded && !Plan.IsFounded)
         {
             // The local replica of group 0 may be empty, but the shards must also start while that group has no leader.
@@ -235,10 +253,7 @@ internal sealed class RegionActor : UntypedActor
             _coordinator.Submit(new SmrQuery(query, consistency), MessageKind.Query, new ActorCompletion(Self, query));
         }
 
-        _replicas?.ApplyPlan(Plan, plan);
-        _routes.ApplyPlan(plan, Now);
-        _stats?.StartIfDue(plan, Now);
-        _metrics.Plan = plan;
+        Follow(plan);
         _log.Tell(new RegionLog.PlanApplied(plan));
     }
 
@@ -248,6 +263,8 @@ internal sealed class RegionActor : UntypedActor
         var why = Plan.IsFounded
             ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
                 + $"Check that both shards and group 0 have a majority of their members."
+            : _site.HasCopies
+                ? $"This site is the standby, and has no copy of the region \"{_settings.Name}\" yet. See the status of the sites."
             : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of "
                 + $"{_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";

@@ -9,6 +9,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -107,6 +108,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
+        RegionSettingsDiagnostics.CheckSites(system, settings, isProxy: actors is null);
         if (actors is not null)
             history?.CheckDurability();
 
@@ -129,6 +131,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
         var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
         BackupScheduler.Start(system, $"smr-region-backups-{settings.Name}", settings.Group, backup.ToFile);
+        if (groups.Standby is not null)
+            SiteContext.Of(system).Participants[settings.Name] = new RegionParticipant(smr.Client(groups.NameOf(0)), groups);
         if (actors is not null)
             history?.StartArchiver();
         return new Running(region, requested, settings, isProxy, metrics);

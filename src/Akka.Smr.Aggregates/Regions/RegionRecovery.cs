@@ -79,11 +79,7 @@ internal sealed partial class RegionRecovery(
 
         if (holdings.Count == 0)
             throw _calls.Unavailable("no shard has a surviving replica. Start a node that has one, or restore a backup.");
-        progress?.Report($"{Region}: reconciling the plan with the slices that the shards hold.");
-        var slices = new SliceReconciliation(_calls.Plan, holdings);
-        ThrowUnlessAccepted(options, [.. slices.Losses.Where(loss => !begun.AbandonedShards.Contains(loss.Key))
-            .Select(static loss => (loss.Key, $"had the latest copy of {loss.Value} slices and has lost it"))]);
-        await CheckTransactions(holdings, options).ConfigureAwait(false);
+        var slices = await Reconcile(holdings, begun, options).ConfigureAwait(false);
         var findings = new RecordFindings(
             [.. holdings.Where(static pair => pair.Value.IsUnconfirmed).Select(static pair => pair.Key)], slices.Doubts)
         {
@@ -142,6 +138,17 @@ internal sealed partial class RegionRecovery(
             : throw _calls.Unavailable("the surviving log of group 0 ends before the region had started. Start its initial nodes.");
 
         bool IsLive(RegionNode node) => node.HeardAt > begun.BegunAt;
+    }
+
+    /// <summary>Finds the owner of each slice. Throws for a loss of slices or of parts of transactions that was not accepted.</summary>
+    private async Task<SliceReconciliation> Reconcile(SortedDictionary<int, Holdings> holdings, RegionPlan begun, RecoveryOptions options)
+    {
+        progress?.Report($"{Region}: reconciling the plan with the slices that the shards hold.");
+        var slices = new SliceReconciliation(_calls.Plan, holdings);
+        ThrowUnlessAccepted(options, [.. slices.Losses.Where(loss => !begun.AbandonedShards.Contains(loss.Key))
+            .Select(static loss => (loss.Key, $"had the latest copy of {loss.Value} slices and has lost it"))]);
+        await CheckTransactions(holdings, options).ConfigureAwait(false);
+        return slices;
     }
 
     private void ThrowUnlessAccepted(RecoveryOptions options, List<(int Shard, string Loss)> losses)

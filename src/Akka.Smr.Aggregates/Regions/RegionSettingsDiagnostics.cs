@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -25,6 +27,35 @@ internal static class RegionSettingsDiagnostics
         // An unlisted node counts as one that joins later, so the region would wait forever for the misspelled one.
         if (!isProxy && MemberList.Misspelling(settings.Members, settings.NodeName, system.Provider.DefaultAddress) is { } cause)
             errors.Require(false, "members", string.Join(", ", settings.Members.Select(static member => member.Name)), cause);
+        errors.Throw();
+    }
+
+    /// <summary>Throws if the region's settings do not fit those of the sites.</summary>
+    /// <inheritdoc cref="Check" path="/param" />
+    public static void CheckSites(ExtendedActorSystem system, RegionSettings settings, bool isProxy)
+    {
+        var (context, errors) = (SiteContext.Of(system), new ValidationErrors($"akka.smr.regions.{settings.Name}"));
+        var site = context.Settings;
+        errors.Require(
+            settings.History.Length == 0 || context.Covers(settings.History) == context.Covers(settings.Name), "history", settings.History,
+            "only one of the region and this journal is in akka.smr.site.local-groups, so the history would not match the region at the "
+            + "other site. List both there, or neither");
+        if (context.Covers(settings.Name))
+        {
+            var other = settings.Members.FirstOrDefault(one => StandbyPlacement.Find(site.OtherNodes, one.Name, one.Address) is not null);
+            errors.Require(
+                other is null, "members", other?.Name,
+                $"that node belongs to the site \"{site.OtherName}\". List only nodes of this site, \"{site.Name}\"");
+            errors.Require(
+                settings.Role.Length == 0 || settings.Members.Count > 0, "role", settings.Role,
+                "a standby must know which nodes have the role while they are down. List them in members, in place of expect-nodes");
+            errors.Require(
+                isProxy || StandbyPlacement.Find(site.Nodes, settings.NodeName, system.Provider.DefaultAddress.ToString()) is not null,
+                "members", string.Join(", ", settings.Members.Select(static member => member.Name)),
+                $"this node, {settings.NodeName}, hosts aggregates, so it must also be in akka.smr.site.nodes.{site.Name}. Add it there, or "
+                + "start only the region's proxy");
+        }
+
         errors.Throw();
     }
 

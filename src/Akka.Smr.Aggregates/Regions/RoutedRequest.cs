@@ -42,6 +42,9 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
     /// <summary>True for a query that is sent as a command, so that it waits for a lock.</summary>
     public bool IsQueryAfterLock { get; set; }
 
+    /// <summary>The number of redirects that a query has followed at a site that takes no commands.</summary>
+    public int Redirects { get; set; }
+
     public bool HasCaller => completion is not null;
 
     public override Type? Expected => completion?.Expected;

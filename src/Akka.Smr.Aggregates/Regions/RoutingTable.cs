@@ -18,7 +18,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// requests are buffered and the old shard is sent <see cref="GetSliceOwner"/>. When it replies, all earlier requests have been executed or
 /// redirected.
 /// </remarks>
-internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting)
+internal sealed partial class RoutingTable(
+    IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting)
 {
     // A batch takes a few writes, and so do this many lookups. Only a longer batch is worth a timer, which is slower than a write.
     private const int ImmediateLookups = 4;
@@ -105,6 +106,12 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
             LockedQuery.Rewrite(request, _settings.Read);
             if (!TrySend(request, now))
                 waiting.Add(request);
+            return;
+        }
+
+        if (redirect.IsQuery && !groups.Site.TakesCommands)
+        {
+            FollowRedirect(request, redirect, now);
             return;
         }
 

@@ -15,7 +15,11 @@ namespace Akka.Smr.Aggregates.Regions;
 /// all events without this node, and that the current plan does not place the shard here again. No replica of the shard runs here while
 /// this actor lives, so nothing that it erases can have counted towards a quorum since that check.
 /// </summary>
-internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard) : UntypedActor
+/// <param name="groups">The region's groups.</param>
+/// <param name="plan">This node's plan.</param>
+/// <param name="shard">The shard's number.</param>
+/// <param name="isStandby">True at a standby, which skips the checks: its copies count towards no quorum.</param>
+internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard, bool isStandby) : UntypedActor
 {
     private readonly string _node = groups.Settings.NodeName;
 
@@ -23,8 +27,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     private MemberStatusSurvey? _survey;
     private bool _isClean;
 
-    public static Props Props(RegionGroups groups, RegionPlan plan, int shard) =>
-        Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard));
+    public static Props Props(RegionGroups groups, RegionPlan plan, int shard, bool isStandby = false) =>
+        Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard, isStandby));
 
     // The next cleaner retries whatever has failed.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(static _ => Directive.Stop);
@@ -32,7 +36,9 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     protected override void PreStart()
     {
         var members = plan.AddressesOf(shard);
-        if (members.Count > 0)
+        if (isStandby)
+            Erase();
+        else if (members.Count > 0)
             _survey = MemberStatusSurvey.Start(groups.Proxy(shard, members), members, Self);
         else
             Finish(isClean: false);
@@ -97,7 +103,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     {
         try
         {
-            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(groups.ForReplica(plan.Find(shard)!, plan))));
+            var replica = isStandby ? groups.ForStandby(shard, replicatesDecisions: false) : groups.ForReplica(plan.Find(shard)!, plan);
+            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(replica)));
         }
         catch (Configuration.ConfigurationException invalid)
         {

@@ -17,7 +17,8 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class ShardRecoverer(
     RecoveryCalls calls, IReadOnlyList<RegionNode> live, IProgress<string>? progress, CancellationToken cancellationToken)
 {
-    private const int PlacementsPerCommand = 64;
+    public const int PlacementsPerCommand = 64;
+
     private const int MaxMembers = Raft.Membership.Configuration.MaxVoters;
 
     private readonly string[] _addresses = [.. live.Select(static node => node.Address)];

@@ -1,6 +1,8 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Routing;
 
@@ -9,7 +11,17 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 {
     private const int PreferredLeaderPriority = 1;
 
+    private readonly SiteContext _sites = SiteContext.Of(smr.System);
+
     public RegionSettings Settings => settings;
+
+    /// <summary>The role of this node's site for the region.</summary>
+    public SiteView Site => _sites.ViewFor(settings.Name);
+
+    /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
+    public StandbyPlacement? Standby => field ??= _sites.Covers(settings.Name)
+        ? new StandbyPlacement(settings, _sites.Settings, smr.System.Provider.DefaultAddress.ToString())
+        : null;
 
     /// <summary>Returns the name of a group.</summary>
     public string NameOf(int number) => NameOf(settings.Name, number);
@@ -17,10 +29,23 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Returns the name of a group of any region.</summary>
     public static string NameOf(string region, int number) => $"{region}.{number}";
 
+    /// <summary>Returns the number of one of the region's groups; null for any other name.</summary>
+    public int? NumberOf(string group) =>
+        group.LastIndexOf('.') == settings.Name.Length && group.StartsWith(settings.Name, StringComparison.Ordinal)
+        && int.TryParse(group.AsSpan(settings.Name.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
+
+    /// <summary>Returns the addresses of a group's replicas at this site, given those that a plan has for it.</summary>
+    public IReadOnlyList<string> AtThisSite(int number, IReadOnlyList<string> addresses) =>
+        Standby is { } standby && (Site.HasCopies || addresses.Count == 0 || addresses.Any(standby.IsOfOtherSite))
+            ? standby.AddressesOf(number)
+            : addresses;
+
     /// <summary>Returns a group's proxy, creating it if necessary with the given initial contact addresses.</summary>
     public IActorRef Proxy(int number, IReadOnlyList<string> addresses) => smr.StartProxy(Of(number) with
     {
-        Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(
+        Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
             static (address, index) => new MemberAddress($"{index + 1}", address))],
     });
 
@@ -28,8 +53,18 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     public IActorRef Connect(int number, IReadOnlyList<string> addresses)
     {
         var group = Proxy(number, addresses);
-        group.UpdateMembers(addresses);
+        group.UpdateMembers(AtThisSite(number, addresses));
         return group;
+    }
+
+    /// <summary>Updates the member addresses of all the region's proxies on this node, after its site has changed its role.</summary>
+    public void Reconnect(RegionPlan plan)
+    {
+        foreach (var number in smr.Groups.Select(group => NumberOf(group.Name)).OfType<int>())
+        {
+            if (Site.HasCopies || plan.Find(number) is not null)
+                Connect(number, plan.AddressesOf(number));
+        }
     }
 
     /// <summary>Returns a group's client after updating its member addresses from a plan.</summary>
@@ -71,12 +106,25 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Role = settings.Role
         };
 
+    /// <summary>
+    /// Returns the settings of a replica of the <see cref="Standby"/> placement. The listed members of group 0 keep their usual settings,
+    /// so that they bootstrap a region that does not exist yet when their site becomes the primary.
+    /// </summary>
+    public GroupSettings ForStandby(int number, bool replicatesDecisions)
+    {
+        var members = Standby!.MembersOf(number);
+        return number == 0 && members.SequenceEqual(settings.CoordinatorMembers)
+            ? ForCoordinator()
+            : Of(number) with { Members = members, WantsDecisions = replicatesDecisions, Bootstrap = BootstrapMode.Join };
+    }
+
     private GroupSettings Of(int number) => number > 0
-        ? settings.Group with { Name = NameOf(number), IsShard = true, Backup = Unscheduled, Feed = ShardFeed }
+        ? settings.Group with { Name = NameOf(number), Region = settings.Name, IsShard = true, Backup = Unscheduled, Feed = ShardFeed }
         : settings.Group with
         {
             Backup = Unscheduled,
             Name = NameOf(0),
+            Region = settings.Name,
             Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero },
             Effects = MoveOptions,
             StateMachineVersionLimit = 0

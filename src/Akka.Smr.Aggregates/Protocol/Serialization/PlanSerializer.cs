@@ -70,6 +70,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["findings-1"] = typeof(RecordFindings),
         ["finish-recovery-1"] = typeof(FinishRecovery),
         ["recovery-1"] = typeof(RecoveryState),
+        ["adopt-site-1"] = typeof(AdoptSite),
         ["get-slices-1"] = typeof(GetHoldings),
         ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),

@@ -38,7 +38,11 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
     /// <inheritdoc cref="Read(ActorSystem, string, CancellationToken)" />
     public static async Task<RegionClocks> Read(RegionGroups groups, RegionPlan plan, CancellationToken cancellationToken)
     {
-        var numbers = RestoredPlan.ShardsOf(plan).Select(static shard => shard.Number).ToList();
+        // The new shard of an interrupted split may not exist at a site that was promoted.
+        var shards = plan.IsRecovering && groups.Standby is not null
+            ? (await ShardsWithData.Read(groups, plan, cancellationToken).ConfigureAwait(false)).Shards
+            : RestoredPlan.ShardsOf(plan);
+        var numbers = shards.Select(static shard => shard.Number).ToList();
         var results = await Task.WhenAll(numbers.Select(
             number => groups.ClientOf(number, plan).Query<Holdings>(new GetHoldings(), ReadConsistency.Linearizable, cancellationToken)))
             .ConfigureAwait(false);

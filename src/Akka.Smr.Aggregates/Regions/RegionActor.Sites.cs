@@ -1,0 +1,100 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <content>Decides whether this node follows the plan or the <see cref="StandbyPlacement"/>, from the role of its site.</content>
+internal sealed partial class RegionActor
+{
+    private readonly RegionGroups _groups;
+    private SiteView _site;
+
+    // The plan as group 0 has it. Plan differs from it in nodes and members unless _followsPlan is true.
+    private RegionPlan _stored = new();
+    private bool _followsPlan = true;
+
+    // The version of the last plan that this node had as a standby. Such a plan is outdated even if it lists this site's nodes.
+    private long _standbyVersion = -1;
+
+    /// <summary>True if this node sends heartbeats and statistics, and maintains its shards.</summary>
+    private bool IsInService => _followsPlan && _site.TakesCommands;
+
+    private void WatchSite()
+    {
+        if (_groups.Standby is null)
+            return;
+        Context.System.EventStream.Subscribe(Self, typeof(SiteView));
+        _site = _groups.Site;
+        Follow(_stored);
+    }
+
+    private void OnSiteChanged()
+    {
+        var before = _site;
+        _site = _groups.Site;
+        if (before.Record != _site.Record || before.Role != _site.Role)
+        {
+            Follow(_stored);
+            _groups.Reconnect(Plan);
+            foreach (var request in _waiting.RemoveWhere(NeedsPrimary))
+                RejectAsNotPrimary(request);
+        }
+        else if (!_followsPlan && !(HaveSameGroups(before.Cut, _site.Cut) && HaveSameGroups(before.NextCut ?? before.Cut, _site.NextCut ?? _site.Cut)))
+        {
+            _replicas?.LeavePlan(_site, _stored);
+        }
+
+        static bool HaveSameGroups(SiteCut? one, SiteCut? other) => one?.Term == other?.Term
+            && (one?.Groups ?? []).Select(static group => group.Name).SequenceEqual((other?.Groups ?? []).Select(static group => group.Name));
+    }
+
+    /// <summary>Applies a plan to the local replicas and the routes.</summary>
+    private void Follow(RegionPlan stored)
+    {
+        if (_site.Role == SiteRole.Standby && stored.IsFounded)
+            _standbyVersion = stored.Version;
+        var (followed, standby) = (_followsPlan, _groups.Standby);
+        _followsPlan = standby is null
+            || (_site.Role is SiteRole.Primary or SiteRole.HandingOver && stored.Version > _standbyVersion && !standby.IsOfOtherSite(stored));
+        _stored = stored;
+        var entersService = IsInService && !_watch.SendsHeartbeats;
+        _watch.SendsHeartbeats = IsInService;
+        var plan = _followsPlan ? stored : standby!.ApplyTo(stored);
+
+        // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
+        if (_replicas is null && plan.IsFounded)
+            _coordinator.UpdateMembers(plan.AddressesOf(0));
+        if (!_followsPlan)
+            _replicas?.LeavePlan(_site, stored);
+        else if (followed)
+            _replicas?.ApplyPlan(Plan, plan);
+        else
+            _replicas?.ReturnToPlan(Plan, plan);
+        _routes.ApplyPlan(plan, Now);
+        if (followed != _followsPlan)
+            _groups.Reconnect(plan);
+        if (entersService)
+            _watch.Poll(plan);
+        if (IsInService)
+            _stats?.StartIfDue(plan, Now);
+        _metrics.Plan = plan;
+    }
+
+    /// <summary>Returns true if this site would reject a request, so that it need not wait for its shard.</summary>
+    private bool NeedsPrimary(RoutedRequest request) => _site.Role is SiteRole.Halted
+        || (_site.Role is SiteRole.Standby or SiteRole.Promoting && request.Message switch
+        {
+            SmrQuery query => query.Consistency != ReadConsistency.Local,
+            SmrBoundedQuery query => query.Bound.Age is not null,
+            AggregateMessage => _settings.Group.Read != ReadConsistency.Local,
+            _ => true,
+        });
+
+    private void RejectAsNotPrimary(RoutedRequest request) => Reject(
+        request,
+        SmrRejection.NotPrimary,
+        $"The region \"{_settings.Name}\" cannot take the request here, because this site is not the primary: its role is {_site.Role}. "
+        + $"Send the request to the site \"{_site.Record.Primary}\".");
+}
