@@ -35,6 +35,9 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     /// <summary>HOCON that takes precedence at each start of a node.</summary>
     public string Overrides { get; set; } = "";
 
+    /// <summary>Returns a node's entry in a member list.</summary>
+    public string Member(int number) => $"\"n{number}=akka.tcp://shop@127.0.0.1:{_ports[number]}\"";
+
     /// <summary>Ends the waits of a test that hangs.</summary>
     public CancellationToken Deadline => _deadline.Token;
 
@@ -193,8 +196,6 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
             return values;
         }
     }
-
-    private string Member(int number) => $"\"n{number}=akka.tcp://shop@127.0.0.1:{_ports[number]}\"";
 
     private Config ConfigurationOf(string node) => ConfigurationFactory.ParseString($$"""
         akka {

@@ -14,6 +14,7 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly List<string> _remaining = [];
+    private SiteStatus? _sites;
 
     public async Task<PurgeReport> Run()
     {
@@ -61,7 +62,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         var known = await group.Status(cancellation).ConfigureAwait(false);
         var leader = known.Members.FirstOrDefault(member => member.Name == known.Leader)
             ?? throw new SmrRejectedException(SmrRejection.NoLeader, $"The group {group.Group} has no leader. Purge again later.");
-        var members = (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members;
+        List<GroupMember> members =
+            [.. (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members, .. await CopiesOf(group).ConfigureAwait(false)];
         var causes = await Task.WhenAll(members.Select(member => TakeSnapshot(group, member, index))).ConfigureAwait(false);
 
         // A replica deletes the records that a snapshot covers only after it has written a further one.
@@ -114,5 +116,21 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
                 await Task.Delay(PollInterval, timeout.Token).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Returns the replicas of a group at the standby site. Reports the nodes there that may have one and do not answer.</summary>
+    private async Task<IEnumerable<GroupMember>> CopiesOf(SmrClient group)
+    {
+        if (archive.Site.Role == SiteRole.None)
+            return [];
+        if (_sites is null)
+        {
+            _sites = await archive.Smr.Site.Status(cancellation).ConfigureAwait(false);
+            _remaining.AddRange(_sites.Nodes.Where(node => node.Site != _sites.Site && node.Role != SiteRole.Standby).Select(static node =>
+                $"The node {node.Name} of the site {node.Site} keeps its old data. Purge again when it runs as a standby."));
+        }
+
+        var names = _sites.Groups.FirstOrDefault(copy => copy.Group == group.Group)?.Replicas ?? [];
+        return _sites.Nodes.Where(node => names.Contains(node.Name)).Select(static node => new GroupMember(node.Name, node.Address, ""));
     }
 }

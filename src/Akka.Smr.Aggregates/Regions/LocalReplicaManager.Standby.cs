@@ -64,7 +64,7 @@ internal sealed partial class LocalReplicaManager
         ApplyPlan(before with { ReplicatesDecisions = false }, plan);
     }
 
-    /// <summary>Returns the shards of the cuts and of the plan. A site may have only one of the two, after a restart or a new role.</summary>
+    /// <summary>Returns the shards of the cuts and of the plan. A node may lack either, after a restart or in a new role.</summary>
     private SortedDictionary<int, ShardParameters> ShardsAtStandby(SiteView view, RegionPlan plan)
     {
         var shards = new SortedDictionary<int, ShardParameters>();
@@ -88,7 +88,8 @@ internal sealed partial class LocalReplicaManager
     {
         var stored = view is { Role: SiteRole.Standby, Cut: { } cut } && cut.Term == view.Record.Term ? cut.Groups : [];
         _orphans.Track(
-            [.. stored.Select(position => groups.NumberOf(position.Name) ?? 0).Where(number => number > 0 && !groups.Standby!.IsHere(number))],
+            [.. stored.Select(position => groups.NumberOf(position.Name) ?? 0)
+                .Where(number => number > 0 && !groups.Standby!.IsHere(number))],
             Now,
             view.Record.IsRejoined && settings.BeaconInterval < settings.EraseAfter ? settings.BeaconInterval : settings.EraseAfter);
     }

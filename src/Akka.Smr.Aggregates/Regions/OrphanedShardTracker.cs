@@ -18,8 +18,8 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     public int? Current { get; private set; }
 
     /// <summary>Updates the tracked shards from a new plan.</summary>
-    public void ApplyPlan(RegionPlan plan, TimeSpan now) =>
-        Track([.. plan.Groups.Where(group => group.Number > 0 && plan.MayErase(group, node)).Select(static group => group.Number)], now, delay);
+    public void ApplyPlan(RegionPlan plan, TimeSpan now) => Track(
+        [.. plan.Groups.Where(group => group.Number > 0 && plan.MayErase(group, node)).Select(static group => group.Number)], now, delay);
 
     /// <summary>Replaces the tracked shards. Those that are new become due after the given time; zero for never.</summary>
     public void Track(HashSet<int> away, TimeSpan now, TimeSpan after)

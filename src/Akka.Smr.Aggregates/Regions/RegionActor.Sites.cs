@@ -41,13 +41,13 @@ internal sealed partial class RegionActor
             foreach (var request in _waiting.RemoveWhere(NeedsPrimary))
                 RejectAsNotPrimary(request);
         }
-        else if (!_followsPlan && !(HaveSameGroups(before.Cut, _site.Cut) && HaveSameGroups(before.NextCut ?? before.Cut, _site.NextCut ?? _site.Cut)))
+        else if (!_followsPlan && (before.Cut?.Term != _site.Cut?.Term || !GroupsOf(before).SequenceEqual(GroupsOf(_site))))
         {
             _replicas?.LeavePlan(_site, _stored);
         }
 
-        static bool HaveSameGroups(SiteCut? one, SiteCut? other) => one?.Term == other?.Term
-            && (one?.Groups ?? []).Select(static group => group.Name).SequenceEqual((other?.Groups ?? []).Select(static group => group.Name));
+        static IEnumerable<string> GroupsOf(SiteView view) =>
+            (view.Cut?.Groups ?? []).Concat((view.NextCut ?? view.Cut)?.Groups ?? []).Select(static group => group.Name);
     }
 
     /// <summary>Applies a plan to the local replicas and the routes.</summary>
@@ -57,7 +57,8 @@ internal sealed partial class RegionActor
             _standbyVersion = stored.Version;
         var (followed, standby) = (_followsPlan, _groups.Standby);
         _followsPlan = standby is null
-            || (_site.Role is SiteRole.Primary or SiteRole.HandingOver && stored.Version > _standbyVersion && !standby.IsOfOtherSite(stored));
+            || (_site.Role is SiteRole.Primary or SiteRole.HandingOver && stored.Version > _standbyVersion
+                && !standby.IsOfOtherSite(stored));
         _stored = stored;
         var entersService = IsInService && !_watch.SendsHeartbeats;
         _watch.SendsHeartbeats = IsInService;

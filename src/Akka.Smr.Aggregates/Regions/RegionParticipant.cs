@@ -40,7 +40,8 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
     public async Task Prepare(CancellationToken cancellationToken)
     {
         if ((await ReadPlan(cancellationToken).ConfigureAwait(false)).IsFounded)
-            await new RecoveryCalls(coordinator, groups, cancellationToken).Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+            await new RecoveryCalls(coordinator, groups, cancellationToken)
+                .Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
     }
 
     public Task Adopt(
@@ -59,7 +60,8 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (!result.IsDone)
-            throw new SmrRejectedException(SmrRejection.Unavailable, result.Detail ?? $"The region \"{groups.Settings.Name}\" has not resumed.");
+            throw new SmrRejectedException(
+                SmrRejection.Unavailable, result.Detail ?? $"The region \"{groups.Settings.Name}\" has not resumed.");
     }
 
     private async Task<RegionPlan> ReadPlan(CancellationToken cancellationToken)

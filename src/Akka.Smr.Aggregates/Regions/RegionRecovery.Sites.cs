@@ -62,7 +62,8 @@ internal sealed partial class RegionRecovery
         var placements = members.Concat(lost.Select(shard => KeyValuePair.Create(shard, groups.Standby!.MembersOf(shard))))
             .Where(group => plan.Find(group.Key)?.Members.ToHashSet().SetEquals(group.Value.Select(static one => one.Name)) != true)
             .OrderBy(static group => group.Key)
-            .Select(static group => new ShardPlacement(group.Key, [.. group.Value.Select(static one => new RegionNode(one.Name, one.Address, ""))]));
+            .Select(static group => new ShardPlacement(
+                group.Key, [.. group.Value.Select(static one => new RegionNode(one.Name, one.Address, ""))]));
         foreach (var some in placements.Chunk(ShardRecoverer.PlacementsPerCommand))
             await _calls.Execute<bool>(0, new PlaceShards(some)).ConfigureAwait(false);
         var adopt = new AdoptSite([.. groups.Standby!.UnlistedIn(plan)], [.. absent.Select(static shard => shard.Number).Except(lost)]);

@@ -52,8 +52,8 @@ internal static class RegionSettingsDiagnostics
             errors.Require(
                 isProxy || StandbyPlacement.Find(site.Nodes, settings.NodeName, system.Provider.DefaultAddress.ToString()) is not null,
                 "members", string.Join(", ", settings.Members.Select(static member => member.Name)),
-                $"this node, {settings.NodeName}, hosts aggregates, so it must also be in akka.smr.site.nodes.{site.Name}. Add it there, or "
-                + "start only the region's proxy");
+                $"this node, {settings.NodeName}, hosts aggregates, so it must also be in akka.smr.site.nodes.{site.Name}. Add it there, "
+                + "or start only the region's proxy");
         }
 
         errors.Throw();

@@ -33,12 +33,14 @@ internal sealed partial class RoutingTable
         // A slice that has left its source may have arrived at the target. The replicas of the two also apply a cut at different times.
         var attempts = ++request.Redirects;
         var target = Plan.Handovers.FirstOrDefault(handover => handover.Slices.Contains(request.Slice))?.To;
-        var shard = redirect.Shard > 0 ? redirect.Shard : attempts % 2 == 1 && target is { } to && MayExist(to) ? to : Plan.Slices[request.Slice];
+        var shard = redirect.Shard > 0 ? redirect.Shard
+            : attempts % 2 == 1 && target is { } to && MayExist(to) ? to : Plan.Slices[request.Slice];
         var next = new RedirectedQuery(request, shard);
         if (attempts <= ImmediateRedirects)
             Resend(next, now);
         else
-            timers.StartSingleTimer(request, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * attempts, _settings.RetryInterval.Ticks)));
+            timers.StartSingleTimer(
+                request, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * attempts, _settings.RetryInterval.Ticks)));
 
         bool MayExist(int number) => groups.Site.Cut?.Find(groups.NameOf(number)) is not null;
     }

@@ -96,6 +96,7 @@ public sealed class StoredPlanRules
         ("place-shards-1", """{"Shards":[{"Shard":3,"Members":[]}]}""", new PlaceShards([new ShardPlacement(3, [])])),
         ("findings-1", """{"RecoveredShards":[3],"Doubts":[0,1],"LostShards":[4],"AbandonedShards":[4,5]}""",
             new RecordFindings([3], [0, 1]) { LostShards = [4], AbandonedShards = [4, 5] }),
+        ("adopt-site-1", """{"Nodes":["e1"],"UnusedShards":[3]}""", new AdoptSite(["e1"], [3])),
         ("finish-recovery-1", """{"Slices":[3],"LastHandover":9}""", new FinishRecovery([3], 9)),
         ("recovery-1",
         """{"BegunAt":"00:00:00","MinVersion":7,"LastHandover":9,"IsFinished":true,"RecoveredShards":[3],"LostShards":[],"Doubts":[]}""",

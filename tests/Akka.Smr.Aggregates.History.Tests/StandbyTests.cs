@@ -1,0 +1,109 @@
+using Akka.Configuration;
+using Akka.Smr.Cluster.Tests;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.History.Tests;
+
+/// <summary>A region with a history on two sites, each with one node. Each site has the ports and the folder of its own harness.</summary>
+public sealed class StandbyTests : IAsyncLifetime
+{
+    private const string Secret = "Jane Roe, 12 Elm Street";
+
+    private static readonly string[] Ids = [.. Enumerable.Range(0, 12).Select(static number => $"note-{number}")];
+
+    private readonly HistoryNodes _east = new();
+    private readonly HistoryNodes _west = new(count: 2);
+
+    public Task InitializeAsync()
+    {
+        (_east.Overrides, _west.Overrides) = (SettingsOf("east", _east.Member(1)), SettingsOf("west", _west.Member(2)));
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _east.DisposeAsync();
+        await _west.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Event_stream_and_history_continue_across_a_split_a_switch_over_and_a_promotion()
+    {
+        _east.Start("n1");
+        _west.Start("n2");
+        var stream = _west.Smr.AggregateEvents(HistoryNodes.Region).Take(3 * Ids.Length)
+            .RunWith(Sink.Seq<RegionEvent>(), _west.Smr.System.Materializer());
+        await WriteAll(_east, "first");
+        await _east.Retry(async () => (await _east.Smr.Region(HistoryNodes.Region).Plan()).IsDone);
+        await _east.Reshape(static region => region.Split(1));
+        await WriteAll(_east, "second");
+        var atStandby = await _west.All(_west.Smr.AggregateEvents(HistoryNodes.Region).Take(2 * Ids.Length));
+        Assert.Contains(atStandby, static read => read.Shard == 3);
+
+        await _west.Retry(async () =>
+        {
+            await _west.Smr.Site.SwitchOver(cancellationToken: _west.Deadline);
+            return true;
+        });
+        await WriteAll(_west, "third");
+        await _west.Current();
+        var events = (await stream.WaitAsync(_west.Deadline)).ToLookup(static read => read.Happened.AggregateId);
+        Assert.All(Ids, id => Assert.Equal([1, 2, 3], events[id].Select(static read => read.Happened.Sequence)));
+
+        await _east.All(_east.Smr.AggregateEvents(HistoryNodes.Region).Take(3 * Ids.Length));
+        await _west.StopAll();
+        await _east.Smr.Site.Promote(new PromotionOptions { OtherSiteIsStopped = true }, cancellationToken: _east.Deadline);
+        foreach (var id in Ids)
+            await _east.Ask<int>(id, new Write("fourth"));
+        await _east.Current();
+        foreach (var id in Ids)
+            Assert.Equal(
+                ["first", "second", "third", "fourth"], (await _east.EventsOf(id)).Select(static one => ((Written)one.Event).Text));
+    }
+
+    [Fact]
+    public async Task Purge_removes_an_erased_aggregate_from_the_standby_and_reports_a_standby_that_is_down()
+    {
+        _east.Start("n1");
+        _west.Start("n2");
+        await _east.Send("jane", new Write(Secret));
+        await _east.Current();
+        await _west.All(_west.Smr.AggregateEvents(HistoryNodes.Region).Take(1));
+        Assert.NotEmpty(_west.FilesWith(Secret));
+
+        await _east.History.Erase("jane", _east.Deadline);
+        Assert.Empty((await _east.History.Purge(_east.Deadline)).Remaining);
+        await Polling.Until(
+            "no file has the text", () => Task.FromResult(_west.FilesWith(Secret).Concat(_east.FilesWith(Secret))),
+                static files => !files.Any());
+
+        await _west.StopAll();
+        Assert.Contains("The node n2 of the site west", Assert.Single((await _east.History.Purge(_east.Deadline)).Remaining));
+    }
+
+    [Theory]
+    [InlineData("history")]
+    [InlineData(HistoryNodes.Region)]
+    public void Region_and_history_must_both_be_followed_or_both_be_local(string local)
+    {
+        _east.Overrides += $"\nakka.smr.site.local-groups = [{local}]";
+
+        Assert.Contains("List both there, or neither", Assert.Throws<ConfigurationException>(() => _east.Start("n1")).Message);
+    }
+
+    private static async Task WriteAll(HistoryNodes site, string text)
+    {
+        foreach (var id in Ids)
+            await site.Retry(() => site.Ask<int>(id, new SmrCommand(new Write(text), text, 1)));
+    }
+
+    private string SettingsOf(string site, string member) => $$"""
+        akka.smr {
+          site { name = {{site}}, initial-primary = east, nodes { east = [{{_east.Member(1)}}], west = [{{_west.Member(2)}}] } }
+          groups.history.members = [{{member}}]
+          regions.{{HistoryNodes.Region}} { members = [{{member}}], replicas = 1 }
+        }
+        """;
+}

@@ -1,0 +1,205 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
+
+namespace Akka.Smr.Aggregates.Tests.Sites;
+
+/// <summary>One region on two simulated sites.</summary>
+[Trait("Category", "Slow")]
+public sealed class StandbyRegionTests
+{
+    private const string Orders = "orders";
+
+    private static readonly string[] Ids = [.. Enumerable.Range(0, 12).Select(static number => $"purse-{number}")];
+    private static readonly SmrQuery Local = new(new GetBookings(), ReadConsistency.Local);
+
+    [Fact]
+    public void Standby_serves_local_reads_after_a_split_and_a_restart_and_is_promoted_and_switched_back() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new TwoSites(world, size: 5).StartAll();
+        BookAll(sites, "e1", 1);
+        Split(world, sites, East);
+        BookAll(sites, "e2", 2);
+        sites.UntilFollowed(West);
+        AssertLocalReads(sites, West, [1, 2]);
+        Assert.All(Enumerable.Range(1, 3), shard => Assert.Equal(3, HostsOf(sites, West, shard).Count));
+        AssertRejectsAllButLocalReads(world, sites, "w4");
+
+        sites.CrashSite(East);
+        sites.CrashSite(West);
+        sites.StartSite(West);
+        AssertLocalReads(sites, West, [1, 2]);
+        sites.Promote(West);
+        BookAll(sites, "w5", 3);
+        Assert.True(sites.PlanOf(West, Orders).IsSuspended);
+        sites.Operate(West, static site => site.Resume());
+        Split(world, sites, West);
+        sites.AssertEachSliceIsServedOnce(West);
+
+        sites.StartSite(East);
+        sites.Until("east halts", () => "", () => sites.NodesOf(East).All(node => sites.On(node).Site.Role == SiteRole.Halted));
+        AssertNotPrimary(sites.Ask("e1", Orders, Ids[0], Local));
+        sites.Operate(East, static site => site.Rejoin(discardLostCommands: true));
+        sites.UntilFollowed(East);
+        AssertLocalReads(sites, East, [1, 2, 3]);
+        var began = world.Now;
+        sites.SwitchOverTo(East);
+        BookAll(sites, "e5", 4);
+        Split(world, sites, East);
+        Assert.InRange(world.Now - began, TimeSpan.Zero, TimeSpan.FromSeconds(20));
+        sites.AssertEachSliceIsServedOnce(East);
+        AssertLocalReads(sites, West, [1, 2, 3, 4]);
+        AssertRejectsAllButLocalReads(world, sites, "w1");
+    });
+
+    [Fact]
+    public void Split_whose_new_shard_cannot_start_delays_neither_the_cuts_nor_a_switch_over() => SimulatedWorld.Run(2, world =>
+    {
+        var sites = new TwoSites(world).StartAll();
+        world.RunFor(TimeSpan.FromSeconds(2));
+        world["e3"].Crash();
+        sites.Until("the split starts", () => "", () => world.RunUntil(sites.On("e1").Region(Orders).Split(1), Long).IsDone);
+        BookAll(sites, "e1", 1);
+        AssertLocalReads(sites, West, [1]);
+        Assert.Equal(3, Assert.Single(sites.PlanOf(East, Orders).Handovers).To);
+
+        sites.SwitchOverTo(West);
+        Assert.Equal([0, 1, 2], sites.PlanOf(West, Orders).Groups.Select(static group => group.Number));
+        BookAll(sites, "w1", 2);
+        Split(world, sites, West);
+        sites.AssertEachSliceIsServedOnce(West);
+    });
+
+    /// <summary>The caller's node crashes at each step of the region that it reports for the first time.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Interrupted_change_of_the_primary_is_completed_through_another_node(bool isPromotion) => SimulatedWorld.Run(3, world =>
+    {
+        var sites = new TwoSites(world).StartAll();
+        BookAll(sites, "e1", 1);
+        sites.UntilFollowed(West);
+        world.RunUntil(sites.On("e1").Region(Orders).Merge(1, into: 2), Long);
+        world.RunFor(TimeSpan.FromMilliseconds(isPromotion ? 500 : 0));
+        if (isPromotion)
+            sites.CrashSite(East);
+
+        var (seen, crashes) = (new HashSet<string>(), 0);
+        while (true)
+        {
+            var node = sites.NodesOf(West)[crashes % 3];
+            var call = isPromotion ? sites.On(node).Site.Promote(Confirmed, sites) : sites.On(node).Site.SwitchOver(sites);
+            world.RunUntil(() => call.IsCompleted
+                || (sites.Steps is [.., var step] && step.StartsWith("orders:", StringComparison.Ordinal) && seen.Add(step)), Long);
+            if (call.IsCompleted)
+            {
+                world.RunUntil(call, Long);
+                break;
+            }
+
+            crashes++;
+            sites.Start(node);
+            world.RunFor(TimeSpan.FromSeconds(3));
+        }
+
+        Assert.InRange(crashes, 4, 10);
+        sites.AssertEachSliceIsServedOnce(West);
+        BookAll(sites, "w1", 2);
+        AssertLocalReads(sites, West, [1, 2]);
+        Assert.Equal(isPromotion, sites.PlanOf(West, Orders).IsSuspended);
+    });
+
+    [Fact]
+    public void Repeated_promotion_leaves_a_region_alone_whose_members_have_moved() => SimulatedWorld.Run(4, world =>
+    {
+        var sites = new TwoSites(world, size: 4).StartAll();
+        sites.CrashSite(East);
+        sites.Promote(West);
+        sites.Operate(West, static site => site.Resume());
+        world.RunFor(TimeSpan.FromSeconds(3));
+        world.RunUntil(sites.On("w1").Region(Orders).PauseRebalancing(), Long);
+        sites.AssertEachSliceIsServedOnce(West);
+        var members = sites.PlanOf(West, Orders).Find(1)!.Members;
+        Assert.True(world.RunUntil(
+            sites.On("w1").Region(Orders).Move(1, members[0], sites.NodesOf(West).Except(members).Single()), Long).IsDone);
+        Split(world, sites, West);
+        sites.AssertEachSliceIsServedOnce(West);
+
+        var before = sites.PlanOf(West, Orders);
+        sites.Promote(West);
+        Assert.Equal(before.Version, sites.PlanOf(West, Orders).Version);
+        BookAll(sites, "w2", 1);
+    });
+
+    [Fact]
+    public void Region_that_has_not_started_at_the_primary_starts_after_the_promotion() => SimulatedWorld.Run(5, world =>
+    {
+        // The region waits for its fourth node.
+        var sites = new TwoSites(world, size: 4);
+        sites.NodesOf(East).Take(3).Concat(sites.NodesOf(West)).ToList().ForEach(sites.Start);
+        sites.Until("west has a plan", () => "", () => RegionExtension.Find(world["w1"].System, Orders)!.Plan.Groups.Count > 0);
+        AssertNotPrimary(sites.Ask("w1", Orders, Ids[0], new Book(1, 0)));
+        sites.CrashSite(East);
+        sites.Promote(West);
+        sites.Operate(West, static site => site.Resume());
+        sites.Until("the region starts", () => "", () => sites.PlanOf(West, Orders).IsFounded);
+        BookAll(sites, "w4", 1);
+        sites.AssertEachSliceIsServedOnce(West);
+    });
+
+    private static List<string> HostsOf(TwoSites sites, string site, int shard) =>
+        [.. sites.Running(site).Where(node => sites.On(node).HasReplica($"{Orders}.{shard}"))];
+
+    private static void BookAll(TwoSites sites, string node, int operation)
+    {
+        foreach (var id in Ids)
+        {
+            object? reply = null;
+            sites.Until(
+                $"{id} takes a command", () => $"{reply}",
+                () => (reply = sites.Ask(node, Orders, id, new SmrCommand(new Book(operation, 0), "test", operation))) is int);
+        }
+    }
+
+    private static void Split(SimulatedWorld world, TwoSites sites, string site)
+    {
+        SmrResult<Placement.RegionPlan> started = default;
+        var shard = sites.PlanOf(site, Orders).Slices[Slices.Of(Ids[0])];
+        var before = sites.PlanOf(site, Orders).SlicesOf(shard).Count;
+        sites.Until(
+            "the split starts", () => $"{started.Detail}",
+            () => (started = world.RunUntil(sites.On(sites.Running(site)[0]).Region(Orders).Split(shard), Long)).IsDone);
+        sites.Until("the split ends", () => "", () => sites.PlanOf(site, Orders).Handovers.Count == 0);
+        Assert.Equal(before / 2, sites.PlanOf(site, Orders).SlicesOf(shard).Count);
+    }
+
+    private static void AssertLocalReads(TwoSites sites, string site, int[] operations)
+    {
+        foreach (var (node, id) in sites.Running(site).SelectMany(static node => Ids.Select(id => (node, id))))
+        {
+            object? reply = null;
+            sites.Until(
+                $"{node} reads {id}", () => $"{reply}",
+                () => (reply = sites.Ask(node, Orders, id, Local)) is Bookings found
+                    && found.All.Select(static book => book.Operation).SequenceEqual(operations));
+        }
+    }
+
+    private static void AssertRejectsAllButLocalReads(SimulatedWorld world, TwoSites sites, string node)
+    {
+        var began = world.Now;
+        AssertNotPrimary(sites.Ask(node, Orders, Ids[0], new Book(9, 0)));
+        AssertNotPrimary(sites.Ask(node, Orders, Ids[0], new GetBookings()));
+        AssertNotPrimary(sites.Ask(node, Orders, Ids[0], new SmrBoundedQuery(new GetBookings(), ReadBound.AtLeast(1))));
+        var transaction = sites.On(node).Transaction("test", 1)
+            .Execute(Orders, Ids[0], new Book(9, 1)).Execute(Orders, Ids[1], new Book(9, -1));
+        Assert.Equal(SmrRejection.NotPrimary, world.RunUntil(transaction.Commit(), Long).Rejection);
+        Assert.InRange(world.Now - began, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+    }
+
+    private static void AssertNotPrimary(object reply) =>
+        Assert.Equal(SmrRejection.NotPrimary, Assert.IsType<SmrRejectedException>(Assert.IsType<Status.Failure>(reply).Cause).Reason);
+}
