@@ -6,8 +6,8 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Compresses bytes for the wire with Brotli. The result has no length and no checksum: the message declares the length.</summary>
 internal static class Compression
 {
-    /// <summary>The quality for links on which bytes cost more than CPU time.</summary>
-    public const int Dense = 4;
+    /// <summary>The quality for distant nodes. Quality 4 takes twice the time, and saves only another 1% of the original size.</summary>
+    public const int Dense = 2;
 
     /// <summary>The quality for bulk transfers, which must keep up with a local network.</summary>
     public const int Fast = 1;
@@ -41,8 +41,8 @@ internal static class Compression
     /// <exception cref="CorruptBytesException">The bytes are not exactly one stream of <paramref name="plainLength"/> bytes.</exception>
     public static byte[] Decompress(ReadOnlySpan<byte> compressed, int plainLength, int maxLength)
     {
-        if (plainLength < 0 || plainLength > maxLength)
-            throw Corrupt($"its declared length is {plainLength} bytes, and the maximum is {maxLength}");
+        if (plainLength <= 0 || plainLength > maxLength)
+            throw Corrupt($"its declared length is {plainLength} bytes, but must be at least 1 and at most {maxLength}");
 
         var plain = new byte[plainLength];
         using var decoder = default(BrotliDecoder);
