@@ -50,7 +50,7 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
         new RegionRecovery(coordinator, groups, progress, cancellationToken).Adopt(
             members.Where(group => groups.NumberOf(group.Key) is not null)
                 .ToDictionary(group => groups.NumberOf(group.Key)!.Value, static group => group.Value),
-            new RecoveryOptions { AcceptLossOfShards = options.AcceptLossOfShards });
+            new RecoveryOptions { MissingMembersAreStopped = true, AcceptLossOfShards = options.AcceptLossOfShards });
 
     public async Task Resume(CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Tests.Sites;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -166,7 +167,7 @@ public sealed class StandbyRegionTests
 
     private static void Split(SimulatedWorld world, TwoSites sites, string site)
     {
-        SmrResult<Placement.RegionPlan> started = default;
+        SmrResult<RegionPlan> started = default;
         var shard = sites.PlanOf(site, Orders).Slices[Slices.Of(Ids[0])];
         var before = sites.PlanOf(site, Orders).SlicesOf(shard).Count;
         sites.Until(
