@@ -56,9 +56,7 @@ internal sealed partial class RegionActor
         if (_site.Role == SiteRole.Standby && stored.IsFounded)
             _standbyVersion = stored.Version;
         var (followed, standby) = (_followsPlan, _groups.Standby);
-        _followsPlan = standby is null
-            || (_site.Role is SiteRole.Primary or SiteRole.HandingOver && stored.Version > _standbyVersion
-                && !standby.IsOfOtherSite(stored));
+        _followsPlan = standby is null || (MayFollow(stored) && stored.Version > _standbyVersion && !standby.IsOfOtherSite(stored));
         _stored = stored;
         var entersService = IsInService && !_watch.SendsHeartbeats;
         _watch.SendsHeartbeats = IsInService;
@@ -82,6 +80,10 @@ internal sealed partial class RegionActor
             _stats?.StartIfDue(plan, Now);
         _metrics.Plan = plan;
     }
+
+    /// <summary>A site that is becoming the primary without a cut was the primary before, so its data is where its plan says.</summary>
+    private bool MayFollow(RegionPlan plan) => _site.Role is SiteRole.Primary or SiteRole.HandingOver
+        || (_site is { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null } && plan.IsFounded);
 
     /// <summary>Returns true if this site would reject a request, so that it need not wait for its shard.</summary>
     private bool NeedsPrimary(RoutedRequest request) => _site.Role is SiteRole.Halted

@@ -53,7 +53,11 @@ internal sealed partial class RegionRecovery
         var absent = plan.Groups.Skip(1).Where(shard => !members.ContainsKey(shard.Number)
             && (plan.AddressesOf(shard).Any(groups.Standby!.IsOfOtherSite) || (shard.IsUnused && !plan.IsHandingOver(shard.Number))))
             .ToList();
-        int[] lost = [.. absent.Where(static shard => !shard.IsUnused).Select(static shard => shard.Number)];
+
+        // Only its source knows whether the new shard of a split has slices.
+        var splits = plan.Handovers.Where(open => absent.Exists(shard => shard.Number == open.To) && members.ContainsKey(open.From));
+        var withData = await ShardsWithData.Read(groups, plan with { Handovers = [.. splits] }, cancellationToken).ConfigureAwait(false);
+        int[] lost = [.. absent.Intersect(withData.Shards).Select(static shard => shard.Number)];
         ThrowUnlessAccepted(options, [.. lost.Except(plan.AbandonedShards).Select(static shard => (shard, "has no replica at this site"))]);
         if (lost.Length > 0)
             await _calls.Execute<bool>(0, new RecordFindings([], []) { LostShards = lost, AbandonedShards = lost }).ConfigureAwait(false);
