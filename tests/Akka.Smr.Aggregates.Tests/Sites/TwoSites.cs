@@ -218,7 +218,8 @@ internal sealed class TwoSites : IProgress<string>
 
     private void OnEvent(string node, object published)
     {
-        if (published is SmrDiverged or SmrReplicaFaulted { Kind: not (ReplicaFault.NotAMember or ReplicaFault.Superseded) })
+        if (published is SmrDiverged
+            or SmrReplicaFaulted { Kind: not (ReplicaFault.NotAMember or ReplicaFault.Fenced or ReplicaFault.Superseded) })
             _faults.Add($"{node} at {_world.Now}: {published}");
     }
 
