@@ -20,6 +20,8 @@ internal sealed class TwoSites : IProgress<string>
     public static readonly TimeSpan Long = TimeSpan.FromMinutes(3);
     public static readonly PromotionOptions Confirmed = new() { OtherSiteIsStopped = true };
 
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
     private readonly SimulatedWorld _world;
     private readonly SeededRandom _random;
     private readonly int _size;
@@ -138,7 +140,11 @@ internal sealed class TwoSites : IProgress<string>
         {
             try
             {
-                _world.RunUntil(call(On(_random.Pick(Running(site))).Site), Long);
+                var (running, end) = (call(On(_random.Pick(Running(site))).Site), _world.Now + Patience);
+                _world.RunUntil(() => running.IsCompleted || _world.Now > end, Long);
+                if (!running.IsCompleted)
+                    Fail("the operator's call ends.");
+                running.GetAwaiter().GetResult();
                 return true;
             }
             catch (SmrRejectedException rejected) when (rejected.Reason != SmrRejection.InvalidChange)
@@ -205,15 +211,28 @@ internal sealed class TwoSites : IProgress<string>
     /// <summary>Runs the simulation until a condition is true, and fails as soon as a replica has a fault that no test causes.</summary>
     public void Until(string expected, Func<string> describe, Func<bool> isTrue)
     {
-        for (var end = _world.Now + TimeSpan.FromSeconds(90); ; _world.RunFor(TimeSpan.FromMilliseconds(500)))
+        for (var end = _world.Now + Patience; ; _world.RunFor(TimeSpan.FromMilliseconds(500)))
         {
             var isDone = isTrue();
             Assert.True(_faults.Count == 0, $"Seed {_world.Seed}: {string.Join('\n', _faults)}");
             if (isDone)
                 return;
             if (_world.Now > end)
-                Assert.Fail($"Seed {_world.Seed}: not so at {_world.Now}: {expected}. {describe()}\n{string.Join('\n', Steps)}");
+                Fail($"{expected}. {describe()}");
         }
+    }
+
+    private void Fail(string expected)
+    {
+        var replicas =
+            from node in Running(East).Concat(Running(West))
+            from started in On(node).Groups
+            where started.HasReplica
+            let status = _world.RunUntil(On(node).Status(started.Name), Long)
+            orderby started.Name
+            select $"{started.Name} on {node} ({On(node).Site.Role}): {status.Role}, {status.AppliedIndex}/{status.CommitIndex}/"
+                + $"{status.LastLogIndex}, members {string.Join(',', status.Members.Select(static one => one.Name))} {status.Fault}";
+        Assert.Fail($"Seed {_world.Seed}: not so at {_world.Now}: {expected}\n{string.Join('\n', Steps.Concat(replicas))}");
     }
 
     private void OnEvent(string node, object published)
