@@ -32,12 +32,13 @@ internal sealed class TwoSites : IProgress<string>
     /// <param name="size">The number of nodes of each site.</param>
     /// <param name="regions">The number of regions: one or two.</param>
     /// <param name="more">Further settings of each region.</param>
-    public TwoSites(SimulatedWorld world, int size = 3, int regions = 1, string more = "")
+    /// <param name="ofSystems">Further settings of each actor system.</param>
+    public TwoSites(SimulatedWorld world, int size = 3, int regions = 1, string more = "", string ofSystems = "")
     {
         (_world, _random, _size) = (world, world.RandomOf("sites"), size);
         Regions = [.. ((string[])["orders", "archive"]).Take(regions)];
         foreach (var node in NodesOf(East).Concat(NodesOf(West)))
-            world.AddNode(node, ConfigurationOf(node, more));
+            world.AddNode(node, ConfigurationFactory.ParseString(ofSystems).WithFallback(ConfigurationOf(node, more)));
         Link.Delay(Latency.Between(TimeSpan.FromMilliseconds(35), TimeSpan.FromMilliseconds(45)));
     }
 
@@ -76,11 +77,23 @@ internal sealed class TwoSites : IProgress<string>
     public void Start(string node)
     {
         var system = _world[node].Restart();
-        Action<object> observe = published => OnEvent(node, published);
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Receiver(observe))), typeof(SmrEvent));
+        if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
+            Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{node[0]}1:2552"));
+        Subscribe<SmrEvent>(node, published => OnEvent(node, published));
         foreach (var region in Regions)
             Smr.Get(system).StartAggregates(region, Props.Create<Purse>(), effects: Props.Create<Payer>());
     }
+
+    /// <summary>Adds a node that no list names, and starts the regions' proxies on it.</summary>
+    public void StartProxy(string node)
+    {
+        var smr = Smr.Get(_world.AddNode(node, ConfigurationOf(node, "")).Start());
+        foreach (var region in Regions)
+            smr.StartAggregatesProxy(region);
+    }
+
+    public void Subscribe<T>(string node, Action<object> onEvent) =>
+        _world[node].System.EventStream.Subscribe(_world[node].System.ActorOf(Props.Create(() => new Receiver(onEvent))), typeof(T));
 
     /// <summary>Crashes a random node of a site in which all nodes run, and restarts it soon, unless the whole site is down then.</summary>
     public void CrashOneNode(string site)
