@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
@@ -72,7 +73,8 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
         switch (message)
         {
             case CheckDue:
-                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: true, _stopped.Token);
+                var isPrimary = SiteContext.Of(Context.System).ViewFor(_settings.Owner).TakesCommands;
+                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: isPrimary, _stopped.Token);
                 break;
             case Checked result:
                 OnChecked(result);
