@@ -106,17 +106,18 @@ internal sealed partial class ReplicaActor
     }
 
     /// <summary>
-    /// A standby replica that has stopped for a successor runs no core, and so would never ask the primary. It follows that successor once
-    /// the operator has given up its log.
+    /// A replica that has stopped for a successor runs no core, and so would never ask the primary. It joins that successor once the
+    /// operator has given up its log.
     /// </summary>
     private void RejoinIfDormant()
     {
-        if (_dormant is { Report: { Fence.IsSet: true } log } && _host.Site.Role == SiteRole.Standby
-            && _host.Site.Record.DiscardEpoch > log.Group.Epoch)
+        var discardEpoch = _host.Site.Record.DiscardEpochOf(_host.SiteSettings.Name);
+        if (_dormant is { Report: { Fence.IsSet: true } log } && discardEpoch > log.Group.Epoch
+            && (_host.Site.Role == SiteRole.Standby || (_host.Site.Role == SiteRole.Primary && log.Fence.IsSuperseded)))
         {
             // The successor of an unfinished promotion may never have been founded.
             var epoch = log.Fence.IsSuperseded ? log.Fence.Epoch : _host.Site.NextCut?.Find(_settings.Name)?.Group.Epoch ?? 0;
-            if (epoch <= _host.Site.Record.DiscardEpoch)
+            if (epoch <= discardEpoch)
                 Require(new StorageChange(StorageChangeKind.Join, log.Group with { Epoch = epoch }), isStopped: false);
         }
     }

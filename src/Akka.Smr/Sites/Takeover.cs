@@ -37,6 +37,8 @@ internal sealed class Takeover(SiteCalls calls)
         var next = new SiteRecord(term, Settings.Name, change)
         {
             FirstTerm = record.Primary == Settings.Name && !record.IsComplete ? record.FirstTerm : term,
+            DiscardEpoch = record.DiscardEpochOf(Settings.OtherName),
+            PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
         };
         return await Store(new SiteRequest(1, SiteStep.Update, next), before).ConfigureAwait(false);
     }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>The ways in which a site becomes the primary.</summary>
@@ -32,7 +34,13 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     /// <summary>A standby replica may discard entries that a successor lacks if that successor's epoch is at most this.</summary>
     public long DiscardEpoch { get; init; }
 
+    /// <summary>The same for the primary site, from its time as a standby. A region may start one of its old replicas only now.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long PrimaryDiscardEpoch { get; init; }
+
     public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true, IsFinished = true };
+
+    public long DiscardEpochOf(string site) => site == Primary ? PrimaryDiscardEpoch : DiscardEpoch;
 
     public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
     {
@@ -56,5 +64,6 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
             IsFinished = IsFinished || other.IsFinished,
             IsRejoined = IsRejoined || other.IsRejoined,
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
+            PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),
         };
 }
