@@ -3,6 +3,7 @@ using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
+using Akka.Smr.Benchmarks.Standby;
 using Akka.Smr.Benchmarks.Transactions;
 
 // Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
@@ -27,6 +28,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["recover"] = RecoveryBenchmark.Run,
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
+    ["standby"] = StandbyBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
     ["tables"] = TablesBenchmark.Run,
     ["transactions"] = TransactionsBenchmark.Run,

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 
 namespace Akka.Smr.Benchmarks.Load;
 
@@ -9,12 +10,14 @@ namespace Akka.Smr.Benchmarks.Load;
 /// request was due, so a pause of the system or of this process shows in every request that it delays.
 /// </summary>
 /// <remarks>
-/// A group answers the commands of one sender in order, so each reply belongs to the oldest open request. The sending thread wakes about
-/// once per millisecond, which adds up to that much to a latency.
+/// A group answers the commands of one sender in order, so each reply belongs to the oldest open request. A region's shards answer
+/// independently, so its requests and replies must be <see cref="INumbered"/>. The sending thread wakes about once per millisecond, which
+/// adds up to that much to a latency.
 /// </remarks>
 internal sealed class OpenLoopClient(IActorRef target, IEnumerator<object> requests, double perSecond, Sampler sampler) : UntypedActor
 {
     private readonly ConcurrentQueue<long> _dueTimes = new();
+    private readonly ConcurrentDictionary<long, long> _dueTimesByNumber = new();
     private volatile bool _isStopped;
 
     protected override void PreStart()
@@ -27,7 +30,8 @@ internal sealed class OpenLoopClient(IActorRef target, IEnumerator<object> reque
 
     protected override void OnReceive(object message)
     {
-        if (_dueTimes.TryDequeue(out var due) && message is not Status.Failure)
+        var isOpen = message is INumbered reply ? _dueTimesByNumber.TryRemove(reply.Number, out var due) : _dueTimes.TryDequeue(out due);
+        if (isOpen && message is not Status.Failure)
             sampler.Answered(due, Stopwatch.GetTimestamp());
         else
             sampler.Failed();
@@ -42,7 +46,10 @@ internal sealed class OpenLoopClient(IActorRef target, IEnumerator<object> reque
             while (Stopwatch.GetTimestamp() < due)
                 Thread.Sleep(1);
             requests.MoveNext();
-            _dueTimes.Enqueue(due);
+            if (requests.Current is ShardingEnvelope { Message: INumbered numbered })
+                _dueTimesByNumber[numbered.Number] = due;
+            else
+                _dueTimes.Enqueue(due);
             target.Tell(requests.Current, self);
         }
     }

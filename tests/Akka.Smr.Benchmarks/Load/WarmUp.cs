@@ -16,15 +16,17 @@ internal static class WarmUp
     /// <param name="nodes">The nodes that run clients.</param>
     /// <param name="workload">The workload of the clients.</param>
     /// <param name="maxDuration">The maximum duration of the warm-up.</param>
-    public static async Task Of(IReadOnlyList<NodeProcess> nodes, Workload workload, TimeSpan maxDuration)
+    /// <param name="standby">A node without clients whose compilation must also have stopped.</param>
+    public static async Task Of(IReadOnlyList<NodeProcess> nodes, Workload workload, TimeSpan maxDuration, NodeProcess? standby = null)
     {
+        IReadOnlyList<NodeProcess> all = standby is null ? nodes : [.. nodes, standby];
         await Deployment.StartLoad(nodes, workload);
-        await Deployment.Samples(nodes);
+        await Deployment.Samples(all);
         var (best, calm) = (0d, 0);
         for (var time = Second; time <= maxDuration && calm < CalmSeconds; time += Second)
         {
             await Task.Delay(Second);
-            var samples = await Deployment.Samples(nodes);
+            var samples = await Deployment.Samples(all);
             var perSecond = samples.Sum(sample => sample.PerSecond);
             calm = perSecond > best * Gain || samples.Any(sample => sample.Cost.Compiling > LittleCompiling) ? 0 : calm + 1;
             best = Math.Max(best, perSecond);

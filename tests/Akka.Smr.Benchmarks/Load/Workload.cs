@@ -38,8 +38,13 @@ internal sealed record Workload(
     ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0,
     int LedHereOf = 0, double PerSecond = 0)
 {
+    /// <summary>If true, the requests are <see cref="Standby.Orders"/>, and each slot is a customer.</summary>
+    public bool PlacesOrders { get; init; }
+
     /// <summary>Returns the endless sequence of one client's requests, which is the same in every run.</summary>
-    public IEnumerator<object> RequestsOf(int client)
+    public IEnumerator<object> RequestsOf(int client) => PlacesOrders ? Standby.Orders.Of(FirstSlot + client, Slots) : BlobsOf(client);
+
+    private IEnumerator<object> BlobsOf(int client)
     {
         var random = new Random(FirstSlot + client);
         var bytes = BytesOf(FirstSlot + client, Bytes);

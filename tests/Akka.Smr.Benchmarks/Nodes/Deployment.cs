@@ -33,15 +33,22 @@ internal sealed class Deployment : IDisposable
         Start(build: null, kind, parentFolder, nodes, settings);
 
     /// <summary>Starts nodes from the given <see cref="NodeOptions.Build"/> and waits until they serve.</summary>
-    public static async Task<Deployment> Start(string? build, NodeKind kind, string parentFolder, int nodes, string[] settings)
+    public static Task<Deployment> Start(string? build, NodeKind kind, string parentFolder, int nodes, string[] settings) =>
+        Start(build, kind, parentFolder, NewPeers("n", nodes), settings);
+
+    /// <summary>Returns numbered names with free ports.</summary>
+    public static (string Name, int Port)[] NewPeers(string prefix, int count) =>
+        [.. FreePorts.Take(count).Select((port, i) => (string.Create(CultureInfo.InvariantCulture, $"{prefix}{i + 1}"), port))];
+
+    /// <summary>Starts nodes with the given names and ports, and waits until they serve.</summary>
+    public static async Task<Deployment> Start(
+        string? build, NodeKind kind, string parentFolder, (string Name, int Port)[] nodes, string[] settings)
     {
-        var ports = FreePorts.Take(nodes);
-        var names = Enumerable.Range(1, nodes).Select(i => string.Create(CultureInfo.InvariantCulture, $"n{i}")).ToArray();
-        var peers = string.Join(',', names.Zip(ports, (name, port) => string.Create(CultureInfo.InvariantCulture, $"{name}={port}")));
+        var peers = string.Join(',', nodes.Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Name}={node.Port}")));
         var deployment = new Deployment(kind, new Processes(parentFolder), peers, settings);
         try
         {
-            foreach (var (name, port) in names.Zip(ports))
+            foreach (var (name, port) in nodes)
             {
                 var options = deployment.OptionsOf(name, port, joins: false) with { Build = build };
                 deployment._nodes.Add(NodeProcess.Start(options, deployment._processes));

@@ -26,4 +26,7 @@ internal enum NodeKind
 
     /// <summary>A node of a region of accounts, or a silo if the build is the Orleans node.</summary>
     Bank,
+
+    /// <summary>A node of a region with JSON events, at a primary or a standby site.</summary>
+    Orders,
 }

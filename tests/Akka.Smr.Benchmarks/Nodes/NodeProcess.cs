@@ -18,6 +18,9 @@ internal sealed class NodeProcess : IDisposable
 
     public NodeOptions Options { get; }
 
+    /// <summary>The id of the process.</summary>
+    public int Id => _process.Id;
+
     /// <summary>The CPU time of all its threads.</summary>
     public TimeSpan Cpu
     {

@@ -31,6 +31,7 @@ internal static class NodeProgram
         NodeKind.Region => new RegionNode(options),
         NodeKind.ClusterSharding => new ClusterShardingNode(options),
         NodeKind.Bank => new BankNode(options),
+        NodeKind.Orders => new Standby.OrdersNode(options),
         NodeKind.Journal => new Journals.JournalNode(options),
         NodeKind.DotNext => await DotNextNode.Start(options),
         NodeKind.Kommander => await KommanderNode.Start(options),

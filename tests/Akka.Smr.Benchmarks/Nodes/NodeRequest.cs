@@ -64,6 +64,18 @@ internal enum Verb
 
     /// <summary>Run <see cref="NodeRequest.Bank"/>. Answered by a <see cref="BankSample"/> when all clients have stopped.</summary>
     Bank,
+
+    /// <summary>Write <see cref="NodeRequest.Marker"/>, retrying until it succeeds. Answered by the timestamp of its reply.</summary>
+    WriteMarker,
+
+    /// <summary>Repeat a local read until it finds <see cref="NodeRequest.Marker"/>. Answered by the timestamp of that read.</summary>
+    AwaitMarker,
+
+    /// <summary>Answered by <see cref="SiteStatus.Lag"/> in milliseconds, or by -1 if it is unknown.</summary>
+    Lag,
+
+    /// <summary>Answered by the totals of <see cref="Standby.NodeCounters"/>.</summary>
+    Counters,
 }
 
 /// <inheritdoc cref="Verb"/>
@@ -72,6 +84,8 @@ internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string 
     public Journals.JournalWork? Journal { get; init; }
 
     public BankLoad? Bank { get; init; }
+
+    public long Marker { get; init; }
 }
 
 /// <summary>The status of a node's replica, which the benchmarks poll.</summary>
