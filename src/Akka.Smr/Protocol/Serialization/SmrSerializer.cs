@@ -2,9 +2,11 @@ using System.Collections.Frozen;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Serialization;
@@ -34,6 +36,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<SupportedVersionResponse>("VK1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadSupportedVersionResponse(b)),
 
         Row<MessageBatch>("P1", MessageBatchCodec.Write, b => MessageBatchCodec.Read(b)),
+        Row<CompressedMessage>(CompressedMessageCodec.Manifest, CompressedMessageCodec.Write, b => CompressedMessageCodec.Read(b)),
         Row<HeartbeatBatch>("VB1", LivenessCodec.Write, b => LivenessCodec.ReadHeartbeats(b)),
         Row<LivenessProbe>("VP1", LivenessCodec.Write, b => LivenessCodec.ReadProbe(b)),
         Row<LivenessProbeResponse>("VO1", LivenessCodec.Write, b => LivenessCodec.ReadProbeResponse(b)),
@@ -78,6 +81,15 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<AwaitIndex>("EI1", FeedCodec.Write, b => FeedCodec.ReadAwaitIndex(b)),
         Row<IndexKnown>("EK1", FeedCodec.Write, b => FeedCodec.ReadIndexKnown(b)),
 
+        Row<FetchEntries>("DF1", FetchCodec.Write, b => FetchCodec.ReadRequest(b)),
+        Row<FetchedEntries>("DE1", FetchCodec.Write, b => FetchCodec.ReadAnswer(b)),
+        Row<CutRequest>("DC1", SiteCodec.Write, b => SiteCodec.Read<CutRequest>(b)),
+        Row<CutReply>("DD1", SiteCodec.Write, b => SiteCodec.Read<CutReply>(b)),
+        Row<SiteHello>("DH1", SiteCodec.Write, b => SiteCodec.Read<SiteHello>(b)),
+        Row<SiteRequest>("DQ1", SiteCodec.Write, b => SiteCodec.Read<SiteRequest>(b)),
+        Row<SiteReport>("DA1", SiteCodec.Write, b => SiteCodec.Read<SiteReport>(b)),
+        Row<SiteState>(Manifests.SiteState, SiteCodec.Write, b => SiteCodec.Read<SiteState>(b)),
+
         Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
         Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),
         Row<HighWaterMark>(Manifests.HighWaterMark, m => m.Bytes.ToArray(), b => new HighWaterMark(b)),
@@ -96,8 +108,14 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static readonly FrozenDictionary<string, MessageCodec> ByManifest =
         Codecs.ToFrozenDictionary(codec => codec.Manifest, StringComparer.Ordinal);
 
+    private int _maxPlainBytes;
+
     /// <inheritdoc />
     public override int Identifier => 4100;
+
+    /// <summary>The size to which a compressed message may expand: that of the largest message that could arrive uncompressed.</summary>
+    internal int MaxPlainBytes =>
+        _maxPlainBytes > 0 ? _maxPlainBytes : _maxPlainBytes = FrameBudget.MaxMessageBytes(system.Settings.Config);
 
     /// <inheritdoc />
     public override string Manifest(object o) => CodecOf(o).Manifest;
@@ -120,7 +138,10 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     {
         try
         {
-            return CodecFor(manifest).Read(bytes);
+            var message = CodecFor(manifest).Read(bytes);
+            return message is CompressedMessage packed
+                ? CodecFor(packed.Manifest).Read(Compression.Decompress(packed.Bytes.Span, packed.PlainLength, MaxPlainBytes))
+                : message;
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
