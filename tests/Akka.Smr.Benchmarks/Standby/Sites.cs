@@ -116,22 +116,21 @@ internal sealed class Sites : IDisposable
             return;
         }
 
-        var (toEast, toWest) = (Expose(east, isStandby: false), Expose(west, isStandby: true));
+        var (toEast, toWest) = (RoutesTo(east), RoutesTo(west));
         var sites = $"akka.smr.site {{ initial-primary = east, nodes.east = {ListOf(east)}, nodes.west = {ListOf(west)} }}";
-        await Add(east, [sites, "akka.smr.site.name = east", .. toWest]);
-        await Add(west, [sites, "akka.smr.site.name = west", $"akka.smr.regions.{NodeConfiguration.Region}.replicas = 1", .. toEast]);
+        var oneReplica = $"akka.smr.regions.{NodeConfiguration.Region}.replicas = 1";
+        await Add(east, [sites, "akka.smr.site.name = east", .. LinkTransport.Settings(toWest)]);
+        await Add(west, [sites, "akka.smr.site.name = west", oneReplica, .. LinkTransport.Settings(toEast)]);
         Standby = _deployments[1].Nodes[0];
+
+        // The link opens last. If it accepted a connection for a node that is not up, Akka.Remote would wait for its handshake timeout.
+        toEast.ForEach(route => _link.Expose(route.Link, route.Node, isStandby: false));
+        toWest.ForEach(route => _link.Expose(route.Link, route.Node, isStandby: true));
 
         async Task Add((string, int)[] peers, string[] settings) =>
             _deployments.Add(await Deployment.Start(build: null, NodeKind.Orders, options.Folder, peers, [.. settings, .. common]));
-    }
 
-    /// <summary>Opens the link to the nodes of one site, and returns the settings with which the other site uses it.</summary>
-    private string[] Expose((string Name, int Port)[] nodes, bool isStandby)
-    {
-        var routes = nodes.Select(static node => node.Port).Zip(FreePorts.Take(nodes.Length)).ToList();
-        foreach (var (node, link) in routes)
-            _link.Expose(link, node, isStandby);
-        return LinkTransport.Settings(routes);
+        static List<(int Node, int Link)> RoutesTo((string Name, int Port)[] nodes) =>
+            [.. nodes.Select(static node => node.Port).Zip(FreePorts.Take(nodes.Length))];
     }
 }

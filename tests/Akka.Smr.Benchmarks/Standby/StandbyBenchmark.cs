@@ -60,16 +60,15 @@ internal sealed class StandbyBenchmark(Options options, Sites alone, Sites follo
         await Rounds(1, "Warm-up without a standby", "Warm-up with a standby", load, _brief);
         var rounds = await Rounds(_runs, Without, With, load, _measurement);
         var single = await Rounds(_runs, "One client, without a standby", "One client, with a standby", LoadOf(1), _brief);
-        var (niced, stopped) = await Controls(load);
 
-        StandbyReport.PrintTables([.. PhasesOf(rounds), .. PhasesOf(niced), .. stopped, .. PhasesOf(single)]);
+        StandbyReport.PrintTables([.. PhasesOf(rounds), .. PhasesOf(single)]);
         await StandbyReport.PrintBytes([.. rounds.Select(static round => round.With)]);
         var atLoad = Invariant($"at {percent} % of the peak");
         Findings.AtMost($"Standby: greatest observed lag {atLoad}", rounds.Max(static round => round.With.ObservedLags.Max()), 1000, "ms");
         StandbyReport.CompareLatency(atLoad, rounds);
-        if (niced.Count > 0)
-            StandbyReport.CompareLatency($"{atLoad} with the standby at the lowest priority", niced);
         StandbyReport.CompareLatency("of one client", single);
+        if (_controlRuns > 0)
+            await Controls(load, atLoad);
     }
 
     /// <summary>Returns the highest throughput of the primary without a standby, as the median of three rounds.</summary>
@@ -90,14 +89,16 @@ internal sealed class StandbyBenchmark(Options options, Sites alone, Sites follo
     }
 
     /// <summary>Separates the standby's own CPU time, and differences between the two primaries. Neither step can be undone.</summary>
-    private async Task<(List<(Phase Without, Phase With)> Niced, List<Phase> Stopped)> Controls(Workload load)
+    private async Task Controls(Workload load, string atLoad)
     {
-        if (_controlRuns < 1)
-            return ([], []);
+        Console.WriteLine($"\n{StandbyReport.LatencyHead}");
         await followed.LowerStandbyPriority();
         var niced = await Rounds(_controlRuns, "Control: without a standby", "Control: standby at the lowest priority", load, _measurement);
         await followed.StopStandby();
-        return (niced, [await Print(Phase.Run("Control: standby stopped", followed, alone, load, _measurement))]);
+        var stopped = await Print(Phase.Run("Control: standby stopped", followed, alone, load, _measurement));
+        StandbyReport.PrintTables([.. PhasesOf(niced), stopped]);
+        Console.WriteLine();
+        StandbyReport.CompareLatency($"{atLoad} with the standby at the lowest priority", niced);
     }
 
     private async Task<List<(Phase Without, Phase With)>> Rounds(int count, string without, string with, Workload load, Measurement times)
