@@ -16,8 +16,8 @@ internal sealed class StandbyBenchmark(Options options, Sites alone, Sites follo
     private const int Customers = 10_000;
     private const int WarmUpClients = 256;
 
-    private readonly Measurement _measurement = new(options.Seconds("warm-up", 2), options.Seconds("seconds", 15));
-    private readonly Measurement _brief = new(options.Seconds("warm-up", 2) / 2, options.Seconds("seconds", 15) / 5);
+    private readonly Measurement _measurement = new(options.Seconds("warm-up", 2), options.Seconds("seconds", 14));
+    private readonly Measurement _brief = new(options.Seconds("warm-up", 2) / 2, options.Seconds("seconds", 14) / 5);
     private readonly int _runs = options.Number("runs", 4);
     private readonly int _controlRuns = options.Number("control-runs", 2);
 
@@ -96,7 +96,9 @@ internal sealed class StandbyBenchmark(Options options, Sites alone, Sites follo
         var niced = await Rounds(_controlRuns, "Control: without a standby", "Control: standby at the lowest priority", load, _measurement);
         await followed.StopStandby();
         var stopped = await Print(Phase.Run("Control: standby stopped", followed, alone, load, _measurement));
-        StandbyReport.PrintTables([.. PhasesOf(niced), stopped]);
+        var single = await Rounds(
+            _controlRuns, "Control: one client, without a standby", "Control: one client, standby stopped", LoadOf(1), _brief);
+        StandbyReport.PrintTables([.. PhasesOf(niced), stopped, .. PhasesOf(single)]);
         Console.WriteLine();
         StandbyReport.CompareLatency($"{atLoad} with the standby at the lowest priority", niced);
     }
@@ -106,11 +108,14 @@ internal sealed class StandbyBenchmark(Options options, Sites alone, Sites follo
         var rounds = new List<(Phase, Phase)>();
         while (rounds.Count < count)
         {
-            var first = await Print(Phase.Run(without, alone, followed, load, times));
-            rounds.Add((first, await Print(Phase.Run(with, followed, alone, load, times))));
+            // The order changes in each round, so that a drift of the machine affects both sides alike.
+            var early = rounds.Count % 2 == 1 ? await Followed() : null;
+            rounds.Add((await Print(Phase.Run(without, alone, followed, load, times)), early ?? await Followed()));
         }
 
         return rounds;
+
+        Task<Phase> Followed() => Print(Phase.Run(with, followed, alone, load, times));
     }
 
     private static async Task<Phase> Print(Task<Phase> running)

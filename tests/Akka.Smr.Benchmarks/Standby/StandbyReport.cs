@@ -8,8 +8,8 @@ namespace Akka.Smr.Benchmarks.Standby;
 internal static class StandbyReport
 {
     public const string LatencyHead = """
-        | Primary | Writes/s | p50 ms | p99 ms | p99.9 ms | Failed | Snapshots | Elections | GC pauses, ms/s | JIT, ms/s |
-        |---|---|---|---|---|---|---|---|---|---|
+        | Primary | Writes/s | p50 ms | p99 ms | p99.9 ms | Failed | Snapshots | Elections | GC pauses, ms/s | JIT, ms/s | Heap, MB |
+        |---|---|---|---|---|---|---|---|---|---|---|
         """;
 
     // A latency counts as unchanged up to this ratio.
@@ -22,7 +22,8 @@ internal static class StandbyReport
         var seconds = phases.Sum(static phase => phase.Seconds);
         return Invariant($"| {phases[0].What} | {all.PerSecond / phases.Count:N0} | {At(0.5):0.00} | {At(0.99):0.0} | {At(0.999):0.0} | ")
             + Invariant($"{all.Failures} | {Count(NodeCounters.Snapshots)} | {Count(NodeCounters.Elections)} | ")
-            + Invariant($"{Count(NodeCounters.PausedMilliseconds) / seconds:0} | {all.Cost.Compiling.TotalMilliseconds / seconds:0} |");
+            + Invariant($"{Count(NodeCounters.PausedMilliseconds) / seconds:0} | {all.Cost.Compiling.TotalMilliseconds / seconds:0} | ")
+            + Invariant($"{all.Heap / 1e6:0} |");
 
         double At(double part) => all.Latencies.Quantile(part) / 1000;
         long Count(string name) => phases.Sum(phase => phase.Counted[name]);
