@@ -43,6 +43,7 @@ internal static class SmrTool
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),
             RecoveryCommands.Resume(verbs),
+            SiteCommands.Define(verbs),
             StorageCommands.Inspect(verbs),
             StorageCommands.Entries(verbs),
             StorageCommands.Verify(verbs),

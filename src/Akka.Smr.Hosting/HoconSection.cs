@@ -27,7 +27,7 @@ internal sealed class HoconSection(string path)
     /// <summary>Returns the values under the section's path. The section exists even if it is empty.</summary>
     public Config ToConfig() => ConfigurationFactory.ParseString($"{path} {{\n{_text}}}");
 
-    private static string Quote(string value) =>
+    public static string Quote(string value) =>
         $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     private void Write(string key, string? value)

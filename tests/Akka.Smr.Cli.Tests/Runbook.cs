@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Cli.Tests;
 
-/// <summary>Runs the commands in a section of docs/operations/runbooks.md, in their order, with <c>--yes</c> and <c>--json</c>.</summary>
+/// <summary>Runs the commands in a section of a page in docs/operations, in their order, with <c>--yes</c> and <c>--json</c>.</summary>
 internal sealed partial class Runbook
 {
     private readonly Queue<string> _commands;
@@ -16,17 +16,25 @@ internal sealed partial class Runbook
     private readonly ITestOutputHelper _output;
     private string _last = "";
 
-    public Runbook(string heading, Tool tool, string folder, ITestOutputHelper output)
+    public Runbook(string heading, Tool tool, string folder, ITestOutputHelper output, string page = "runbooks.md")
     {
-        var section = File.ReadAllText(Path.Combine(Tool.Root, "docs", "operations", "runbooks.md")).Split("\n## ")
-            .Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal));
-        _commands = new(CommandLine().Matches(section).Select(static match => match.Groups[1].Value));
+        var section = SectionOf(page, heading);
+        _commands = new(CommandsIn(section));
         Hocon = HoconBlock().Match(section).Groups[1].Value;
         (_tool, _folder, _output) = (tool, folder, output);
     }
 
     /// <summary>The settings that the section gives.</summary>
     public string Hocon { get; }
+
+    /// <summary>The values of the variables in the commands, such as <c>$EAST</c>.</summary>
+    public Dictionary<string, string> Variables { get; init; } = [];
+
+    public static string SectionOf(string page, string heading) => File.ReadAllText(Path.Combine(Tool.Root, "docs", "operations", page))
+        .Split("\n## ").Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal));
+
+    public static IEnumerable<string> CommandsIn(string section) =>
+        CommandLine().Matches(section).Select(static match => match.Groups[1].Value);
 
     /// <summary>Runs the next command, which must be the expected one.</summary>
     public Task<Outcome> Next(string expected)
@@ -57,8 +65,8 @@ internal sealed partial class Runbook
     private async Task<Outcome> Run()
     {
         var started = Stopwatch.GetTimestamp();
-        var outcome = await _tool.RunProcess(
-            $"{_last["smr ".Length..]} --yes --json --timeout {Polling.DefaultTimeout.TotalSeconds}", _folder);
+        var line = string.Join(' ', _last.Split(' ').Skip(1).Select(word => Variables.GetValueOrDefault(word, word)));
+        var outcome = await _tool.RunProcess($"{line} --yes --json --timeout {Polling.DefaultTimeout.TotalSeconds}", _folder);
         _output.WriteLine($"{_last}: {outcome.Code} after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s {outcome.Error}");
         return outcome;
     }

@@ -19,12 +19,13 @@ public static class DepotApp
 {
     public const string Token = "the-operators-token";
 
-    public static WebApplication Build(DepotNode node)
+    public static WebApplication Build(DepotNode node, Action<SiteOptions>? site = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls($"http://127.0.0.1:{node.HttpPort}");
-        builder.Services.AddAkka("depot", akka => akka
+        builder.Services.AddHealthChecks();
+        builder.Services.AddAkka("depot", akka => (site is null ? akka : akka.WithSite(site))
             .AddHocon(HoconOf(node), HoconAddMode.Prepend)
             .WithReplicatedActor<Accounts>("accounts", options => (options.Members, options.DataFolder) = (node.Members, node.Folder))
             .WithAggregates<Order>("orders", configure: options => (options.Members, options.DataFolder) = (node.Members, node.Folder))
@@ -32,6 +33,7 @@ public static class DepotApp
 
         var app = builder.Build();
         app.MapSmr("/smr").RequireBearerToken(Token);
+        app.MapSmrPrimaryProbe();
         app.MapGet("/accounts", () => Ask(app.Services.GetRequiredService<ActorRegistry>().Get<Accounts>(), new GetHistory()));
         app.MapPost("/accounts/add/{number}", (int number, ActorRegistry actors) => Ask(actors.Get<Accounts>(), new Add(number)));
         app.MapPost("/orders/{id}/{action}/{number}", (string id, string action, int number, ActorRegistry actors) =>

@@ -9,8 +9,16 @@ groups:
       - record: smr_group:name
         expr: label_replace(group by (smr_group) (smr_replica_role), "name", "$1", "smr_group", "(.+?)(?:\\.[0-9]+)?")
 
+      # The replicas of a standby site and of a halted site (role 7) are not members, and have no leader.
+      - record: smr_node:member_role
+        expr: >-
+          smr_replica_role unless on (smr_group, smr_node) smr_standby_lag_entries unless on (smr_node) (smr_site_role == 7)
+
+      - record: smr_group:voters
+        expr: max by (smr_group) (smr_replica_voters and on (smr_group, smr_node) smr_node:member_role)
+
       - alert: SmrNoLeader
-        expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_replica_role) < 4))
+        expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_node:member_role) < 4))
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -20,7 +28,7 @@ groups:
       - alert: SmrMajorityDown
         expr: >-
           count by (name) (smr_group:name and on (smr_group)
-          (2 * count by (smr_group) (smr_replica_role > 0) <= max by (smr_group) (smr_replica_voters)))
+          (2 * count by (smr_group) (smr_node:member_role > 0) <= smr_group:voters))
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -30,7 +38,7 @@ groups:
       - alert: SmrMemberDown
         expr: >-
           count by (name) (smr_group:name and on (smr_group)
-          (count by (smr_group) (smr_replica_role > 0) < max by (smr_group) (smr_replica_voters)
+          (count by (smr_group) (smr_node:member_role > 0) < smr_group:voters
           or max by (smr_group) (smr_replica_unreachable_members) > 0))
         for: 5m
         labels: { severity: warning }
@@ -40,7 +48,7 @@ groups:
 
       # Fault 5 is NotAMember, which is normal while a replica is added or removed.
       - alert: SmrReplicaFault
-        expr: count by (smr_node) (smr_replica_fault != 0 != 5)
+        expr: count by (smr_node) (smr_replica_fault != 0 != 5) unless on (smr_node) (smr_site_role == 7)
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -71,7 +79,9 @@ groups:
           description: A leader steps down if a write takes longer than journal-stall-timeout, 1 s by default.
 
       - alert: SmrStateMachineBehind
-        expr: count by (smr_node) (smr_replica_applied_index < smr_replica_commit_index offset 1m)
+        expr: >-
+          count by (smr_node) (smr_replica_applied_index < smr_replica_commit_index offset 1m
+          and on (smr_group, smr_node) smr_node:member_role)
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -127,3 +137,31 @@ groups:
         annotations:
           summary: "The newest good backup of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} old."
           description: The nodes log the reason why a scheduled backup failed.
+
+      # A replica that has not caught up since it started has no lag in seconds.
+      - alert: SmrStandbyLagging
+        expr: >-
+          count by (name) (smr_group:name and on (smr_group)
+          (min by (smr_group) (smr_standby_lag_seconds) > 30
+          or group by (smr_group) (smr_standby_lag_entries) unless on (smr_group) smr_standby_lag_seconds))
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The standby of {{ $value }} group(s) of {{ $labels.name }} lags by more than 30 s, or has not caught up yet."
+          description: A promotion would lose that much. smr site status shows the cause.
+
+      - alert: SmrSiteChangeIncomplete
+        expr: count(smr_site_role >= 4 <= 6)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} node(s) are in a promotion or switch-over that has not completed, so no site takes commands."
+          description: Repeat smr site promote or smr site switch-over.
+
+      - alert: SmrSiteHalted
+        expr: count(smr_site_role == 7)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} node(s) belong to a halted site, so the primary has no standby."
+          description: The other site was promoted. Run smr site rejoin.

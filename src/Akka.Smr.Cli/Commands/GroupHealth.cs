@@ -22,11 +22,20 @@ internal static class GroupHealth
             view = await call.Api.Get(group.Route("members"));
         }
 
-        view["health"] = view.Text("leader") is null || view.Number("may_fail") < 0 ? "unavailable"
+        var isAvailable = IsAtStandby(view)
+            ? view.Items("members").Exists(static member => member.Is("answers") && member["said"].Is("healthy"))
+            : view.Text("leader") is not null && !(view.Number("may_fail") < 0) && SiteNoteOf(view) is null;
+        view["health"] = !isAvailable ? "unavailable"
             : view.Items("members").TrueForAll(static member => StateOf(member) is null) ? Healthy
             : "degraded";
         return view;
     }
+
+    /// <summary>Returns true if a group or region follows the other site, and so has no leader at this one.</summary>
+    public static bool IsAtStandby(JsonNode view) => view["site"].Text("role") == "standby";
+
+    /// <summary>Explains the role of the site of a group or region; null at the primary, and without sites.</summary>
+    public static string? SiteNoteOf(JsonNode view) => view["site"].Text("detail");
 
     /// <summary>Says briefly why a member is not in full service; null if it is.</summary>
     public static string? ProblemOf(JsonNode member) =>
@@ -57,10 +66,10 @@ internal static class GroupHealth
     public static void Print(Printer printer, JsonNode view)
     {
         var mayFail = view.Number("may_fail");
-        printer.Line(
-            $"Group {view.Text("group")} is {view.Text("health")}. Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. "
-            + $"Commit index: {view.Number("commit")}. "
-            + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}."));
+        var state = SiteNoteOf(view)
+            ?? $"Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. Commit index: {view.Number("commit")}. "
+            + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}.");
+        printer.Line($"Group {view.Text("group")} is {view.Text("health")}. {state}");
         if (ObstacleOf(view) is { } obstacle)
             printer.Line(obstacle);
         if (IsSuspended(view))

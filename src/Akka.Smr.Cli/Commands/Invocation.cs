@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
 
@@ -31,16 +32,40 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
 
     /// <summary>Returns if <c>--yes</c> was given or the operator confirms at the prompt, and throws otherwise.</summary>
     /// <param name="consequence">Describes what the command is about to do.</param>
-    public async Task Confirm(string consequence)
-    {
-        if (parsed.GetValue(options.Yes))
-            return;
-        if (!terminal.IsInteractive)
-            throw new CommandException(ExitCode.NotConfirmed, $"{consequence} Nothing was changed. To confirm, add --yes.");
-        await terminal.Error.WriteAsync($"{Printer.Printable(consequence)}\nType yes to continue: ");
-        if ((await Task.Run(terminal.In.ReadLine, cancellationToken).WaitAsync(cancellationToken))?.Trim() != "yes")
-            throw new CommandException(ExitCode.NotConfirmed, "Not confirmed. Nothing was changed.");
-    }
+    public Task Confirm(string consequence) =>
+        parsed.GetValue(options.Yes) ? Task.CompletedTask : Prompt(terminal.IsInteractive, consequence, "--yes");
+
+    /// <summary>Returns if the operator confirms at the prompt a fact that <c>--yes</c> does not confirm, and throws otherwise.</summary>
+    /// <param name="fact">States what must be true.</param>
+    /// <param name="flag">The option that confirms it without a prompt.</param>
+    public Task ConfirmFact(string fact, string flag) => Prompt(terminal.IsInteractive && !parsed.GetValue(options.Yes), fact, flag);
+
+    /// <summary>Requests a change that reports its steps, prints them, and returns the last line, which has the result.</summary>
+    /// <param name="activity">Names the change.</param>
+    /// <param name="target">The owner of the route.</param>
+    /// <param name="path">The route.</param>
+    /// <param name="request">The body.</param>
+    /// <param name="remedy">Advice for the case that the outcome is unknown.</param>
+    public Task<JsonNode> RunSteps(string activity, Target target, string path, object? request, string remedy) =>
+        Printer.WithProgress(activity, async _ =>
+        {
+            try
+            {
+                await foreach (var line in await Api.PostForLines(target, path, request))
+                {
+                    if (line["report"] is not null || line.Is("done"))
+                        return line;
+                    if (line.Text("progress") is { } step)
+                        Printer.Note(step);
+                }
+            }
+            catch (CommandException failure) when (failure.Code == ExitCode.Unknown)
+            {
+                throw new CommandException(ExitCode.Unknown, $"{failure.Message} {remedy}");
+            }
+
+            throw new CommandException(ExitCode.Unknown, $"The node ended its response without a report. {remedy}");
+        });
 
     /// <summary>
     /// Polls until a value satisfies a condition or <c>--timeout</c> elapses, and returns the last value. An unavailable node or group is
@@ -97,6 +122,15 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
         });
 
     public void Dispose() => _api?.Dispose();
+
+    private async Task Prompt(bool mayAsk, string statement, string flag)
+    {
+        if (!mayAsk)
+            throw new CommandException(ExitCode.NotConfirmed, $"{statement} Nothing was changed. To confirm, add {flag}.");
+        await terminal.Error.WriteAsync($"{Printer.Printable(statement)}\nType yes to continue: ");
+        if ((await Task.Run(terminal.In.ReadLine, cancellationToken).WaitAsync(cancellationToken))?.Trim() != "yes")
+            throw new CommandException(ExitCode.NotConfirmed, "Not confirmed. Nothing was changed.");
+    }
 
     private NodeApi Connect()
     {

@@ -59,7 +59,8 @@ internal static class RecoveryCommands
                 AcceptLossOfShards = call.Get(losses),
                 MissingMembersAreStopped = true,
             };
-            var report = await call.Printer.WithProgress("Recovering", _ => Run(call, target, request));
+            const string Remedy = "A recovery is safe to repeat: run the same command again.";
+            var report = (await call.RunSteps("Recovering", target, "admin/recover", request, Remedy))["report"]!;
             call.Printer.Result(report, () => RecoveryTables.PrintReport(call.Printer, target, report));
             if (RecoveryTables.HasLosses(report))
                 call.Result = ExitCode.Unhealthy;
@@ -97,25 +98,4 @@ internal static class RecoveryCommands
     private static Task<JsonNode> Inspect(Invocation call, Target target, string[]? addresses) => call.Printer.WithProgress(
         "Asking the members",
         _ => call.Api.Get(target.Route("survivors", (addresses ?? []).Select(static address => ("address", (object?)address)))));
-
-    private static async Task<JsonNode> Run(Invocation call, Target target, object request)
-    {
-        const string Remedy = "A recovery is safe to repeat: run the same command again.";
-        try
-        {
-            await foreach (var line in await call.Api.PostForLines(target, "admin/recover", request))
-            {
-                if (line["report"] is { } report)
-                    return report;
-                if (line.Text("progress") is { } step)
-                    call.Printer.Note(step);
-            }
-        }
-        catch (CommandException failure) when (failure.Code == ExitCode.Unknown)
-        {
-            throw new CommandException(ExitCode.Unknown, $"{failure.Message} {Remedy}");
-        }
-
-        throw new CommandException(ExitCode.Unknown, $"The node ended its response without a report. {Remedy}");
-    }
 }

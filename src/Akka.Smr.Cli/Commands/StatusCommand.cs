@@ -57,9 +57,14 @@ internal static class StatusCommand
         }
     }
 
-    private static void PrintAll(Printer printer, Report[] reports) => printer.Table(
-        ["Name", "Type", "Health", "Leader", "Nodes", "Shards", "Problems"],
-        reports.Select(static report => report.Target.IsRegion ? RegionRow(report) : GroupRow(report)));
+    private static void PrintAll(Printer printer, Report[] reports)
+    {
+        printer.Table(
+            ["Name", "Type", "Health", "Leader", "Nodes", "Shards", "Problems"],
+            reports.Select(static report => report.Target.IsRegion ? RegionRow(report) : GroupRow(report)));
+        if (reports.Select(static report => GroupHealth.SiteNoteOf(report.View)).OfType<string>().FirstOrDefault() is { } site)
+            printer.Line($"{site} For both sites and the lag, see: smr site status");
+    }
 
     private static object?[] GroupRow(Report report)
     {
@@ -111,6 +116,8 @@ internal static class StatusCommand
         printer.Line(
             $"Region {report.Target.Name} is {report.Health}. {view.Text("detail") ?? RegionCommands.Activity(CurrentPlanOf(view))}"
                 .Trim());
+        if (GroupHealth.SiteNoteOf(view) is { } site)
+            printer.Line(site);
         if (view["plan"] is null)
             return;
         printer.Table(

@@ -48,7 +48,7 @@ internal sealed class NodeApi : IDisposable
         Lines(new HttpRequestMessage(HttpMethod.Get, route), isEndless ? Timeout.InfiniteTimeSpan : _timeout, _cancellation);
 
     /// <summary>Requests a change whose response consists of one JSON object per line.</summary>
-    public async Task<IAsyncEnumerable<JsonNode>> PostForLines(Target target, string path, object body) =>
+    public async Task<IAsyncEnumerable<JsonNode>> PostForLines(Target target, string path, object? body) =>
         Lines(await Change(target, path, body), Timeout.InfiniteTimeSpan, _cancellation);
 
     /// <summary>Copies a response to a stream, and reports the number of bytes so far.</summary>
@@ -103,7 +103,7 @@ internal sealed class NodeApi : IDisposable
             var line = Parse(text) ?? throw NotThisApi(response);
             yield return line.Text("error") is not { } error ? line : throw new CommandException(
                 error == "unavailable" ? ExitCode.Unavailable : error == "unknown" ? ExitCode.Unknown : ExitCode.Refused,
-                line.Text("detail") ?? error);
+                Remedies.InCommands(line.Text("detail") ?? error));
         }
     }
 

@@ -15,6 +15,14 @@ internal static partial class Remedies
         ["ReplicateDecisions"] = "smr region replicate-decisions",
         ["turning off BackupOptions.RequireLeader"] = "adding --without-leader",
         ["setting BackupOptions.WithoutEvents"] = "adding --without-events",
+        ["SiteClient.Status"] = "smr site status",
+        ["SiteClient.Promote"] = "smr site promote",
+        ["SiteClient.Resume"] = "smr site resume",
+        ["SiteClient.SwitchOver"] = "smr site switch-over",
+        ["SiteClient.Rejoin"] = "smr site rejoin",
+        ["PromotionOptions.OtherSiteIsStopped"] = "--other-site-is-stopped",
+        ["PromotionOptions.AcceptInconsistentCut"] = "--accept-inconsistent-cut",
+        ["PromotionOptions.AcceptLossOfShards"] = "--accept-loss-of",
     };
 
     /// <summary>Replaces the names of methods with those of the equivalent commands.</summary>
@@ -22,6 +30,8 @@ internal static partial class Remedies
 
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
-        + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents)\b")]
+        + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
+        + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)"
+        + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]
     private static partial Regex Method();
 }

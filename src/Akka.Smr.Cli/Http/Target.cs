@@ -6,6 +6,9 @@ internal sealed record Target(string Name, bool IsRegion)
     private const string GroupPrefix = "group:";
     private const string RegionPrefix = "region:";
 
+    /// <summary>The node's site, whose routes have the same form as a group's.</summary>
+    public static Target Site { get; } = Group("site");
+
     public static Target Group(string name) => new(name, IsRegion: false);
 
     public static Target Region(string name) => new(name, IsRegion: true);

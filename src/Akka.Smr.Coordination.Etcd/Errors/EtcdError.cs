@@ -31,4 +31,5 @@ internal static class EtcdError
     public static readonly Status NoLeader = new(StatusCode.Unavailable, "etcdserver: no leader");
     public static readonly Status TimedOut = new(StatusCode.Unavailable, "etcdserver: request timed out");
     public static readonly Status Stopped = new(StatusCode.Unavailable, "etcdserver: server stopped");
+    public static readonly Status NotSupportedForLearner = new(StatusCode.FailedPrecondition, "etcdserver: rpc not supported for learner");
 }

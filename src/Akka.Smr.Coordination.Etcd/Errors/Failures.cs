@@ -47,6 +47,9 @@ internal static class Failures
         SmrRejection.Overloaded => EtcdError.TooManyRequests,
         SmrRejection.TooLarge => EtcdError.RequestTooLarge,
         SmrRejection.NodeLeaving => EtcdError.Stopped,
+
+        // Like a standby, a learner serves only serializable reads. etcd's client answers this error by trying its other endpoints.
+        SmrRejection.NotPrimary => EtcdError.NotSupportedForLearner,
         _ => new Status(StatusCode.Unavailable, rejected.Message),
     };
 }

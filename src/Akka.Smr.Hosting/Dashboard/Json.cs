@@ -20,14 +20,17 @@ internal static class Json
     /// <summary>Creates the error response for a request that was rejected, failed or has an unknown outcome.</summary>
     public static IResult NotDone<T>(in SmrResult<T> result) => result.Outcome switch
     {
-        SmrOutcome.Rejected => Failed(
-            result.Rejection == SmrRejection.InvalidChange ? StatusCodes.Status409Conflict : StatusCodes.Status503ServiceUnavailable,
-            JsonNamingPolicy.SnakeCaseLower.ConvertName(result.Rejection.ToString()),
-            result.Detail,
-            result.Leader),
+        SmrOutcome.Rejected => Failed(StatusOf(result.Rejection), NameOf(result.Rejection), result.Detail, result.Leader),
         SmrOutcome.Failed => Failed(StatusCodes.Status409Conflict, "failed", result.Detail),
         _ => Failed(StatusCodes.Status504GatewayTimeout, "unknown", result.Detail, result.Leader),
     };
+
+    /// <summary>Returns 409 if repeating the request through this node does not help, and otherwise 503.</summary>
+    public static int StatusOf(SmrRejection rejection) => rejection is SmrRejection.InvalidChange or SmrRejection.NotPrimary
+        ? StatusCodes.Status409Conflict
+        : StatusCodes.Status503ServiceUnavailable;
+
+    public static string NameOf(SmrRejection rejection) => JsonNamingPolicy.SnakeCaseLower.ConvertName(rejection.ToString());
 
     public static IResult Failed(int status, string error, string? detail = null, string? leader = null) =>
         Of(new Failure(error, leader, detail), status);

@@ -31,6 +31,10 @@ internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
         {
             response = Json.Failed(invalid.Status, invalid.Message);
         }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
+        {
+            response = Json.Failed(Json.StatusOf(rejected.Reason), Json.NameOf(rejected.Reason), rejected.Message);
+        }
         catch (SmrRejectedException rejected)
         {
             response = Json.Failed(StatusCodes.Status503ServiceUnavailable, rejected.Message);

@@ -1,4 +1,5 @@
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Hosting.Sites;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
@@ -8,12 +9,16 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// <param name="Groups">The groups on this node that belong to no region, each with all its members.</param>
 internal sealed record Overview(IReadOnlyList<RegionSummary> Regions, IReadOnlyList<GroupView> Groups)
 {
+    /// <summary>The role of this node's site; null if there are no sites.</summary>
+    public SiteSummary? Site { get; init; }
+
     public static async Task<IResult> Serve(NodeMonitor node, IRegionEndpoints? endpoints)
     {
         var smr = Smr.Get(node.System);
         var regions = endpoints?.List(smr) ?? [];
         var groups = smr.Groups.Where(group => !regions.Any(region => IsOf(region.Name, group.Name)));
-        return Json.Of(new Overview(regions, await Task.WhenAll(groups.Select(group => node.Of(group).Poll())).ConfigureAwait(false)));
+        var views = await Task.WhenAll(groups.Select(group => node.Of(group).Poll())).ConfigureAwait(false);
+        return Json.Of(new Overview(regions, views) { Site = SiteSummary.Of(node.System) });
     }
 
     // A region's groups are named REGION.NUMBER.

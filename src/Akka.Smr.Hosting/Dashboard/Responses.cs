@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Smr.Hosting.Health;
+using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 
@@ -104,7 +105,7 @@ internal sealed record GroupsView(IReadOnlyList<GroupSummary> Groups);
 /// <param name="Name">The group's name.</param>
 /// <param name="Role">The role of this node's replica; null if there is none or it does not respond.</param>
 /// <param name="Leader">The leader's name; null if none is known.</param>
-/// <param name="Healthy">True if there is a leader and this node is healthy.</param>
+/// <param name="Healthy">True if this node is healthy, and has a leader or follows the primary site.</param>
 internal sealed record GroupSummary(string Name, string? Role, string? Leader, bool Healthy);
 
 /// <summary>The state of a whole group, combined from all its members.</summary>
@@ -136,12 +137,15 @@ internal sealed record GroupView(
 {
     /// <summary>While no member is known, the faults that the listed nodes report; otherwise null.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>The role of this node's site; null if no site follows the group. At a standby, its replicas are the members.</summary>
+    public SiteSummary? Site { get; init; }
 }
 
 /// <summary>A member of a group, with its reported status.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Address">Host and port.</param>
-/// <param name="Kind">"voter", "learner", "witness", or in a joint configuration "incoming" or "outgoing".</param>
+/// <param name="Kind">"voter", "learner", "witness", "standby", or in a joint configuration "incoming" or "outgoing".</param>
 /// <param name="Priority">From 0 to 3.</param>
 /// <param name="Becomes">The kind that the member is changing to, or "removed"; null if it is not changing.</param>
 /// <param name="Answers">True if the member currently responds. Otherwise the following values come from its last report.</param>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Hosting.Sites;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
@@ -17,11 +18,12 @@ public static class SmrEndpointRouteBuilderExtensions
     /// <summary>
     /// Serves a dashboard that shows this node's groups with all their members, and lets operators change them. The same data is available
     /// as JSON at <c>PATTERN/groups</c>, and at <c>PATTERN/GROUP/…</c> as described for <see cref="MapSmrGroup"/>. If the application
-    /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>. The <c>smr</c> tool uses these routes.
+    /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>. The primary and the standby site are
+    /// served at <c>PATTERN/site</c>. The <c>smr</c> tool uses these routes.
     /// <para>
     /// Call <c>RequireAuthorization</c>, <see cref="SmrAccessExtensions.RequireBearerToken"/> or <c>AllowAnonymous</c> on the result;
-    /// otherwise every request gets status 403. <c>AllowAnonymous</c> does not open backups, events, aggregates or disaster recovery, and
-    /// has no effect on an outer route group.
+    /// otherwise every request gets status 403. <c>AllowAnonymous</c> does not open backups, events, aggregates, disaster recovery or
+    /// changes of the sites, and has no effect on an outer route group.
     /// </para>
     /// </summary>
     /// <param name="endpoints">
@@ -44,6 +46,7 @@ public static class SmrEndpointRouteBuilderExtensions
         added.MapGet("/regions", responder.Handle(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
         added.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
+        new SiteRoutes(responder).Map(added);
         regions?.Map(added.MapGroup("/regions/{region}"), responder);
         return routes;
     }

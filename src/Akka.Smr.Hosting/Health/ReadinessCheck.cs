@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Smr.Hosting.Sites;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Hosting.Health;
@@ -7,7 +8,7 @@ namespace Akka.Smr.Hosting.Health;
 /// <summary>
 /// The readiness check. It passes if this node can serve requests and another node may safely be stopped: there is a leader, and this
 /// replica has applied everything that the leader had committed when it was queried. It cannot pass before a majority is up, so no member's
-/// start may wait for another member's readiness.
+/// start may wait for another member's readiness. At a standby site it passes if the replica has applied the last cut.
 /// </summary>
 internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
 {
@@ -21,9 +22,11 @@ internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var problem = await FindProblem(context.ActorSystem, cancellationToken).ConfigureAwait(false);
-        return problem is null
-            ? HealthCheckResult.Healthy($"{group} has a leader, and this node is up to date.")
-            : new HealthCheckResult(context.Registration.FailureStatus, problem);
+        if (problem is not null)
+            return new HealthCheckResult(context.Registration.FailureStatus, problem);
+        return HealthCheckResult.Healthy(SiteSummary.Of(context.ActorSystem, group) is { HasNoMembers: true } site
+            ? $"This node follows {group} of site {site.Other}."
+            : $"{group} has a leader, and this node is up to date.");
     }
 
     private async Task<string?> FindProblem(ActorSystem system, CancellationToken cancellationToken)
@@ -37,10 +40,14 @@ internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
 
     private async Task<string?> FindProblemAsProxy(Smr smr, CancellationToken cancellationToken)
     {
+        if (SiteSummary.Of(smr.System, group) is { Kind: SiteRole.Halted } halted)
+            return halted.Detail;
         try
         {
             var status = await smr.Status(group).WaitAsync(MaxWait, cancellationToken).ConfigureAwait(false);
-            return status.Leader is null ? $"{status.Node} knows no leader of {group}: a majority of the members must be up." : null;
+            return status.IsStandby() ? status.Fault
+                : status.Leader is null ? $"{status.Node} knows no leader of {group}: a majority of the members must be up."
+                : null;
         }
         catch (InvalidOperationException)
         {

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Hosting.Health;
 
@@ -15,11 +17,15 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
     /// <summary>Returns the reason why the local replica of a group is not ready; null if it is ready.</summary>
     public async Task<string?> FindProblem(string group)
     {
+        if (SiteSummary.Of(system, group) is { Kind: SiteRole.Halted } halted)
+            return halted.Detail;
         var status = await Ask(group, system.OwnAddress()).ConfigureAwait(false);
         if (status is null)
             return $"The replica of {group} is busy.";
         if (status.Fault is { } fault)
             return $"{status.Node} is {status.Role} in {group}: {fault}";
+        if (status.IsStandby())
+            return await FindLagOfStandby(status).ConfigureAwait(false);
         if (status.Leader is null)
             return $"{status.Node} is {status.Role}, and knows no leader of {group}: a majority of the members must be up.";
 
@@ -61,16 +67,26 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
             return $"{leader.Name}, the leader of {group}, does not answer.";
 
         // Under load a follower always lags slightly, so it only has to reach the commit index that the leader reported.
+        return await FindLag(status, leaderStatus.CommitIndex, $"{leader.Name}, the leader of {group}").ConfigureAwait(false);
+    }
+
+    /// <summary>A standby replica needs only its site's last cut, so that it stays ready when the primary is lost.</summary>
+    private async Task<string?> FindLagOfStandby(GroupStatus status) => SiteContext.Of(system).View.Cut?.Find(status.Group) is { } cut
+        ? await FindLag(status, cut.Index, $"the standby's last cut of {status.Group}").ConfigureAwait(false)
+        : $"{status.Node} has no consistent cut of {status.Group} yet. smr site status shows the standby's progress.";
+
+    private async Task<string?> FindLag(GroupStatus status, long index, string source)
+    {
         using var timer = new PeriodicTimer(Interval);
         for (var tries = MaxWait / Interval; ; tries--)
         {
             var reached = Reached(status);
-            if (reached >= leaderStatus.CommitIndex)
+            if (reached >= index)
                 return null;
             if (tries <= 0)
-                return $"{status.Node} is {leaderStatus.CommitIndex - reached} entries behind {leader.Name}, the leader of {group}.";
+                return $"{status.Node} is {index - reached} entries behind {source}.";
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
-            status = await Ask(group, system.OwnAddress()).ConfigureAwait(false) ?? status;
+            status = await Ask(status.Group, system.OwnAddress()).ConfigureAwait(false) ?? status;
         }
     }
 

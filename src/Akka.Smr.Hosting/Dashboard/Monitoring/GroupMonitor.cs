@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Akka.Smr.Hosting.Health;
+using Akka.Smr.Hosting.Sites;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
@@ -23,12 +25,37 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     {
         await _local.Poll().ConfigureAwait(false);
         var status = _local.IsResponding ? _local.LastStatus : null;
-        return new GroupSummary(
-            group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
+        var isHealthy = status is { IsHealthy: true } && (status.Leader is not null || status.IsStandby());
+        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, isHealthy);
     }
 
     /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
-    public async Task<GroupView> Poll()
+    /// <param name="copies">The nodes that follow the group if this site is the standby. By default, the listed members.</param>
+    public async Task<GroupView> Poll(IReadOnlyList<MemberAddress>? copies = null)
+    {
+        var site = SiteSummary.Of(client.System, group.Name);
+        var view = site is { HasNoMembers: true } ? PollCopies(copies ?? client.ListedMembers) : PollMembers();
+        return await view.ConfigureAwait(false) with { Site = site };
+    }
+
+    /// <summary>Polls the replicas of a site that is not the primary. The members in their logs are those of the other site.</summary>
+    private async Task<GroupView> PollCopies(IReadOnlyList<MemberAddress> nodes)
+    {
+        _mostCurrent = null;
+        var copies = nodes.OrderBy(static node => node.Name, StringComparer.Ordinal)
+            .Select(static node => new GroupMember(node.Name, node.Address, "standby")).ToList();
+        await Task.WhenAll(copies.Select(copy => PollerOf(copy).Poll())).ConfigureAwait(false);
+        var reported = copies.Select(copy => PollerOf(copy).LastStatus).OfType<GroupStatus>().ToList();
+        var known = reported.MaxBy(static status => status.CommitIndex);
+        var commit = known?.CommitIndex ?? 0;
+        var members = copies.ConvertAll(copy => Report(copy, [], commit));
+        var following = members.Count(static member => member is { Answers: true, Said.Healthy: true });
+        return new GroupView(
+            group.Name, group.Node, Leader: null, known?.Term ?? 0, commit, following - ((members.Count / 2) + 1), members,
+            LeaseView.Of(known?.Lease), SessionsView.Of(known?.Sessions), traffic.Read(), events.Of(group.Name));
+    }
+
+    private async Task<GroupView> PollMembers()
     {
         if (_mostCurrent is null)
             await _local.Poll().ConfigureAwait(false);
@@ -46,8 +73,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             _members.TryRemove(address, out _);
 
         var commit = reported.Select(each => each.Status!.CommitIndex).DefaultIfEmpty().Max();
-        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => Report(member, known, commit))
-            .ToArray() ?? [];
+        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal)
+            .Select(member => Report(member, known.IntendedMembers, commit)).ToArray() ?? [];
         return new GroupView(
             group.Name,
             group.Node,
@@ -79,12 +106,12 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         _members.GetOrAdd(member.Address, static (_, asked) =>
             new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
 
-    private MemberReport Report(GroupMember member, GroupStatus known, long commit)
+    private MemberReport Report(GroupMember member, IReadOnlyList<GroupMember> intendedMembers, long commit)
     {
         var asked = PollerOf(member);
         var reported = asked.LastStatus;
-        var intended = known.IntendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind
-            ?? (known.IntendedMembers.Count > 0 ? "removed" : member.Kind);
+        var intended = intendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind
+            ?? (intendedMembers.Count > 0 ? "removed" : member.Kind);
         return new MemberReport(
             member.Name,
             NodeAddress.Shorten(member.Address),

@@ -12,6 +12,8 @@ const needsAttention = member => !isHealthy(member) || Boolean(member.said.warni
 function summarize(view) {
   const { members, leader } = view;
   const votes = members.filter(member => member.kind !== "learner");
+  if (isAtStandby(view)) return summarizeCopies(view);
+  if (view.site?.detail) return ["This site takes no commands.", view.site.detail, "bad"];
   if (!members.length) return ["No members are known yet.", view.detail ?? "The group is bootstrapping, or this node is waiting to be added to it.", view.detail ? "bad" : ""];
   if (view.may_fail < 0) {
     if (votes.every(member => member.answers && member.said.replicates) && !votes.some(isHealthy))

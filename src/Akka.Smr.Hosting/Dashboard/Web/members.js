@@ -37,6 +37,7 @@ function memberRow(first) {
     node,
     update([member, view]) {
       node.member = member;
+      manage.hidden = member.kind === "standby";
       const { said } = member;
       const late = isLagging(member, view), leads = member.answers && said.role === "Leader";
       setText(name, member.name);

@@ -6,10 +6,11 @@ const linkTo = (group, ...content) => element("a", { href: `#${encodeURIComponen
 const sum = (items, valueOf) => items.reduce((total, item) => total + (valueOf(item) ?? 0), 0);
 const recentRate = view => sum(view.traffic.commits_per_second.slice(-3), rate => rate) / Math.min(3, view.traffic.commits_per_second.length || 1);
 
-const healthOf = view => (!view.leader || view.may_fail < 0 ? "unavailable" : view.members.some(needsAttention) ? "degraded" : "healthy");
+const isAvailable = view => (isAtStandby(view) ? view.members.some(isHealthy) : Boolean(view.leader) && view.may_fail >= 0 && !view.site?.detail);
+const healthOf = view => (!isAvailable(view) ? "unavailable" : view.members.some(needsAttention) ? "degraded" : "healthy");
 
 /** Combines what the regions and groups know about each node. A node is identified by its address. */
-function nodesOf({ regions, groups }) {
+function nodesOf({ regions, groups, site }) {
   const nodes = new Map();
   const at = (address, name) => {
     const key = address.replace(/^.*@/, "");
@@ -46,11 +47,14 @@ function nodesOf({ regions, groups }) {
       node.warnings += member.answers && member.said.warning ? 1 : 0;
     }
   }
+  for (const node of nodes.values()) node.follows = isAtStandby({ site }) && node.replicas > 0 && !node.leaders;
   return [...nodes.values()].sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
 }
 
 /** Returns the overview's headline, the line below it, and their mood. */
-function summarizeAll({ regions, groups }, nodes) {
+function summarizeAll({ regions, groups, site }, nodes) {
+  const isStandby = isAtStandby({ site });
+  if (site?.detail && !isStandby) return ["This site takes no commands.", site.detail, "bad"];
   if (!regions.length && !groups.length) return ["No group was started here.", "Groups and regions appear here as soon as they start.", ""];
   const those = health => {
     const shards = sum(regions, region => region.shards.filter(shard => shard.number > 0 && shard.slices > 0 && shard.health === health).length);
@@ -63,13 +67,15 @@ function summarizeAll({ regions, groups }, nodes) {
   const cause = silent.length ? `${silent.length > 4 ? count(silent.length, "node") : list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`
     : faults ? `${count(faults, "replica has", "replicas have")} a fault.`
     : warnings ? `${count(warnings, "replica has", "replicas have")} a warning.` : "";
-  const exposed = weak.text && `${weak.text} ${weak.many ? "are" : "is"} degraded, but can write.`;
+  const exposed = weak.text && `${weak.text} ${weak.many ? "are" : "is"} degraded${isStandby ? "" : ", but can write"}.`;
   const waiting = regions.filter(region => !region.shards.some(shard => shard.slices)).map(region => region.region);
+  if (down.text && isStandby) return [`${down.text} ${down.many ? "are" : "is"} unavailable.`, `${cause} ${exposed}`.trim() || site.detail, "bad"];
   if (down.text) return [`${down.text} can't write.`, `${cause} ${exposed}`.trim() || "An election takes a second or two. Commands wait for it.", "bad"];
   const unknown = regions.find(region => region.failure);
   if (unknown) return [`The state of ${unknown.region} is unknown.`, unknown.failure, "bad"];
   if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, regions.find(region => region.detail)?.detail ?? "A region starts when all of its first nodes are up.", "warn"];
   if (weak.text || cause) return [cause || "The cluster needs attention.", exposed, "warn"];
+  if (isStandby) return ["All replicas of the standby are healthy.", site.detail, ""];
   const suspended = regions.find(region => region.plan.suspended)?.region
     ?? groups.find(group => group.members.some(member => member.answers && member.said?.suspended))?.group;
   if (suspended) return [`The timers and effects of ${suspended} are suspended.`, `To resume them after the restore or recovery, run: smr resume ${suspended}`, "warn"];
@@ -91,6 +97,7 @@ function nodeCard() {
       setText(state, !node.answers ? "Does not answer"
         : node.faults ? count(node.faults, "fault")
         : node.warnings ? count(node.warnings, "warning")
+        : node.follows ? `Follows ${count(node.replicas, "group")}`
         : node.replicas ? `Leads ${whole.format(node.leaders)} of ${whole.format(node.replicas)}` : "No replicas");
       state.className = !node.answers || node.faults ? "bad" : "";
     },
@@ -120,6 +127,7 @@ function showOverview(overview) {
   setHeadline("Overview", summary, margin, mood, "");
   byId("nodes").parentNode.hidden = !nodes.length;
   byId("groups").parentNode.hidden = !overview.groups.length;
+  showSites(overview.site);
   keep(byId("nodes"), nodes, node => node.address, nodeCard);
   keep(byId("regions"), overview.regions, region => region.region, regionSection);
   keep(byId("groups"), overview.groups, group => group.group, groupRow);

@@ -25,8 +25,8 @@ const getRegion = name => getJson(`regions/${name}/shards`)
   .catch(failure => ({ region: name, health: "unavailable", failure: failure.message, plan: { handovers: [] }, nodes: [], shards: [] }));
 
 async function getOverview() {
-  const { regions, groups } = await getJson("overview");
-  return { groups, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getRegion(name)), node }))) };
+  const { regions, groups, site } = await getJson("overview");
+  return { groups, site, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getRegion(name)), node }))) };
 }
 
 async function poll() {
@@ -83,7 +83,8 @@ function setHeadline(name, summary, margin, mood, changing) {
 }
 
 function showGroup(view) {
-  document.title = `${view.group} · ${view.leader ? `${view.leader} leads` : "no leader"}`;
+  document.title = `${view.group} · ${view.site?.detail ? roleName(view.site.role) : view.leader ? `${view.leader} leads` : "no leader"}`;
+  for (const id of ["add", "change-lease", "change-sessions"]) byId(id).hidden = Boolean(view.site?.detail);
   page.view = view;
   showHeadline(view);
   showFigures(view);

@@ -27,7 +27,7 @@ function problemOf(shard) {
   const warning = shard.members.find(member => member.warning)?.warning;
   const isFetching = shard.members.some(member => member.missing_events);
   return [
-    shard.health === "unavailable" && "Can't write.",
+    shard.health === "unavailable" && (shard.members.some(member => member.role === "Standby") ? "No replica follows." : "Can't write."),
     silent.length && `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`,
     faulty && `${faulty.name}: ${faulty.fault ?? `${faulty.role}.`}`,
     warning ?? (!silent.length && !faulty && shard.health === "degraded" && (isFetching ? "A replica is fetching events." : "It has too few replicas.")),

@@ -1,0 +1,67 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Smr;
+using Akka.Smr.Aggregates;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace TwoSites;
+
+/// <summary>Moves an amount from one account to another.</summary>
+internal sealed record Transfer(int From, int To, long Amount);
+
+/// <summary>The bank's HTTP API.</summary>
+internal static class Bank
+{
+    public const string Region = "accounts";
+    public const int Accounts = 20;
+    public const long Total = Accounts * Account.OpeningBalance;
+
+    public static void Map(WebApplication app)
+    {
+        app.MapPut("/transfers/{id}", Book);
+        app.MapGet("/accounts", ReadAll);
+        app.MapGet("/accounts/{number}", ReadLocally);
+    }
+
+    /// <summary>Runs a transfer exactly once. The client may repeat it with the same id, also at the other site.</summary>
+    private static async Task<IResult> Book(long id, Transfer transfer, ActorSystem system)
+    {
+        if (transfer is not { From: >= 0 and < Accounts, To: >= 0 and < Accounts, Amount: > 0 and <= Total } || id < 1)
+            return Results.BadRequest($"The id must be positive, the accounts from 0 to {Accounts - 1}, and the amount from 1 to {Total}.");
+        var result = await Smr.Get(system).Transaction(session: "transfer", sequence: id)
+            .Execute(Region, $"{transfer.From}", new Book(id, -transfer.Amount))
+            .Execute(Region, $"{transfer.To}", new Book(id, transfer.Amount))
+            .Commit();
+        return result.IsDone ? Results.Ok() : NotDone(result);
+    }
+
+    /// <summary>Returns all accounts as of one moment. Only the primary can do that.</summary>
+    private static async Task<IResult> ReadAll(ActorSystem system)
+    {
+        var numbers = Enumerable.Range(0, Accounts);
+        var result = await Smr.Get(system).ReadTogether(numbers.Select(number => (Region, $"{number}", (object)new GetStatement())));
+        return result.IsDone ? Results.Ok(numbers.Select(result.Reply<Statement>)) : NotDone(result);
+    }
+
+    /// <summary>Returns an account as this site has it. The standby serves this too.</summary>
+    private static async Task<IResult> ReadLocally(int number, IRequiredActor<Account> accounts)
+    {
+        if (number is < 0 or >= Accounts)
+            return Results.NotFound($"The accounts have the numbers 0 to {Accounts - 1}.");
+        try
+        {
+            var query = new ShardingEnvelope($"{number}", new SmrQuery(new GetStatement(), ReadConsistency.Local));
+            return Results.Ok(await accounts.ActorRef.Ask<Statement>(query, Timeout.InfiniteTimeSpan));
+        }
+        catch (SmrRejectedException rejected)
+        {
+            return Results.Text(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+        }
+    }
+
+    private static IResult NotDone(TransactionResult result) => Results.Text(
+        result.Detail,
+        statusCode: result.Outcome == SmrOutcome.Failed ? StatusCodes.Status409Conflict : StatusCodes.Status503ServiceUnavailable);
+}

@@ -1,0 +1,91 @@
+using System.Globalization;
+using Akka.Smr.Hosting.Dashboard;
+
+namespace Akka.Smr.Hosting.Sites;
+
+/// <summary>The state of both sites, judged in the same way for the health check, the dashboard and the tool.</summary>
+/// <param name="Site">The site of the node that was asked.</param>
+/// <param name="Role">The role of that site.</param>
+/// <param name="Primary">The site that is the primary, or is becoming it.</param>
+/// <param name="Health">"unavailable" if no site is known to take commands, "degraded" if there are problems, or "healthy".</param>
+/// <param name="LagEntries">The sum of the groups' lags.</param>
+/// <param name="LagSeconds">The greatest lag of any group; null if it is unknown.</param>
+/// <param name="CutAt">The primary's time at the standby's last consistent cut.</param>
+/// <param name="Nodes">The nodes of both sites.</param>
+/// <param name="Groups">The groups that the standby follows.</param>
+/// <param name="Problems">Everything that needs an operator, the most urgent first.</param>
+internal sealed record SitesView(
+    string Site, SiteRole Role, string Primary, string Health, long LagEntries, double? LagSeconds, DateTimeOffset? CutAt,
+    IReadOnlyList<SiteNodeStatus> Nodes, IReadOnlyList<FollowedGroup> Groups, IReadOnlyList<string> Problems)
+{
+    public static SitesView Of(SiteStatus status, TimeSpan maxLag)
+    {
+        List<string> problems = [.. ProblemsOfRoles(status).Concat(status.Problems).Concat(ProblemsOfLag(status, maxLag)).Distinct()];
+        var isOpen = status.Nodes.Any(node => node.Site == status.Primary && node.Role == SiteRole.Primary);
+        return new SitesView(
+            status.Site,
+            status.Role,
+            status.Primary,
+            !isOpen ? "unavailable" : problems.Count > 0 ? "degraded" : "healthy",
+            status.LagEntries,
+            SecondsOf(status.Lag),
+            status.CutAt,
+            [.. status.Nodes.Select(static node => node with { Address = NodeAddress.Shorten(node.Address) })],
+            [.. status.Groups.Select(static group => new FollowedGroup(
+                group.Group, group.PrimaryIndex, group.StoredIndex, group.AppliedIndex, group.LagEntries, SecondsOf(group.Lag),
+                group.IsCopying, group.Replicas))],
+            problems);
+    }
+
+    private static double? SecondsOf(TimeSpan? lag) => lag is { } time ? Math.Round(time.TotalSeconds, 3) : null;
+
+    private static IEnumerable<string> ProblemsOfRoles(SiteStatus status)
+    {
+        foreach (var site in status.Nodes.GroupBy(static node => node.Site).OrderByDescending(site => site.Key == status.Primary))
+        {
+            var other = status.Nodes.FirstOrDefault(node => node.Site != site.Key)?.Site ?? "";
+            foreach (var role in site.Select(static node => node.Role).OfType<SiteRole>().Distinct())
+            {
+                if (role is not (SiteRole.Primary or SiteRole.Standby or SiteRole.Starting))
+                    yield return new SiteSummary(site.Key, other, role).Detail!;
+            }
+
+            if (site.All(static node => node.Role is null))
+            {
+                yield return site.Key == status.Primary
+                    ? $"No node of the primary site, {site.Key}, answers. Check the link. If the site is lost, run smr site promote."
+                    : $"No node of site {site.Key} answers, so new commands are stored only at {status.Primary}.";
+            }
+            else if (NamesOf(site, null) is { Length: > 0 } silent)
+            {
+                yield return $"No answer from {silent} at site {site.Key}.";
+            }
+
+            if (NamesOf(site, SiteRole.Starting) is { Length: > 0 } starting)
+                yield return $"Still starting at site {site.Key}: {starting}.";
+        }
+
+        static string NamesOf(IEnumerable<SiteNodeStatus> nodes, SiteRole? role) =>
+            string.Join(", ", nodes.Where(node => node.Role == role).Select(static node => node.Name));
+    }
+
+    private static IEnumerable<string> ProblemsOfLag(SiteStatus status, TimeSpan maxLag)
+    {
+        if (!status.Nodes.Any(static node => node.Role == SiteRole.Standby))
+            yield break;
+        if (status.Groups.Count(static group => group.IsCopying) is > 0 and var copying)
+            yield return $"The standby is copying a snapshot of {copying} of its {status.Groups.Count} groups.";
+        if (status.CutAt is null)
+            yield return "The standby has no consistent cut yet.";
+        else if (status.Lag is not { } lag)
+            yield return "The standby's lag is unknown, because it has not caught up since it started.";
+        else if (lag > maxLag)
+            yield return string.Create(
+                CultureInfo.InvariantCulture, $"The standby lags by {lag.TotalSeconds:0.###} s. The limit is {maxLag.TotalSeconds} s.");
+    }
+}
+
+/// <summary>A <see cref="StandbyGroupStatus"/> with its lag in seconds.</summary>
+internal sealed record FollowedGroup(
+    string Group, long PrimaryIndex, long StoredIndex, long AppliedIndex, long LagEntries, double? LagSeconds, bool IsCopying,
+    IReadOnlyList<string> Replicas);

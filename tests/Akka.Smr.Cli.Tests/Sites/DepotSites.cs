@@ -1,0 +1,92 @@
+using System.Net;
+using System.Net.Http.Json;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Hosting;
+using Depot;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Smr.Cli.Tests.Sites;
+
+/// <summary>The test application in this process, at two sites with one node each: e1 at east, and w1 at west.</summary>
+internal sealed class DepotSites : IAsyncDisposable
+{
+    public const string East = "east";
+    public const string West = "west";
+
+    private const string Hocon = """
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.smr.site { heartbeat-interval = 200 ms, timeout = 1500 ms }
+        """;
+
+    private readonly int[] _ports = FreePorts.Take(4);
+    private readonly Dictionary<string, WebApplication> _hosts = [];
+    private readonly HttpClient _http = new() { Timeout = Polling.DefaultTimeout };
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("smr-sites-").FullName;
+
+    public string UrlOf(string site) => $"http://127.0.0.1:{_ports[site == East ? 2 : 3]}";
+
+    public string FolderOf(string site) => Path.Combine(Folder, site);
+
+    public Tool Through(string site) => new($"{UrlOf(site)}/smr");
+
+    public async Task Start(string site, bool hasSite = true)
+    {
+        var node = new DepotNode($"{site[0]}1", PortOf(site), new Uri(UrlOf(site)).Port, MembersOf(site), FolderOf(site), Hocon);
+        await (_hosts[site] = DepotApp.Build(node, hasSite ? Configure : null)).StartAsync();
+
+        void Configure(SiteOptions options)
+        {
+            (options.Name, options.InitialPrimary, options.DataFolder) = (site, East, FolderOf(site));
+            (options.Nodes[East], options.Nodes[West]) = (MembersOf(East), MembersOf(West));
+        }
+    }
+
+    public async Task Stop(string site)
+    {
+        _hosts.Remove(site, out var host);
+        await host!.StopAsync();
+        await host.DisposeAsync();
+    }
+
+    /// <summary>Sends a command of the application once, and returns the status.</summary>
+    public async Task<HttpStatusCode> Send(string site, string path)
+    {
+        using var response = await _http.PostAsync($"{UrlOf(site)}/{path}", null);
+        return response.StatusCode;
+    }
+
+    public async Task<IReadOnlyList<int>> Accounts(string site) =>
+        (await _http.GetFromJsonAsync<History>($"{UrlOf(site)}/accounts"))!.Numbers;
+
+    /// <summary>Returns the answer of the probe for load balancers, such as "200 primary".</summary>
+    public async Task<string> Probe(string site)
+    {
+        using var response = await _http.GetAsync($"{UrlOf(site)}/healthz/primary");
+        return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+    }
+
+    /// <summary>Waits until all health checks with a tag have a status, and a description with some words.</summary>
+    public Task AwaitHealth(string site, string tag, HealthStatus status, string words = "") => Polling.Until(
+        $"the {tag} checks of {site} are {status}: {words}",
+        async () => (await _hosts[site].Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Tags.Contains(tag) && check.Tags.Contains("smr")))
+            .Entries.Values.Select(static entry => $"{entry.Status}: {entry.Description}").ToList(),
+        entries => entries.Count > 0 && entries.TrueForAll(entry =>
+            entry.StartsWith($"{status}:", StringComparison.Ordinal) && entry.Contains(words, StringComparison.Ordinal)));
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var site in _hosts.Keys.ToList())
+            await Stop(site);
+        _http.Dispose();
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    private int PortOf(string site) => _ports[site == East ? 0 : 1];
+
+    private string[] MembersOf(string site) => [$"{site[0]}1=akka.tcp://depot@127.0.0.1:{PortOf(site)}"];
+}

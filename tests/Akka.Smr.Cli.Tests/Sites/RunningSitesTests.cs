@@ -1,0 +1,132 @@
+using System.Net;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cluster.Tests;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Xunit;
+using Xunit.Abstractions;
+using static Akka.Smr.Cli.Tests.Sites.DepotSites;
+
+namespace Akka.Smr.Cli.Tests.Sites;
+
+/// <summary>Operates two running sites with the tool, and checks what the tool, the health checks and the probe say at each.</summary>
+[Trait("Category", "Slow")]
+public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
+{
+    private readonly DepotSites _sites = new();
+
+    private Tool AtEast => _sites.Through(East);
+
+    private Tool AtWest => _sites.Through(West);
+
+    [Fact]
+    public async Task Runbooks_add_a_standby_to_a_running_system_and_switch_over_to_it()
+    {
+        await _sites.Start(East, hasSite: false);
+        await AtEast.Json("status --wait --timeout 60");
+        await Add(East, 1);
+        (await AtEast.Run("site status")).Expect(ExitCode.Refused, "belongs to no site");
+        Assert.Equal("200 none", await _sites.Probe(East));
+
+        var adding = Runbook("Add a standby to a running system");
+        await _sites.Stop(East);
+        await _sites.Start(East);
+        await adding.Done("smr status --wait --url $EAST");
+        await Add(East, 2);
+        await _sites.Start(West);
+        await adding.Done("smr site status --wait --url $WEST");
+        await adding.Done("smr status --url $WEST");
+        adding.AssertComplete();
+        await CheckStandby(West, [1, 2]);
+
+        var switching = Runbook("Switch over");
+        await switching.Done("smr site status --url $WEST");
+        (await AtWest.Run("site switch-over")).Expect(ExitCode.NotConfirmed, "makes site west the primary, and east the standby");
+        await switching.Done("smr site switch-over --url $WEST");
+        await switching.Done("smr status --wait --url $WEST");
+        await Add(West, 3);
+        await switching.Done("smr site status --wait --url $WEST");
+        switching.AssertComplete();
+        Assert.Equal([1, 2, 3], await _sites.Accounts(West));
+        Assert.Equal("200 primary", await _sites.Probe(West));
+        await CheckStandby(East, [1, 2, 3]);
+    }
+
+    [Fact]
+    public async Task Standby_stays_ready_without_its_primary_and_the_old_primary_halts_after_a_promotion()
+    {
+        await _sites.Start(East);
+        await _sites.Start(West);
+        await AtEast.Json("status --wait --timeout 60");
+        await Add(East, 1);
+        await AtWest.Json("site status --wait --timeout 60");
+        await CheckStandby(West, [1]);
+        (await AtEast.Run("site promote --other-site-is-stopped --yes")).Expect(ExitCode.Refused, "primary");
+
+        await _sites.Stop(East);
+        (await AtWest.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are unavailable").Expect(ExitCode.Unhealthy, "promote");
+        await _sites.AwaitHealth(West, "site", HealthStatus.Degraded, "No node of the primary site, east, answers");
+        await _sites.AwaitHealth(West, "ready", HealthStatus.Healthy);
+        (await AtWest.Run("site promote --yes")).Expect(ExitCode.NotConfirmed, "--other-site-is-stopped");
+        Assert.Equal("503 standby", await _sites.Probe(West));
+
+        var promoted = await (AtWest with { Typed = "yes\nyes\n" }).Run("site promote");
+        output.WriteLine(promoted.Out + promoted.Error);
+        promoted.Expect(ExitCode.Success, "Site west is the primary. Commands that were acknowledged after");
+        (await AtWest.Run("status --wait --timeout 60")).Expect(ExitCode.Success, "timers and effects are suspended");
+        await AtWest.Json("site resume --yes");
+        await Add(West, 2);
+        Assert.Equal([1, 2], await _sites.Accounts(West));
+
+        // The folder has the site's record besides the replicas.
+        (await AtEast.Run("verify", _sites.FolderOf(East))).Expect(ExitCode.Success, "The folder is intact.");
+        (await AtEast.Run("inspect", _sites.FolderOf(East))).Expect(ExitCode.Success, "accounts");
+
+        await _sites.Start(East);
+        await Polling.Until("east halts", () => _sites.Probe(East), static answer => answer == "503 halted");
+        await _sites.AwaitHealth(East, "ready", HealthStatus.Unhealthy, "smr site rejoin");
+        (await AtEast.Run("status")).Expect(ExitCode.Unhealthy, "Site east is halted");
+        (await AtWest.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are degraded");
+        (await AtEast.Run("site rejoin")).Expect(ExitCode.NotConfirmed, "only east has are discarded");
+        await AtEast.Json("site rejoin --yes");
+        await AtEast.Json("site status --wait --timeout 60");
+        await CheckStandby(East, [1, 2]);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
+
+    private Runbook Runbook(string heading) => new(heading, new Tool(), _sites.Folder, output, "site-runbooks.md")
+    {
+        Variables = { ["$EAST"] = AtEast.Url!, ["$WEST"] = AtWest.Url! },
+    };
+
+    private async Task Add(string site, int number)
+    {
+        Assert.Equal(HttpStatusCode.OK, await _sites.Send(site, $"accounts/add/{number}"));
+        Assert.Equal(HttpStatusCode.OK, await _sites.Send(site, $"orders/o-1/add/{number}"));
+    }
+
+    private async Task CheckStandby(string site, int[] numbers)
+    {
+        var tool = _sites.Through(site);
+        var status = (await tool.Run("status --wait --timeout 60")).Expect(ExitCode.Success, $"Site {site} is the standby");
+        output.WriteLine(status.Out + (await tool.Run("status orders")).Out + (await tool.Run("site status")).Out);
+        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status accounts")).Items("members")).Text("name"));
+        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status orders")).Items("nodes")).Text("name"));
+        foreach (var tag in new[] { "live", "ready", "site" })
+            await _sites.AwaitHealth(site, tag, HealthStatus.Healthy);
+        Assert.Equal("503 standby", await _sites.Probe(site));
+
+        await Polling.Until(
+            "the standby has the order",
+            () => tool.Json("aggregate orders o-1"),
+            order => order.Number("sequence") == numbers.Length);
+        foreach (var name in new[] { "accounts", "orders" })
+            Assert.Equal(numbers.Length, (await tool.Run($"events {name} --json")).Expect(ExitCode.Success).Lines.Length);
+        await tool.Json("region plan orders");
+        (await tool.Run("region split orders 1")).Expect(ExitCode.Refused, "primary");
+        (await tool.Run("transfer accounts")).Expect(ExitCode.Refused, "primary");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await _sites.Send(site, "accounts/add/9"));
+    }
+}
