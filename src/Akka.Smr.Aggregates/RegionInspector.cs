@@ -42,10 +42,10 @@ internal sealed class RegionInspector(Smr smr, string region)
         return smr.Client(_groups.NameOf(shard)).FeedRange(count, cancellationToken);
     }
 
-    /// <summary>Describes an aggregate with a linearizable read. Throws the exceptions of the region's actor reference.</summary>
-    public Task<AggregateReport> Inspect(string id, CancellationToken cancellationToken) =>
+    /// <summary>Describes an aggregate. Throws the exceptions of the region's actor reference.</summary>
+    public Task<AggregateReport> Inspect(string id, ReadConsistency consistency, CancellationToken cancellationToken) =>
         RegionExtension.Of(smr.System).Start(_groups.Settings, actors: null, extractor: null).Ask<AggregateReport>(
-            new ShardingEnvelope(id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable)),
+            new ShardingEnvelope(id, new SmrQuery(new InspectAggregate(), consistency)),
             Timeout.InfiniteTimeSpan,
             cancellationToken);
 }

@@ -138,17 +138,13 @@ groups:
           summary: "The newest good backup of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} old."
           description: The nodes log the reason why a scheduled backup failed.
 
-      # A replica that has not caught up since it started has no lag in seconds.
       - alert: SmrStandbyLagging
-        expr: >-
-          count by (name) (smr_group:name and on (smr_group)
-          (min by (smr_group) (smr_standby_lag_seconds) > 30
-          or group by (smr_group) (smr_standby_lag_entries) unless on (smr_group) smr_standby_lag_seconds))
+        expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_standby_lag_seconds) > 30))
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "The standby of {{ $value }} group(s) of {{ $labels.name }} lags by more than 30 s, or has not caught up yet."
-          description: A promotion would lose that much. smr site status shows the cause.
+          summary: "{{ $value }} group(s) of {{ $labels.name }} have a standby replica that lags by more than 30 s."
+          description: A promotion may lose that much. smr site status shows the cause.
 
       - alert: SmrSiteChangeIncomplete
         expr: count(smr_site_role >= 4 <= 6)

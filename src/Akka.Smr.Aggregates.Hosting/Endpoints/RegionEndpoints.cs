@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
@@ -15,12 +16,22 @@ internal sealed class RegionEndpoints : IRegionEndpoints
 
     public void ConnectToShard(ActorSystem system, string group)
     {
-        if (group.Split('.') is [var region, var suffix]
-            && int.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
-            && shard > 0 && RegionExtension.Find(system, region)?.Plan is { } plan && plan.Find(shard) is not null)
+        if (Find(system, group) is (var region, > 0 and var shard, var plan))
             RegionExtension.Of(system).GroupsOf(region).ClientOf(shard, plan);
     }
 
+    public IReadOnlyList<MemberAddress>? NodesOf(ActorSystem system, string group) => Find(system, group) is var (_, number, plan)
+        ? [.. plan.Nodes.Where(node => plan.Find(number)!.Needs(node.Name))
+            .Select(static node => new MemberAddress(node.Name, node.Address))]
+        : null;
+
     public void Map(IEndpointRouteBuilder routes, JsonResponder responder) =>
         new RegionRoutes(responder, static http => (string)http.Request.RouteValues["region"]!).Map(routes);
+
+    private static (string Region, int Number, RegionPlan Plan)? Find(ActorSystem system, string group) =>
+        group.Split('.') is [var region, var suffix]
+        && int.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && RegionExtension.Find(system, region)?.Plan is { } plan && plan.Find(number) is not null
+            ? (region, number, plan)
+            : null;
 }

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Hosting.Sites;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -25,7 +26,8 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet("/plan", responder.Handle(http => Respond(Region(http).Plan(http.RequestAborted), PlanView.Of)));
+        routes.MapGet("/plan", responder.Handle(http => WithPlan(http, static plan =>
+            Task.FromResult(Results.Json(PlanView.Of(plan), RegionJson.Default)))));
         routes.MapGet("/load", responder.Handle(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
         routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region(http).PauseRebalancing(http.RequestAborted), PlanView.Of)));
         routes.MapPost(
@@ -94,12 +96,32 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         return await Respond(change(Region(http), request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
 
+    private SiteSummary? SiteOf(string region) => SiteSummary.Of(responder.Node.System, region);
+
+    /// <summary>Responds with the help of the current plan, or at a standby of this node's copy of it.</summary>
+    private async Task<IResult> WithPlan(HttpContext http, Func<RegionPlan, Task<IResult>> respond)
+    {
+        var name = Name(http);
+        if (SiteOf(name) is { Kind: SiteRole.Standby })
+        {
+            return RegionExtension.Find(responder.Node.System, name)?.Plan is { IsFounded: true } copy
+                ? await respond(copy).ConfigureAwait(false)
+                : Json.Failed(StatusCodes.Status503ServiceUnavailable, "no_plan", $"The standby has no plan of {name} yet.");
+        }
+
+        var plan = await Smr.Region(name).Plan(http.RequestAborted).ConfigureAwait(false);
+        return plan.IsDone ? await respond(plan.Value!).ConfigureAwait(false) : Json.NotDone(plan);
+    }
+
     /// <summary>
     /// Returns the plan of the nearest coordinator replica, or else the plan that this node follows, because shards keep working without
     /// the coordinator group. Returns null if there is neither.
     /// </summary>
     private async Task<RegionPlan?> KnownPlan(string name, RegionInspector inspector, CancellationToken aborted)
     {
+        // The stored plan lists the nodes of the other site. The one that this node follows lists those of its own.
+        if (SiteOf(name) is { HasNoMembers: true })
+            return RegionExtension.Find(responder.Node.System, name)?.Plan;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);
         timeout.CancelAfter(PlanTimeout);
         var nearest = (await inspector.NearestPlan(timeout.Token).ConfigureAwait(false)).Value;
@@ -117,7 +139,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
                 "no_plan",
                 $"This node has no plan of {name} yet, and no member of the coordinator group answers. Start the region's nodes.");
         var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
-        return Results.Json(await survey.Run(plan, http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
+        return Results.Json(await survey.Run(plan, SiteOf(name), http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
     }
 
     private async Task<IResult> Aggregate(HttpContext http)
@@ -126,20 +148,14 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var inspector = new RegionInspector(Smr, name);
         if (http.Request.Query["id"] is not [{ Length: > 0 } id])
             throw new BadRequestException("id is missing");
-        var report = await inspector.Inspect(id, http.RequestAborted).ConfigureAwait(false);
+        var consistency = SiteOf(name) is { Kind: SiteRole.Standby } ? ReadConsistency.Local : ReadConsistency.Linearizable;
+        var report = await inspector.Inspect(id, consistency, http.RequestAborted).ConfigureAwait(false);
         var plan = await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false);
         var slice = Slices.Of(id);
         var shard = plan is { IsFounded: true } ? plan.Slices[slice] : (int?)null;
         return Results.Json(AggregateView.Of(id, slice, shard, report), RegionJson.Default);
     }
 
-    private async Task<IResult> Events(HttpContext http)
-    {
-        var name = Name(http);
-        var plan = await Smr.Region(name).Plan(http.RequestAborted).ConfigureAwait(false);
-        return plan.IsDone
-            ? await new RegionEvents(responder.Node.System, name, new RegionInspector(Smr, name)).Serve(plan.Value!, http)
-                .ConfigureAwait(false)
-            : Json.NotDone(plan);
-    }
+    private Task<IResult> Events(HttpContext http) =>
+        WithPlan(http, plan => new RegionEvents(responder.Node.System, Name(http), new RegionInspector(Smr, Name(http))).Serve(plan, http));
 }

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Health;
+using Akka.Smr.Hosting.Sites;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
@@ -18,7 +19,7 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
     // A request to a node that is down lasts until the request timeout. Later surveys wait for the same request instead of adding more.
     private readonly ConcurrentDictionary<(int Group, string Address), Task<GroupStatus?>> _pending = new();
 
-    public async Task<ShardsView> Run(RegionPlan plan, CancellationToken cancellationToken)
+    public async Task<ShardsView> Run(RegionPlan plan, SiteSummary? site, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(ReplyTimeout);
@@ -31,7 +32,7 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var slices = plan.Slices.CountBy(static shard => shard).ToDictionary();
         var shards = plan.Groups.Zip(
             requests,
-            (group, members) => Describe(group, members, TargetSize(plan, group)) with
+            (group, members) => Describe(group, members, TargetSize(plan, group), site) with
             {
                 Slices = slices.GetValueOrDefault(group.Number),
                 Load = loads.GetValueOrDefault(group.Number),
@@ -43,8 +44,16 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
         {
             Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : null,
+            Site = site,
         };
     }
+
+    /// <summary>Judges a group at a site that is not the primary. A standby's replicas have no leader, and each can serve reads.</summary>
+    private static string HealthOfCopies(RegionGroup group, List<GroupStatus> statuses, SiteSummary site) =>
+        site.Kind != SiteRole.Standby || !statuses.Exists(static status => status.IsHealthy) ? Unavailable
+        : statuses.Count(static status => status is { IsHealthy: true, MissingEvents: 0 } && status.Warning() is null) < group.Members.Count
+            ? Degraded
+            : Healthy;
 
     /// <summary>
     /// Returns the number of members that a group has once it is repaired. A coordinator group of five may stay at three.
@@ -65,7 +74,7 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
             shards.Count(shard => shard.Leader == node.Name));
     }
 
-    private ShardView Describe(RegionGroup group, (string Name, Task<GroupStatus?> Status)[] requests, int targetSize)
+    private ShardView Describe(RegionGroup group, (string Name, Task<GroupStatus?> Status)[] requests, int targetSize, SiteSummary? site)
     {
         var replies = Array.ConvertAll(
             requests, static member => (member.Name, Status: member.Status.IsCompletedSuccessfully ? member.Status.Result : null));
@@ -77,7 +86,8 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var replicating = statuses.Where(static status => status.Replicates()).Select(static status => status.Node).ToHashSet();
         var complete = statuses.Where(static status => status is { IsHealthy: true, MissingEvents: 0 })
             .Select(static status => status.Node).Intersect(voters).ToList();
-        var health = leader?.FaultKind == ReplicaFault.HandlerStuck || voters.Count(replicating.Contains) <= voters.Count / 2 ? Unavailable
+        var health = site is { Kind: not SiteRole.Primary } ? HealthOfCopies(group, statuses, site)
+            : leader?.FaultKind == ReplicaFault.HandlerStuck || voters.Count(replicating.Contains) <= voters.Count / 2 ? Unavailable
             : statuses.Exists(static status => status.Warning() is not null) ? Degraded
             : complete.Count >= targetSize && group.Members.Except(complete).All(member => member == group.Leaving) ? Healthy
             : Degraded;
@@ -129,6 +139,9 @@ internal sealed record ShardsView(string Region, string Health, PlanView Plan, N
 {
     /// <summary>The reason why a restore of the region cannot start; null if there is none.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>The role of this node's site; null if no site follows the region.</summary>
+    public SiteSummary? Site { get; init; }
 }
 
 /// <summary>A node of a region. <c>Answers</c> is false if it has replicas and none of them has responded.</summary>

@@ -4,13 +4,14 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Hosting.Health;
+using Akka.Smr.Hosting.Sites;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Aggregates.Hosting.Health;
 
 /// <summary>
 /// A region's readiness check. It passes if the coordinator group has a leader, and every replica on this node has a leader and has caught
-/// up with it. It wakes no quiesced shard.
+/// up with it. It wakes no quiesced shard. At a standby site, the replicas must have applied the last cut instead.
 /// </summary>
 internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
 {
@@ -24,7 +25,9 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         var (system, failure) = (context.ActorSystem, context.Registration.FailureStatus);
         if (system.WhenTerminated.IsCompleted || RegionExtension.Find(system, region) is not { } local)
             return new HealthCheckResult(failure, $"{region} has not started.");
-        var plan = local.Plan;
+        var (plan, site) = (local.Plan, SiteSummary.Of(system, region));
+        if (site is { Kind: SiteRole.Halted })
+            return new HealthCheckResult(failure, site.Detail);
         if (!plan.IsFounded)
             return new HealthCheckResult(failure, $"This node has no plan of {region} yet: the region's first nodes must be up.");
 
@@ -37,6 +40,7 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         var problems = (await Task.WhenAll(checks).ConfigureAwait(false)).OfType<string>().ToList();
         return problems is [var first, ..]
             ? new HealthCheckResult(failure, $"{problems.Count} of {checks.Count} groups of {region} are not ready. {first}")
+            : site is { HasNoMembers: true } ? HealthCheckResult.Healthy($"This node follows {region} of site {site.Other}.")
             : HealthCheckResult.Healthy($"{region} has a leader, and the {hosted.Count} replicas on this node are up to date.");
     }
 
@@ -53,7 +57,7 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
             .Select(address => ReplicaStatusProbe.Ask(system, group, Address.Parse(address), cancellationToken));
         await foreach (var reply in Task.WhenEach(members).ConfigureAwait(false))
         {
-            if (await reply.ConfigureAwait(false) is { Role: "Leader" })
+            if (await reply.ConfigureAwait(false) is { Role: "Leader" } or { Role: "Standby", IsHealthy: true })
                 return null;
         }
 

@@ -81,5 +81,8 @@ internal sealed class NodeMonitor
             Smr.Get(System).Client(group.Name),
             _watched.Value.Traffic.Of(group.Name, group.Node),
             _watched.Value.Events,
-            TimeProvider.System));
+            TimeProvider.System)
+        {
+            FindCopies = () => Regions?.NodesOf(System, group.Name),
+        });
 }

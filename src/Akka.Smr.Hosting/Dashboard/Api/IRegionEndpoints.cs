@@ -20,6 +20,9 @@ internal interface IRegionEndpoints
     /// <summary>Starts or updates this node's proxy of a shard. Does nothing if the name is not that of a shard.</summary>
     void ConnectToShard(ActorSystem system, string group);
 
+    /// <summary>Returns the nodes of this site that run one of a region's groups; null if the name is not that of such a group.</summary>
+    IReadOnlyList<MemberAddress>? NodesOf(ActorSystem system, string group);
+
     /// <summary>Maps the routes of all regions, under the route parameter <c>{region}</c>.</summary>
     void Map(IEndpointRouteBuilder routes, JsonResponder responder);
 }

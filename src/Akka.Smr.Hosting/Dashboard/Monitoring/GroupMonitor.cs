@@ -20,6 +20,9 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
 
     public SmrClient Client => client;
 
+    /// <summary>Returns the nodes that follow the group at a standby site; null if they are the listed members.</summary>
+    public Func<IReadOnlyList<MemberAddress>?> FindCopies { get; init; } = static () => null;
+
     /// <summary>Summarizes the group from this node's status, without polling the other members.</summary>
     public async Task<GroupSummary> Summarize()
     {
@@ -30,11 +33,10 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     }
 
     /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
-    /// <param name="copies">The nodes that follow the group if this site is the standby. By default, the listed members.</param>
-    public async Task<GroupView> Poll(IReadOnlyList<MemberAddress>? copies = null)
+    public async Task<GroupView> Poll()
     {
         var site = SiteSummary.Of(client.System, group.Name);
-        var view = site is { HasNoMembers: true } ? PollCopies(copies ?? client.ListedMembers) : PollMembers();
+        var view = site is { HasNoMembers: true } ? PollCopies(FindCopies() ?? client.ListedMembers) : PollMembers();
         return await view.ConfigureAwait(false) with { Site = site };
     }
 
