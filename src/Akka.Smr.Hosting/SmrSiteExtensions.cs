@@ -42,6 +42,28 @@ public static class SmrSiteExtensions
     }
 
     /// <summary>
+    /// Makes the primary site serve only under a lease, so that a promotion can wait for its end and needs no confirmation that the old
+    /// site is stopped. Make the call on all nodes of both sites, and without <see cref="WithSite"/> on the nodes of a third site.
+    /// </summary>
+    /// <param name="builder">The builder.</param>
+    /// <param name="configure">Sets the options. Values in HOCON under <c>akka.smr.site.lease</c> need not be repeated.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithSiteLease(this AkkaConfigurationBuilder builder, Action<SiteLeaseOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var options = new SiteLeaseOptions();
+        configure?.Invoke(options);
+        FallbackConfig.AddTo(builder.AddHocon(options.ToConfig(), HoconAddMode.Prepend));
+
+        // On a node of the third site, the extension starts the lease's group.
+        return builder.StartActors(static (system, _) =>
+        {
+            if (!Smr.Get(system).Site.Settings.Lease.IsEnabled)
+                throw new ConfigurationException("WithSiteLease needs the nodes of the third site. Set options.Members.");
+        });
+    }
+
+    /// <summary>
     /// Serves a probe with which a load balancer finds the primary site. It answers GET and HEAD with status 200 if this node's site is
     /// the primary or no site is configured, and with 503 otherwise. The body is the role. It asks no other node, and needs no
     /// authorization.

@@ -19,13 +19,13 @@ public static class DepotApp
 {
     public const string Token = "the-operators-token";
 
-    public static WebApplication Build(DepotNode node, Action<SiteOptions>? site = null)
+    public static WebApplication Build(DepotNode node, Func<AkkaConfigurationBuilder, AkkaConfigurationBuilder>? extend = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls($"http://127.0.0.1:{node.HttpPort}");
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("depot", akka => (site is null ? akka : akka.WithSite(site))
+        builder.Services.AddAkka("depot", akka => (extend?.Invoke(akka) ?? akka)
             .AddHocon(HoconOf(node), HoconAddMode.Prepend)
             .WithReplicatedActor<Accounts>("accounts", options => (options.Members, options.DataFolder) = (node.Members, node.Folder))
             .WithAggregates<Order>("orders", configure: options => (options.Members, options.DataFolder) = (node.Members, node.Folder))

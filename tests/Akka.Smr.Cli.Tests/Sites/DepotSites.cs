@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
+using Akka.Hosting;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Cli.Tests.Sites;
 
@@ -21,9 +23,10 @@ internal sealed class DepotSites : IAsyncDisposable
         akka.smr.site { heartbeat-interval = 200 ms, timeout = 1500 ms }
         """;
 
-    private readonly int[] _ports = FreePorts.Take(4);
+    private readonly int[] _ports = FreePorts.Take(5);
     private readonly Dictionary<string, WebApplication> _hosts = [];
     private readonly HttpClient _http = new() { Timeout = Polling.DefaultTimeout };
+    private IHost? _third;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("smr-sites-").FullName;
 
@@ -36,13 +39,25 @@ internal sealed class DepotSites : IAsyncDisposable
     public async Task Start(string site, bool hasSite = true)
     {
         var node = new DepotNode($"{site[0]}1", PortOf(site), new Uri(UrlOf(site)).Port, MembersOf(site), FolderOf(site), Hocon);
-        await (_hosts[site] = DepotApp.Build(node, hasSite ? Configure : null)).StartAsync();
+        await (_hosts[site] = DepotApp.Build(node, hasSite ? Extend : null)).StartAsync();
+
+        AkkaConfigurationBuilder Extend(AkkaConfigurationBuilder akka) => (_third is null ? akka : WithLease(akka)).WithSite(Configure);
 
         void Configure(SiteOptions options)
         {
             (options.Name, options.InitialPrimary, options.DataFolder) = (site, East, FolderOf(site));
             (options.Nodes[East], options.Nodes[West]) = (MembersOf(East), MembersOf(West));
         }
+    }
+
+    /// <summary>Starts a third site. The nodes that start from now on use its lease.</summary>
+    public Task StartThirdSite()
+    {
+        var remoting = $$"""akka { actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[4]}} } }""";
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddAkka(
+            "depot", akka => WithLease(akka, FolderOf("third")).AddHocon($"{Hocon}\n{remoting}", HoconAddMode.Prepend));
+        return (_third = builder.Build()).StartAsync();
     }
 
     public async Task Stop(string site)
@@ -82,9 +97,15 @@ internal sealed class DepotSites : IAsyncDisposable
     {
         foreach (var site in _hosts.Keys.ToList())
             await Stop(site);
+        await (_third?.StopAsync() ?? Task.CompletedTask);
+        _third?.Dispose();
         _http.Dispose();
         Directory.Delete(Folder, recursive: true);
     }
+
+    private AkkaConfigurationBuilder WithLease(AkkaConfigurationBuilder akka, string? folder = null) => akka.WithSiteLease(options =>
+        (options.Members, options.Duration, options.DataFolder) =
+            ([$"t1=akka.tcp://depot@127.0.0.1:{_ports[4]}"], TimeSpan.FromSeconds(4), folder));
 
     private int PortOf(string site) => _ports[site == East ? 0 : 1];
 

@@ -92,6 +92,23 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         await CheckStandby(East, [1, 2]);
     }
 
+    [Fact]
+    public async Task With_a_lease_at_a_third_site_a_promotion_needs_no_claim_that_the_other_site_is_stopped()
+    {
+        await _sites.StartThirdSite();
+        await _sites.Start(East);
+        await _sites.Start(West);
+        await AtWest.Json("site status --wait --timeout 60");
+        await _sites.Stop(East);
+
+        var promoted = await AtWest.Run("site promote --yes");
+
+        output.WriteLine(promoted.Out + promoted.Error);
+        promoted.Expect(ExitCode.Success, "for its lease to end");
+        await AtWest.Json("status --wait --timeout 60");
+        await Add(West, 1);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
