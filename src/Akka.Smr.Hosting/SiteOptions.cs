@@ -58,7 +58,7 @@ public sealed class SiteOptions
             return section.ToConfig();
 
         section.Add("snapshot-plugin-id", "akka.persistence.snapshot-store.files");
-        var store = new HoconSection("akka.persistence.smr.\"~site\".snapshot-store");
+        var store = new HoconSection("akka.persistence.smr.smr-site.snapshot-store");
         store.Add("folder", DataFolder);
         return section.ToConfig().WithFallback(store.ToConfig());
     }
