@@ -11,11 +11,9 @@ public sealed class SitesViewTests
     [Theory]
     [InlineData(SiteRole.Primary, SiteRole.Standby, "healthy", null)]
     [InlineData(null, SiteRole.Standby, "unavailable", "No node of the primary site, east, answers")]
-    [InlineData(SiteRole.Primary, null, "degraded", "No node of site west answers")]
-    [InlineData(SiteRole.Primary, SiteRole.Halted, "degraded", "Site west is halted, because east was promoted")]
     [InlineData(SiteRole.Primary, SiteRole.Starting, "degraded", "Still starting at site west: w1, w2")]
-    [InlineData(SiteRole.Promoting, null, "unavailable", "repeat smr site promote")]
-    [InlineData(SiteRole.TakingOver, SiteRole.HandingOver, "unavailable", "The switch-over to site east is not complete")]
+    [InlineData(SiteRole.Promoting, null, "unavailable", null)]
+    [InlineData(SiteRole.TakingOver, SiteRole.HandingOver, "unavailable", null)]
     public void Health_and_first_problem_follow_from_the_roles(SiteRole? east, SiteRole? west, string health, string? problem)
     {
         var view = SitesView.Of(Status(east, west), MaxLag);

@@ -37,13 +37,11 @@ internal static class SiteTables
 
     public static void PrintPlan(Printer printer, JsonNode plan)
     {
-        printer.Line($"The plan to promote site {plan.Text("site")}:");
+        printer.Line($"The plan to promote site {plan.Text("site")}. Last consistent cut: {CutOf(plan) ?? "none"}.");
         PrintPositions(printer, plan);
         printer.Line(plan.Is("is_other_site_reachable") ? "The other site answers." : "The other site does not answer.");
         if (TimeSpan.TryParse(plan.Text("lease_wait"), CultureInfo.InvariantCulture, out var wait))
             printer.Line($"Without --other-site-is-stopped, the promotion waits {Math.Ceiling(wait.TotalSeconds)} s for its lease to end.");
-        if (plan.Text("obstacle") is null)
-            printer.Line(LossOf(plan));
         foreach (var warning in plan.Texts("warnings"))
             printer.Line($"Warning: {Remedies.InCommands(warning)}");
     }

@@ -13,14 +13,14 @@ namespace Akka.Smr.Hosting.Sites;
 /// <param name="CutAt">The primary's time at the standby's last consistent cut.</param>
 /// <param name="Nodes">The nodes of both sites.</param>
 /// <param name="Groups">The groups that the standby follows.</param>
-/// <param name="Problems">Everything that needs an operator, the most urgent first.</param>
+/// <param name="Problems">Everything that needs an operator.</param>
 internal sealed record SitesView(
     string Site, SiteRole Role, string Primary, string Health, long LagEntries, double? LagSeconds, DateTimeOffset? CutAt,
     IReadOnlyList<SiteNodeStatus> Nodes, IReadOnlyList<FollowedGroup> Groups, IReadOnlyList<string> Problems)
 {
     public static SitesView Of(SiteStatus status, TimeSpan maxLag)
     {
-        List<string> problems = [.. ProblemsOfRoles(status).Concat(status.Problems).Concat(ProblemsOfLag(status, maxLag)).Distinct()];
+        List<string> problems = [.. ProblemsOfNodes(status).Concat(status.Problems).Concat(ProblemsOfLag(status, maxLag)).Distinct()];
         var isOpen = status.Nodes.Any(node => node.Site == status.Primary && node.Role == SiteRole.Primary);
         return new SitesView(
             status.Site,
@@ -39,28 +39,19 @@ internal sealed record SitesView(
 
     private static double? SecondsOf(TimeSpan? lag) => lag is { } time ? Math.Round(time.TotalSeconds, 3) : null;
 
-    private static IEnumerable<string> ProblemsOfRoles(SiteStatus status)
+    private static IEnumerable<string> ProblemsOfNodes(SiteStatus status)
     {
-        foreach (var site in status.Nodes.GroupBy(static node => node.Site).OrderByDescending(site => site.Key == status.Primary))
+        if (!status.Nodes.Any(node => node.Site == status.Primary && node.Role is not null))
         {
-            var other = status.Nodes.FirstOrDefault(node => node.Site != site.Key)?.Site ?? "";
-            foreach (var role in site.Select(static node => node.Role).OfType<SiteRole>().Distinct())
-            {
-                if (role is not (SiteRole.Primary or SiteRole.Standby or SiteRole.Starting))
-                    yield return new SiteSummary(site.Key, other, role).Detail!;
-            }
+            yield return $"No node of the primary site, {status.Primary}, answers. Check the link. If that site is lost for good, "
+                + "promote this one with smr site promote.";
+        }
 
-            if (site.All(static node => node.Role is null))
-            {
-                yield return site.Key == status.Primary
-                    ? $"No node of the primary site, {site.Key}, answers. Check the link. If the site is lost, run smr site promote."
-                    : $"No node of site {site.Key} answers, so new commands are stored only at {status.Primary}.";
-            }
-            else if (NamesOf(site, null) is { Length: > 0 } silent)
-            {
+        foreach (var site in status.Nodes.GroupBy(static node => node.Site))
+        {
+            // The status has a problem of its own for a standby that does not answer at all.
+            if (site.Any(static node => node.Role is not null) && NamesOf(site, null) is { Length: > 0 } silent)
                 yield return $"No answer from {silent} at site {site.Key}.";
-            }
-
             if (NamesOf(site, SiteRole.Starting) is { Length: > 0 } starting)
                 yield return $"Still starting at site {site.Key}: {starting}.";
         }

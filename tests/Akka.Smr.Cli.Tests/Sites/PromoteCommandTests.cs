@@ -37,7 +37,7 @@ public sealed class PromoteCommandTests : IAsyncLifetime
         Assert.Null(_request);
         Assert.Matches(@"accounts +812 +7", outcome.Out);
         Assert.Contains("The other site does not answer.", outcome.Lines);
-        Assert.Contains("Commands that were acknowledged after 2026-01-05 09:29:59.000Z may be lost.", outcome.Lines);
+        Assert.Contains("The plan to promote site west. Last consistent cut: 2026-01-05 09:29:59.000Z.", outcome.Lines);
         Assert.Contains("Warning: w3 does not answer.", outcome.Lines);
     }
 
