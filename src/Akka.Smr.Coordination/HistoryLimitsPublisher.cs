@@ -20,6 +20,10 @@ internal static class HistoryLimitsPublisher
         {
             await coordination.RetryingKeys.Retry(Attempt, CancellationToken.None).ConfigureAwait(false);
         }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
+        {
+            // A standby has the limits that the primary's members have written.
+        }
         catch (Exception failure)
         {
             log.Warning("The limits in akka.smr.coordination.history were not applied. The next start retries. {0}", failure.Message);

@@ -70,7 +70,7 @@ internal static class CachedWrite
             while (holders.Sessions.Count > 0 && time.Now - recalledAt < RecallAgainAfter)
             {
                 await store.WaitForIndexAfter(index, CancellationToken.None).ConfigureAwait(false);
-                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, StoreClient.Fresh)
+                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, store.Fresh)
                     .ConfigureAwait(false);
             }
 

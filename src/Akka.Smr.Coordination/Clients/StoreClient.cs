@@ -4,6 +4,7 @@ using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Sites;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Clients;
@@ -19,12 +20,11 @@ namespace Akka.Smr.Coordination.Clients;
 /// </remarks>
 internal sealed class StoreClient
 {
-    /// <summary>
-    /// A read bound that prevents stale reads from a partitioned replica, which cannot tell that it is out of date. The replica must check
-    /// with its leader, or the query goes to another replica.
-    /// </summary>
-    public static readonly ReadBound Fresh = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
+    private static readonly ReadBound Recent = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
+    private static readonly ReadBound AnyCopy = ReadBound.AtLeast(1);
 
+    private readonly SiteContext _site;
+    private readonly string _group;
     private readonly IActorRef _proxy;
     private readonly NodeTime _time;
     private readonly CancellationToken _termination;
@@ -39,11 +39,23 @@ internal sealed class StoreClient
     public StoreClient(SmrClient group, NodeTime time, int answerBytes)
     {
         (_proxy, _time, MaxReplyBytes) = (group.Proxy, time, answerBytes);
+        (_site, _group) = (SiteContext.Of(group.System), group.Group);
         var ended = new CancellationTokenSource();
         _termination = ended.Token;
         _ = group.System.WhenTerminated.ContinueWith(
             _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
+
+    /// <summary>
+    /// A read bound that prevents stale reads from a partitioned replica, which cannot tell that it is out of date. The replica must check
+    /// with its leader, or the query goes to another replica. A standby has no leader, and its watches follow its copy.
+    /// </summary>
+    public ReadBound Fresh => HasOnlyCopy ? AnyCopy : Recent;
+
+    /// <summary>The consistency at which a watch reads.</summary>
+    public ReadConsistency WatchConsistency => HasOnlyCopy ? ReadConsistency.Local : ReadConsistency.Linearizable;
+
+    private bool HasOnlyCopy => _site.ViewFor(_group).HasCopies;
 
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
     public int MaxReplyBytes { get; }
@@ -152,8 +164,8 @@ internal sealed class StoreClient
     public Task<long> Revision(CancellationToken cancellationToken = default)
     {
         var revision = Query<RangeResponse, long>(
-            new RangeRequest { Key = KeyBytes.Zero, CountOnly = true }, static read =>
-                read.Header.Revision, cancellationToken: cancellationToken);
+            new RangeRequest { Key = KeyBytes.Zero, CountOnly = true }, static read => read.Header.Revision, WatchConsistency,
+            cancellationToken);
         Task before;
         do
         {

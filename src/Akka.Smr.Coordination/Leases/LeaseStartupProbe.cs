@@ -42,6 +42,13 @@ internal sealed class LeaseStartupProbe(ILeaseStore store, LeaseTimes times, ILo
                     invalid.Message);
                 return;
             }
+            catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
+            {
+                log.Warning(
+                    "No lease can be acquired while this site is not the primary, so a split brain resolver that needs one would down "
+                    + "the node. If each site's cluster needs its own leases, add the store's group to akka.smr.site.local-groups.");
+                return;
+            }
             catch (Exception fault)
             {
                 reason = fault;

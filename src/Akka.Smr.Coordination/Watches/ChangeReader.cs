@@ -15,6 +15,9 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
     /// <summary>The delay after a query that no replica could answer.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Returns the delay after a rejection. A site that is not the primary stays so until the operator acts.</summary>
+    public static TimeSpan DelayAfter(SmrRejection? rejection) => rejection == SmrRejection.NotPrimary ? 10 * RetryDelay : RetryDelay;
+
     /// <summary>
     /// Reads the store's current revision, retrying until a replica answers. Writes by this node after the call get a greater revision.
     /// </summary>
@@ -68,7 +71,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             }
             catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
             {
-                await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+                await time.Delay(DelayAfter((transient as SmrRejectedException)?.Reason), cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -86,7 +89,8 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             try
             {
                 var request = new RangeRequest { Key = change.Kv.Key, Revision = change.Kv.ModRevision - 1 };
-                var read = await Retry(() => store.Query<RangeResponse>(request, cancellationToken: cancellationToken), cancellationToken)
+                var read = await Retry(
+                    () => store.Query<RangeResponse>(request, store.WatchConsistency, cancellationToken), cancellationToken)
                     .ConfigureAwait(false);
 
                 // The event is shared with other watches, and with a replica on this node.
@@ -95,6 +99,12 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
             {
                 compacted = change.Kv.ModRevision;
+            }
+            catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.FutureRevision)
+            {
+                // At a standby, another replica than the one that reported the change has answered.
+                await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+                i--;
             }
         }
 
@@ -124,7 +134,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         };
         try
         {
-            var (found, index) = await store.Query<Changes>(query, StoreClient.Fresh, cancellationToken).ConfigureAwait(false);
+            var (found, index) = await store.Query<Changes>(query, store.Fresh, cancellationToken).ConfigureAwait(false);
             if (found.CompactRevision > 0)
                 throw new RevisionCompactedException(found.CompactRevision);
             if (found.Cut > 0)
@@ -137,7 +147,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         }
         catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
         {
-            await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+            await time.Delay(DelayAfter((transient as SmrRejectedException)?.Reason), cancellationToken).ConfigureAwait(false);
         }
 
         return new ChangePage([], after, IsBehind: true);

@@ -53,7 +53,7 @@ internal sealed class WatchHub : UntypedActor
                 OnChanges(answer.Result);
                 break;
             case StoreRequestCompleted { Correlation: HubState.Polling } poll:
-                TransitionTo(HubState.Idle, poll.Result.IsDone ? TimeSpan.Zero : ChangeReader.RetryDelay);
+                TransitionTo(HubState.Idle, poll.Result.IsDone ? TimeSpan.Zero : ChangeReader.DelayAfter(poll.Result.Rejection));
                 break;
             case HubState next:
                 _state = next;
@@ -117,7 +117,7 @@ internal sealed class WatchHub : UntypedActor
             WithPrevious = _cursors.Keys.Any(watch => watch.WithPrevious),
             Established = true,
         };
-        _store.Query<Changes>(query, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
+        _store.Query<Changes>(query, _store.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
     }
 
     private void OnChanges(in SmrResult<object?> result)
@@ -126,7 +126,7 @@ internal sealed class WatchHub : UntypedActor
         {
             // The index may belong to a group that has since been bootstrapped again.
             _index = 0;
-            TransitionTo(HubState.Idle, ChangeReader.RetryDelay);
+            TransitionTo(HubState.Idle, ChangeReader.DelayAfter(result.Rejection));
             return;
         }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
 
@@ -22,6 +23,7 @@ internal sealed class JournalClient
 
     private readonly IScheduler _scheduler;
     private readonly TimeSpan _requestTimeout;
+    private readonly SiteContext _site;
 
     public JournalClient(ExtendedActorSystem system, SmrClient group, JournalSettings settings, TimeSpan requestTimeout, int messageBytes)
     {
@@ -30,6 +32,8 @@ internal sealed class JournalClient
         PageBytes = Math.Min(messageBytes - ReplyOverheadBytes, MaxPageBytes);
         Blobs = new BlobClient(this);
         Changes = new IndexWatch(group);
+        _site = SiteContext.Of(system);
+        Writers = new Writers(() => _site.ViewFor(group.Group).Record.Term);
     }
 
     public ExtendedActorSystem System { get; }
@@ -46,7 +50,10 @@ internal sealed class JournalClient
     public IndexWatch Changes { get; }
 
     /// <summary>The persistent actors of this node that use the journal.</summary>
-    public Writers Writers { get; } = new();
+    public Writers Writers { get; }
+
+    /// <summary>True if this node's site has only a copy of the journal, which may lag behind the other site.</summary>
+    public bool IsCopy => _site.ViewFor(Group.Group).HasCopies;
 
     /// <summary>Executes a command of any size once, and returns its reply.</summary>
     public async Task<object?> Execute(IMessage command)
@@ -80,6 +87,19 @@ internal sealed class JournalClient
             if (!IsWorthRetrying(result, deadline))
                 return new Answer<T>((T)ValueOf(result)!, result.Index);
             await Delay(OverloadDelay).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs a query linearizably. At a standby it reads the copy instead, in a state that has applied the given log index.</summary>
+    public async Task<Answer<T>> QueryLatest<T>(IMessage query, long atLeast, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Query<T>(query, 0, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary && IsCopy)
+        {
+            return await Query<T>(query, Math.Max(atLeast, 1), cancellationToken).ConfigureAwait(false);
         }
     }
 

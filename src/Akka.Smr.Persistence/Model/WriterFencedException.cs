@@ -15,8 +15,8 @@ public sealed class WriterFencedException : AkkaException
     /// <param name="highestSequenceNr">The highest stored sequence number of the id.</param>
     public WriterFencedException(string persistenceId, long sequenceNr, long highestSequenceNr)
         : base($"Cannot write number {sequenceNr} of \"{persistenceId}\": the stored history, which ends at {highestSequenceNr}, is not "
-            + "the one that this actor recovered. Another incarnation has written to it, or the journal was restored. "
-            + "Start the actor again, and let only one actor write to a persistence id.")
+            + "the one that this actor recovered. Another incarnation has written to it, the journal was restored, or the primary site "
+            + "has changed. Start the actor again, and let only one actor write to a persistence id.")
     {
         PersistenceId = persistenceId;
     }

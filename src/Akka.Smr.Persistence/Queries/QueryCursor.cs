@@ -16,7 +16,7 @@ internal sealed record QueryRange(Listing Listing, string Name = "", long After 
 /// <summary>
 /// Reads the pages of one running query. It starts with a linearizable read, so it sees every write that was acknowledged before. Pages
 /// then come from any replica that has reached the state of the previous page. Offsets follow the commit order, so no row appears before
-/// the cursor's position.
+/// the cursor's position. At a standby the query starts from the copy.
 /// </summary>
 internal sealed class QueryCursor(JournalClient client, QueryRange query, bool isLive)
 {
@@ -29,6 +29,9 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
 
     // The log index that the next page must reflect; zero after a failure.
     private long _index;
+
+    // The log index of the last page.
+    private long _readAt;
     private bool _isCaughtUp;
     private Task _pause = Task.CompletedTask;
 
@@ -87,6 +90,7 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
 
         var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
         (_next, _index, _isCaughtUp) = (EventReader.Following(_next!, page.Value), page.Index, page.Value.AtEnd);
+        _readAt = page.Index;
         if (_isCaughtUp && isLive)
             _pause = client.Delay(client.Settings.RefreshInterval);
         return page;
@@ -100,7 +104,7 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
         {
             var after = query.Last > 0 ? await BeforeLast(end, index, cancellationToken).ConfigureAwait(false) : query.After;
             _next = _reader.Range(query.Listing, query.Name, after, isLive ? query.Until : Math.Min(query.Until, end));
-            if (after > end && query.Listing != Listing.Stream)
+            if (after > end && query.Listing != Listing.Stream && !client.IsCopy)
             {
                 client.System.Log.Warning(
                     "A query starts after offset {0}, but the journal \"{1}\" ends at {2}, so the query skips the events up to its offset. "
@@ -113,6 +117,11 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
                 $"The query has read up to position {_next.After}, but the journal \"{client.Group.Group}\" now ends at {end}. "
                 + "The journal was restored to an earlier state. Rebuild what was derived from the lost events.");
         }
+        else if (query.Listing == Listing.Stream && _readAt < index)
+        {
+            // Lost sequence numbers are issued again. This read fails if the state of the last page was lost.
+            await client.Query<HeadRow>(new GetHead(), _readAt, cancellationToken).ConfigureAwait(false);
+        }
 
         _index = index;
     }
@@ -121,11 +130,12 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
     {
         if (query.Listing == Listing.Stream)
         {
-            var stream = await _reader.Stream(query.Name, cancellationToken).ConfigureAwait(false);
+            var stream = await client.QueryLatest<StreamRow>(new GetStream { PersistenceId = query.Name }, _readAt, cancellationToken)
+                .ConfigureAwait(false);
             return (stream.Value.Highest, stream.Index);
         }
 
-        var head = await _reader.Head(cancellationToken).ConfigureAwait(false);
+        var head = await client.QueryLatest<HeadRow>(new GetHead(), _readAt, cancellationToken).ConfigureAwait(false);
         return (head.Value.LastOffset, head.Index);
     }
 

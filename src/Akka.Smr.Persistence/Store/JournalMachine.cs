@@ -15,7 +15,7 @@ internal sealed partial class JournalMachine : TableStateMachine
 {
     private const string HeadKey = "head";
 
-    // The HeadRow, under HeadKey.
+    // The HeadRow under HeadKey, and the SkippedOffsets under SkippedKey.
     private readonly Table<string, byte[]> _meta;
 
     // The EventRow at each offset.
@@ -80,11 +80,12 @@ internal sealed partial class JournalMachine : TableStateMachine
 
         Query<GetHead>(query => Refusal(query.WhileClosed) ?? (object)Head);
         Query<GetStream>(query => Refusal(query.WhileClosed) ?? (object)StreamOf(query.PersistenceId));
-        Query<ReadPage>(query => Refusal(query.WhileClosed) ?? (object)ReadPage(query));
+        Query<ReadPage>(query => Refusal(query.WhileClosed) ?? LostOffset(query) ?? ReadPage(query));
         Query<FindSnapshot>(query => Refusal(query.WhileClosed) ?? FindSnapshot(query.Range));
         Query<ReadPart>(ReadPart);
         DeclareTransfers();
         DeclareArchives();
+        Definition.OnSuccession += OnSuccession;
     }
 
     private HeadRow Head

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 
@@ -10,6 +11,9 @@ namespace Akka.Smr.Clients;
 /// <content>Handles replies from replicas, and their consequences for requests, the session and the search for the leader.</content>
 internal sealed partial class GroupProxy
 {
+    // Null if the group needs no site lease.
+    private readonly SiteLease? _lease;
+
     // Set while the proxy's session is being opened.
     private PendingRequest? _opening;
 
@@ -32,12 +36,14 @@ internal sealed partial class GroupProxy
 
         // Refusals affect routing once per batch, after all its replies have been processed.
         var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
-        foreach (var reply in batch.Replies)
+        foreach (var received in batch.Replies)
         {
+            var reply = received;
             if (_inflight.TakeAttempt(reply.Id) is not { } attempt)
                 continue;
             var inflight = attempt.Batch;
-            OnReply(attempt.Request, reply, batch);
+            var isWithheld = _lease is { IsHeld: false } && Withhold(attempt.Request, ref reply);
+            OnReply(attempt.Request, reply, isWithheld ? batch with { Fault = SiteLease.Missing } : batch);
             if (inflight.IsAbandoned)
                 continue;
             inflight.Deadline = now + ReplyTimeoutOf(inflight.Queue);
@@ -55,6 +61,23 @@ internal sealed partial class GroupProxy
 
         foreach (var (inflight, reason) in refused)
             OnRefused(inflight, reason, batch, now);
+    }
+
+    /// <summary>
+    /// Replaces a result that needs the site's lease. The replica has checked its own lease, but the reply may have been delayed since, or
+    /// this process may have been paused. A command's retry gets the recorded result once the lease is back.
+    /// </summary>
+    private static bool Withhold(PendingRequest request, ref Reply reply)
+    {
+        var isQuery = request.Kind == RequestKind.Query;
+        if (reply.Kind is not (ReplyKind.Done or ReplyKind.Failed or ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten)
+            || (isQuery && (request.Consistency == ReadConsistency.Local || request.Bound is { Age: null })))
+        {
+            return false;
+        }
+
+        reply = new Reply(reply.Id, isQuery ? ReplyKind.Refused : ReplyKind.Unknown, reply.At, RefusalReason.Halted, default);
+        return true;
     }
 
     private void OnReply(PendingRequest request, in Reply reply, ReplyBatch batch)

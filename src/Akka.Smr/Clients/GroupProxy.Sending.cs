@@ -38,6 +38,8 @@ internal sealed partial class GroupProxy
                 _opening = null;
             else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
                 request.Fault = _opening?.Fault ?? request.Fault;
+            if (!request.WasSent)
+                request.LacksSiteLease = _opening?.LacksSiteLease == true || _lease is { IsHeld: false };
             Finish(request, RetryDecision.TimedOut(request, _routing.Finder.IsConfirmed, _routing.LeaderName, _settings.RetryInterval));
         }
 

@@ -8,6 +8,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -51,6 +52,7 @@ internal sealed partial class GroupProxy : UntypedActor
     public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
     {
         _settings = settings;
+        _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         _losses = new RequestLossCheck(settings.Name, Context);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;

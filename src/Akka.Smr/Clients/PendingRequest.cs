@@ -106,6 +106,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// </summary>
     public string? Fault { get; set; }
 
+    /// <summary>True if an attempt has failed because the site's lease was missing.</summary>
+    public bool LacksSiteLease { get; set; }
+
     /// <summary>The retry delay that the last refusal suggested.</summary>
     public TimeSpan RetryAfter { get; set; }
 

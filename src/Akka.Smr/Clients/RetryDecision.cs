@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 
 namespace Akka.Smr.Clients;
@@ -66,6 +67,7 @@ internal static class RetryDecision
                 request.LastRefusal = reply.Reason;
                 request.RetryAfter = batch.RetryAfter;
                 request.Fault = batch.Fault;
+                request.LacksSiteLease |= batch.Fault == SiteLease.Missing;
                 return NextStep.Retry;
             case ReplyKind.SessionExpired when request.Kind == RequestKind.OwnSession && !request.InDoubt:
                 return NextStep.RetryInNewSession;
@@ -105,6 +107,7 @@ internal static class RetryDecision
             default:
                 // The outcome is unknown. A reply kind that this version does not know is treated the same way.
                 request.MarkPossiblyLogged();
+                request.LacksSiteLease |= batch.Fault == SiteLease.Missing;
                 return NextStep.Retry;
         }
     }
@@ -112,6 +115,13 @@ internal static class RetryDecision
     /// <summary>Returns the result of a request whose deadline has passed.</summary>
     public static SmrResult<object?> TimedOut(PendingRequest request, bool hasLeader, string? leader, TimeSpan retryAfter)
     {
+        if (request.LacksSiteLease)
+        {
+            return request.InDoubt
+                ? Results.Unknown(UnknownReason.TimedOut, $"{SiteLease.Missing} The command may have been applied.")
+                : Results.Rejected(SmrRejection.Unavailable, SiteLease.Missing, leader);
+        }
+
         if (request.InDoubt)
             return Results.Unknown(
                 UnknownReason.TimedOut, "The command was sent, but no reply arrived in time. It may have been applied, or may still be.");

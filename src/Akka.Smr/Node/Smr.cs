@@ -5,6 +5,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Leases;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Tables;
@@ -38,6 +39,7 @@ public sealed class Smr : IExtension
         _batchActor = system.SystemActorOf(MessageBatchActor.Props().OnDispatcher(highThroughput), GroupPaths.Batcher);
         system.SystemActorOf(NodeLivenessActor.Props(Settings).OnDispatcher(highThroughput), GroupPaths.NodeLiveness);
         ShutdownTasks.Register(system, _guardian);
+        LeaseGroup.StartKeeper(system);
     }
 
     /// <summary>The settings of this node.</summary>
@@ -155,6 +157,8 @@ public sealed class Smr : IExtension
 
     internal void StartDeclaredGroups()
     {
+        if (LeaseGroup.ReplicaSettings(_system) is { } lease)
+            Start(lease, Props.Create<SiteLeaseMachine>());
         if (!Settings.AutoStart)
             return;
         foreach (var group in Settings.Groups)

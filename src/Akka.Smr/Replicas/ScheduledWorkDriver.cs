@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Effects;
@@ -25,6 +26,10 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
     private int _inflightTimerEntries;
     private TimeSpan _proposedAt;
     private readonly List<IActorRef> _requesters = [];
+    private readonly SiteLease? _lease = SiteContext.Of(incarnation.Host.Context.System).LeaseFor(incarnation.Host.Settings.Owner);
+
+    // The messages that wait for the site's lease. They are sent at most once, so those beyond max-pending-requests are dropped.
+    private readonly Queue<PendingTell> _heldTells = new();
     private bool _isActive;
     private bool _hasStartedEffects;
 
@@ -47,6 +52,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
             return;
         (_isActive, _inflightTimerEntries, _due) = (false, 0, default);
         _host.Health.IsWorkSuspended = false;
+        _heldTells.Clear();
         _host.Timers.Cancel(ReplicaSignals.TimerDue.Instance);
         Answer(new AdministrationDone(false, true, "Leadership was lost. Repeat the request.", null));
         if (_hasStartedEffects)
@@ -86,7 +92,14 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
         _due = update.Due;
         _inflightTimerEntries = Math.Max(0, _inflightTimerEntries - update.Elapsed);
         foreach (var pending in update.Tells)
-            Tell(pending);
+        {
+            if (_heldTells.Count == 0 && _lease is not { IsHeld: false })
+                Tell(pending);
+            else if (_heldTells.Count < _host.Settings.MaxPendingRequests)
+                _heldTells.Enqueue(pending);
+        }
+
+        TellHeld();
         DispatchEffects(update);
         CheckTimers();
     }
@@ -96,7 +109,16 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
     {
         if (_host.Clock >= _proposedAt + ProposalTimeout)
             _inflightTimerEntries = 0;
+        TellHeld();
         CheckTimers();
+    }
+
+    private void TellHeld()
+    {
+        while (_heldTells.Count > 0 && _lease!.IsHeld)
+            Tell(_heldTells.Dequeue());
+        if (_heldTells.Count > 0)
+            _host.Timers.StartSingleTimer(_heldTells, ReplicaSignals.TimerDue.Instance, _host.Settings.Raft.HeartbeatInterval);
     }
 
     private void CheckTimers()

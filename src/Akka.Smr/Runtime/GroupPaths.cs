@@ -30,6 +30,12 @@ internal static class GroupPaths
     /// <summary>The name of a group's effect executor, under <c>/system</c>.</summary>
     public static string EffectExecutor(string group) => $"smr-calls-{group}";
 
+    /// <summary>The name of the actor that renews the site's lease, under <c>/system</c>.</summary>
+    public const string SiteLease = "smr-site-lease";
+
+    /// <summary>The name of that actor's proxy of the third site's group, under <c>/system</c>.</summary>
+    public const string SiteLeaseProxy = "smr-site-lease-proxy";
+
     /// <summary>The path of a group's replica on the given node.</summary>
     public static ActorPath ReplicaAt(Address node, string group) => AddressCache.SystemAt(node) / Replica(group);
 

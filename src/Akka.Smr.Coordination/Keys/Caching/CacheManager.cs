@@ -155,7 +155,7 @@ internal sealed class CacheManager : UntypedActor
         }
 
         var query = new ReadChanges { AfterRevision = _revision, Session = session.Id };
-        _store.Query<Changes>(query, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
+        _store.Query<Changes>(query, _store.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
     }
 
     private void OnRecalls(in SmrResult<object?> result)

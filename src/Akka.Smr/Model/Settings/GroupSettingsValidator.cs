@@ -13,7 +13,7 @@ internal static class GroupSettingsValidator
 {
     public const string MemberNameRule = "it must have 1 to 128 characters, with no white space and none of = | / \"";
 
-    private const string NameRule = "1 to 64 letters, digits, '-', '_' and '.', the first a letter or a digit";
+    public const string NameRule = "1 to 64 letters, digits, '-', '_' and '.', the first a letter or a digit";
 
     private const int MaxNameLength = 64;
     private const int MaxMemberNameLength = 128;
@@ -33,7 +33,7 @@ internal static class GroupSettingsValidator
             throw new ConfigurationException($"\"{name}\" is not a valid group name: it must have {NameRule}.");
     }
 
-    private static bool IsName(string name) =>
+    public static bool IsName(string name) =>
         name is { Length: > 0 and <= MaxNameLength } && char.IsAsciiLetterOrDigit(name[0])
             && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 

@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model.Settings;
 
@@ -31,10 +33,41 @@ internal static class SiteSettingsParser
             Timeout = reader.Time("timeout"),
             WindowBytes = reader.Bytes("window-bytes"),
             RetainFor = reader.Time("retain-for"),
+            Lease = ReadLease(reader.Section("lease")),
         };
+        if (settings.Lease.IsEnabled)
+            CheckLease(settings);
         if (settings.IsEnabled || sites.Length > 0 || settings.InitialPrimary.Length > 0)
             Check(settings, sites);
         return settings;
+    }
+
+    private static SiteLeaseSettings ReadLease(SettingsReader reader) => new()
+    {
+        Members = reader.Members("members") is { Count: > 0 } members ? members : Array.Empty<MemberAddress>(),
+        Group = reader.Text("group"),
+        Duration = reader.Time("duration"),
+        MaxDrift = reader.Time("max-drift"),
+    };
+
+    private static void CheckLease(SiteSettings settings)
+    {
+        var (errors, lease) = (new ValidationErrors($"{Path}.lease"), settings.Lease);
+        errors.Between("duration", lease.Duration, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
+        errors.Between("max-drift", lease.MaxDrift, TimeSpan.FromMilliseconds(20), lease.Duration / 4);
+        errors.Require(GroupSettingsValidator.IsName(lease.Group), "group", lease.Group, $"it must have {GroupSettingsValidator.NameRule}");
+        var taken = settings.Nodes.Concat(settings.OtherNodes).Select(static node => NodeAddress.Normalize(node.Address)).ToHashSet();
+        foreach (var address in lease.Members.Select(static member => member.Address))
+        {
+            errors.Require(
+                Address.TryParse(address, out var parsed) && parsed is { Host: not null, Port: > 0 }, "members", address,
+                "it is not an address, as in \"akka.tcp://bank@10.2.0.1:4051\"");
+            errors.Require(
+                taken.Add(NodeAddress.Normalize(address)), "members", address,
+                $"it appears twice, or also in {Path}.nodes. The lease needs nodes of its own, at a third site");
+        }
+
+        errors.Throw();
     }
 
     private static void Check(SiteSettings settings, string[] sites)

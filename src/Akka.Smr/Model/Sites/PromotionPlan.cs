@@ -18,6 +18,12 @@ public sealed record PromotionPlan
     /// <summary>True if a node of the other site has answered.</summary>
     public bool IsOtherSiteReachable { get; init; }
 
+    /// <summary>
+    /// The time that the promotion waits for the other site's lease to end. Null if it needs
+    /// <see cref="PromotionOptions.OtherSiteIsStopped"/> instead.
+    /// </summary>
+    public TimeSpan? LeaseWait { get; init; }
+
     /// <summary>The position of each group, sorted by name.</summary>
     public IReadOnlyList<PromotedGroup> Groups { get; init; } = [];
 

@@ -39,6 +39,9 @@ public sealed record SiteSettings
     /// <summary>The time for which the primary keeps entries for a standby that has stopped asking for them.</summary>
     public TimeSpan RetainFor { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>The settings of the optional lease at a third site.</summary>
+    public SiteLeaseSettings Lease { get; init; } = new();
+
     /// <summary>True if the deployment has two sites.</summary>
     public bool IsEnabled => Name.Length > 0;
 }

@@ -39,11 +39,15 @@ internal sealed class SiteContext : IExtension
         _system = system;
         Settings = SiteSettingsParser.Read(ByteOrderMark.Over(system.Settings.Config, SmrSettings.Reference));
         _view = Settings.IsEnabled ? new SiteView(SiteRole.Starting, SiteRecord.Initial(Settings.InitialPrimary)) : SiteView.None;
+        Lease = Settings is { IsEnabled: true, Lease.IsEnabled: true } ? new SiteLease(this, system) : null;
     }
 
     public SiteSettings Settings { get; }
 
     public SiteView View => _view;
+
+    /// <summary>This node's lease; null if the site has none.</summary>
+    public SiteLease? Lease { get; }
 
     /// <summary>The regions that were started on this node, by name.</summary>
     public ConcurrentDictionary<string, ISiteParticipant> Participants { get; } = new(StringComparer.Ordinal);
@@ -54,7 +58,11 @@ internal sealed class SiteContext : IExtension
     public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
-    public bool Covers(string owner) => Settings.IsEnabled && !Settings.LocalGroups.Contains(owner);
+    public bool Covers(string owner) =>
+        Settings.IsEnabled && !Settings.LocalGroups.Contains(owner) && (Lease is null || owner != Settings.Lease.Group);
+
+    /// <summary>Returns the lease under which a group or region serves; null if it needs none.</summary>
+    public SiteLease? LeaseFor(string owner) => Covers(owner) ? Lease : null;
 
     /// <summary>Returns the view that applies to a group or region.</summary>
     public SiteView ViewFor(string owner) => Covers(owner) ? _view : SiteView.None;

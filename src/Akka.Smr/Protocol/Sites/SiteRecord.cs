@@ -41,6 +41,9 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
         _ => SiteRole.Standby,
     };
 
+    /// <summary>Returns true if a site was promoted and has no standby yet. No site can replace it, so it needs no lease.</summary>
+    public bool ServesWithoutLease(string site) => site == Primary && Change == SiteChange.Promotion && !IsRejoined;
+
     /// <summary>Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.</summary>
     public SiteRecord Merge(SiteRecord other) =>
         other.Term > Term ? other

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
@@ -21,6 +22,7 @@ internal sealed class EffectExecutor : UntypedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorTimers _timers = new(Context);
     private readonly RandomSource _random;
+    private readonly SiteLease? _lease;
     private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
 
     // Effects by the request id under which their result was proposed.
@@ -34,6 +36,7 @@ internal sealed class EffectExecutor : UntypedActor
     {
         _settings = settings;
         _worker = worker;
+        _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _random = RandomSource.For(Context.System, $"calls of {settings.Name}");
     }
 
@@ -122,6 +125,12 @@ internal sealed class EffectExecutor : UntypedActor
         {
             if (effect.Worker is not null || effect.IsBackingOff || effect.Answer is not null)
                 continue;
+            if (_lease is { IsHeld: false })
+            {
+                _timers.StartSingleTimer(_lease, new CheckLease(), _settings.Raft.HeartbeatInterval);
+                return;
+            }
+
             StartAttempts(effect);
             if (_running >= _settings.Effects.MaxConcurrent)
                 return;
@@ -292,6 +301,8 @@ internal sealed class EffectExecutor : UntypedActor
 
         public bool IsGivenUp { get; set; }
     }
+
+    private sealed record CheckLease : ILocalMessage;
 
     private sealed record RetryEffect(WorkId EffectId) : ILocalMessage;
 }

@@ -46,9 +46,12 @@ internal sealed class CommandHandler
 
     public void OnBatch(CommandBatch batch)
     {
+        var lacksLease = _incarnation.Role == RoleKind.Leader && _replies.MustWithhold();
         foreach (var request in batch.Requests)
         {
-            if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
+            if (lacksLease && IsForUsers(request.Kind))
+                _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.Halted);
+            else if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
                 Admission.Add(
                     new Proposal(
                         _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }),
@@ -108,7 +111,11 @@ internal sealed class CommandHandler
                 continue;
             if (isVoid)
                 Refuse(waiters[i], RefusalReason.NotLeader);
-            else if (_waiters.TryTake(waiters[i], out var waiter))
+            else if (!_waiters.TryTake(waiters[i], out var waiter))
+                continue;
+            else if (_replies.MustWithhold())
+                _replies.ReportUnknown(waiter, outcome.At);
+            else
                 _replies.Add(waiter, outcome);
         }
     }

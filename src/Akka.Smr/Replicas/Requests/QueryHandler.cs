@@ -61,6 +61,9 @@ internal sealed class QueryHandler
 
         /// <summary>The minimum index, if that is the query's only requirement; zero if the leader's read index decides.</summary>
         public long MinIndex { get; init; }
+
+        /// <summary>True if the query promises nothing about the age of the state, so that it needs no site lease.</summary>
+        public bool MayBeStale { get; init; }
     }
 
     public void OnBatch(QueryBatch batch)
@@ -78,7 +81,7 @@ internal sealed class QueryHandler
         {
             var queries = new PendingQuery[batch.Requests.Count];
             for (var i = 0; i < queries.Length; i++)
-                queries[i] = new PendingQuery(Register(batch.Requests[i]), batch.Requests[i].Payload);
+                queries[i] = new PendingQuery(Register(batch.Requests[i], isLocal: true), batch.Requests[i].Payload);
             Run(queries);
             return;
         }
@@ -209,7 +212,10 @@ internal sealed class QueryHandler
                 continue;
             }
 
-            _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
+            if (!query.MayBeStale && _replies.MustWithhold())
+                _replies.Refuse(query.Waiter, RefusalReason.Halted);
+            else
+                _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
         }
 
         _incarnation.SendAnswers();
@@ -236,11 +242,12 @@ internal sealed class QueryHandler
     private bool IsWithin(ReadBound bound) =>
         bound.Index <= _dispatchedIndex.Value && (bound.Age is not { } age || _staleness.IsWithin(age, _host.Now));
 
-    private long Register(in Request request)
+    private long Register(in Request request, bool isLocal = false)
     {
         var number = _incarnation.NextNumber();
         var minIndex = request.Bound is { Age: null } bound && bound.Index > _dispatchedIndex.Value ? bound.Index : 0;
-        _queries.Add(number, new Query(new Waiter(_host.Sender, request.Id), request.Payload) { MinIndex = minIndex });
+        var (waiter, mayBeStale) = (new Waiter(_host.Sender, request.Id), isLocal || request.Bound is { Age: null });
+        _queries.Add(number, new Query(waiter, request.Payload) { MinIndex = minIndex, MayBeStale = mayBeStale });
         if (minIndex > 0)
             _awaiting.Add((minIndex, number));
         return number;

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
@@ -15,9 +16,14 @@ internal sealed class ReplySender(ReplicaContext host)
 {
     private readonly ReplyBatcher _replies = new(host.Settings.MaxBatchBytes, MessageBatcher.Of(host.Context.System));
     private readonly LeaderSubscribers _proxies = new(MessageBatcher.Of(host.Context.System));
+    private readonly SiteLease? _lease = SiteContext.Of(host.Context.System).LeaseFor(host.Settings.Owner);
+    private bool _hasWithheld;
 
     /// <summary>The format version in which proxies may serialize user messages.</summary>
     public PayloadFormatVersion FormatVersion { get; private set; } = PayloadFormatVersion.First;
+
+    /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
+    public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
 
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 
@@ -88,7 +94,8 @@ internal sealed class ReplySender(ReplicaContext host)
     /// </param>
     public void Send(LeaderKnown? leader, bool isLeader = false)
     {
-        var fault = host.Health.Detail ?? (isLeader ? host.Health.SnapshotFault : null);
+        var fault = host.Health.Detail ?? (_hasWithheld ? SiteLease.Missing : isLeader ? host.Health.SnapshotFault : null);
+        _hasWithheld = false;
         _replies.SendAll(host.Me, leader?.Leader, leader?.LeaderName, host.Settings.Raft.HeartbeatInterval, fault, FormatVersion);
     }
 
