@@ -41,6 +41,16 @@ public sealed class LeaseStartupProbeTests
     }
 
     [Fact]
+    public async Task Probe_at_a_standby_warns_once_and_names_the_setting()
+    {
+        _group.Before = _ => throw new SmrRejectedException(SmrRejection.NotPrimary, "This site is the standby.");
+
+        await Try();
+
+        Assert.Contains("akka.smr.site.local-groups", Assert.Single(_log.Lines).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Probe_logs_warnings_until_the_group_responds()
     {
         _group.Before = FakeGroup.NoLeader;

@@ -13,6 +13,9 @@ internal sealed class JournalWorld
     public static readonly string[] Members = ["n1", "n2", "n3"];
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>Uses nodes that the caller has started, whatever their names.</summary>
+    public JournalWorld(SimulatedWorld world) => World = world;
+
     private JournalWorld(SimulatedWorld world, string more)
     {
         World = world;

@@ -23,7 +23,7 @@ internal sealed record LeaseState : ISmrMessage
 }
 
 /// <summary>The query for the <see cref="LeaseState"/>.</summary>
-internal sealed record ReadLease : ISmrMessage;
+internal sealed record GetLeaseState : ISmrMessage;
 
 /// <summary>Makes a record's primary the holder, unless the group has a later record. It is idempotent.</summary>
 internal sealed record ClaimLease(SiteRecord Record, TimeSpan Duration) : ISmrMessage;

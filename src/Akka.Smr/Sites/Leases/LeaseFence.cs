@@ -42,7 +42,7 @@ internal sealed class LeaseFence(ExtendedActorSystem system, SiteLease lease, Ca
     /// <param name="own">This site's record.</param>
     public async Task<(TimeSpan? Wait, string? Obstacle)> Inspect(SiteRecord own)
     {
-        var result = await _group.Query<LeaseState>(new ReadLease(), ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        var result = await _group.Query<LeaseState>(new GetLeaseState(), ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (!result.IsDone)
             return (null, $"{Unreachable(_settings.Lease, result)} {Remedy}");

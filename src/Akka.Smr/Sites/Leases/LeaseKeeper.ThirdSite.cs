@@ -18,7 +18,7 @@ internal sealed partial class LeaseKeeper
 
     private void Ask(ISmrMessage request)
     {
-        var isWrite = request is not ReadLease;
+        var isWrite = request is not GetLeaseState;
         if (isWrite && _isWriting)
             return;
         _isWriting |= isWrite;

@@ -111,7 +111,7 @@ internal sealed partial class LeaseKeeper : UntypedActor
         _renewAt = now.Monotonic + Interval;
 
         // The standby reads too, so that its status shows whether a promotion could use the lease.
-        Ask(new ReadLease());
+        Ask(new GetLeaseState());
         _rounds.RemoveAll(round => round.SentAt.Monotonic + Length <= now.Monotonic);
         if (!Serves(view.Role))
             return;

@@ -15,7 +15,7 @@ internal sealed class SiteLeaseMachine : StateMachineActor<LeaseState>
     {
         Command<ClaimLease>((state, claim) => Replying(Claim(state, claim, Apply.NewGuid())));
         Command<SettleLease>(static (state, settle) => Replying(settle.Claim == state.Claim ? state with { IsSettled = true } : state));
-        Query<ReadLease>(static (state, _) => state);
+        Query<GetLeaseState>(static (state, _) => state);
         Snapshot(static state => state, static saved => saved);
     }
 

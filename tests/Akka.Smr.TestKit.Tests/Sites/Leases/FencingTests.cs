@@ -1,0 +1,171 @@
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
+
+namespace Akka.Smr.TestKit.Tests.Sites.Leases;
+
+/// <summary>The old primary keeps running, or returns, after the standby was promoted.</summary>
+[Trait("Category", "Slow")]
+public sealed class FencingTests
+{
+    private static readonly string[] AllKinds = ["command", "effect", "lease read", "message", "read"];
+
+    public static TheoryData<ulong> Seeds =>
+        [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("SMR_SOAK") == "1" ? 200 : 6).Select(static seed => (ulong)seed)];
+
+    [Fact]
+    public void Without_a_lease_the_old_site_serves_until_it_meets_the_new_one_and_then_halts() => SimulatedWorld.Run(1, world =>
+    {
+        var ledger = new LeasedLedger(world, thirdSiteNodes: 0);
+        var sites = ledger.Sites;
+        ledger.Load(East);
+        world.Network.Across(East, West).Partition();
+        var refused = Assert.Throws<SmrRejectedException>(() => sites.Await(sites.Site("w1").Promote(new PromotionOptions())));
+        Assert.Contains("OtherSiteIsStopped", refused.Message, StringComparison.Ordinal);
+
+        sites.Promote();
+        var promotedAt = world.Now;
+        sites.RunFor(2);
+        Assert.Equal(AllKinds, ledger.KindsAfter(promotedAt, East));
+
+        world.Network.All.Heal();
+        sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
+        sites.RunFor(0.1);
+        var haltedAt = world.Now;
+        sites.RunFor(3);
+        Assert.Empty(ledger.KindsAfter(haltedAt, East));
+    });
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Under_a_lease_the_running_old_site_has_no_output_once_the_promotion_has_waited(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var ledger = new LeasedLedger(world, thirdSiteNodes: seed % 2 == 0 ? 3 : 1);
+        var (sites, random) = (ledger.Sites, world.RandomOf("faults"));
+        sites.RunFor(14);
+        ledger.Load(East);
+
+        // The clocks differ by 4.8% in the unsafe direction, and max-drift is 5% of the duration.
+        foreach (var node in world.Nodes)
+            node.Clock.Drift(East.Contains(node.Name) ? -24_000 : 24_000);
+        world.Network.Across(East, West).Partition();
+        var cutAt = world.Now;
+        sites.RunFor(1 + random.Next(12));
+        Assert.Equal(AllKinds, ledger.KindsAfter(cutAt, East));
+
+        // The old site renews its lease until just before the third site has the promotion, and does not hear of it.
+        var progress = new Steps();
+        var promotion = sites.Site(random.Pick(West)).Promote(new PromotionOptions(), progress);
+        sites.Until(() => progress.IsWaiting || promotion.IsCompleted);
+        world.Network.Across(East, sites.Third).Partition();
+        world[random.Pick(East)].Clock.Jump(TimeSpan.FromHours(-1));
+        var paused = world[random.Pick(East)];
+        world.After(random.Next(TimeSpan.Zero, TimeSpan.FromSeconds(6)), "pause", paused.Pause);
+        if (seed % 3 == 0)
+        {
+            world["t1"].Crash();
+            sites.Start("t1");
+        }
+
+        sites.Until(() => progress.HasWaited || promotion.IsCompleted);
+        var fencedAt = world.Now;
+        sites.Await(promotion);
+        ledger.Serve("w2");
+        paused.Resume();
+        sites.RunFor(5);
+        Assert.Contains(East, node => sites.Site(node).Role == SiteRole.Primary);
+
+        // The third site alone halts it.
+        world.Network.Across(East, sites.Third).Heal();
+        sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
+        sites.RunFor(1);
+        Assert.Empty(ledger.KindsAfter(fencedAt, East));
+    });
+
+    [Fact]
+    public void Reply_that_waits_in_a_paused_process_during_the_promotion_becomes_an_unknown_outcome() => SimulatedWorld.Run(1, world =>
+    {
+        var ledger = new LeasedLedger(world, thirdSiteNodes: 1);
+        var sites = ledger.Sites;
+        var leader = sites.Await(ledger.Client("e1").Status()).Leader!;
+        var caller = East.First(node => node != leader);
+        ledger.Serve(caller);
+        var before = ledger.Read(leader).Value;
+        world.Network.Across(East, West, sites.Third).Partition();
+        world.Network.Across(West, sites.Third).Heal();
+        world.Network.OneWay(leader, caller).Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+
+        var command = ledger.Client(caller).Execute<long>(new LeasedLedger.Add());
+        sites.RunFor(0.05);
+        world[caller].Pause();
+        Assert.Equal(before + 1, ledger.Read(leader).Value);
+        sites.Await(sites.Site("w1").Promote(new PromotionOptions()));
+        world[caller].Resume();
+
+        Assert.Equal(before, ledger.Read("w1").Value);
+        Assert.Equal(SmrOutcome.Unknown, sites.Await(command).Outcome);
+    });
+
+    [Fact]
+    public void Leader_withholds_the_reply_to_a_command_that_commits_after_its_lease_has_ended() => SimulatedWorld.Run(1, world =>
+    {
+        var ledger = new LeasedLedger(world, thirdSiteNodes: 1, static _ => """
+            akka.smr.site.lease { duration = 1 s, max-drift = 50 ms }
+            akka.smr.groups.ledger { journal-stall-timeout = 8 s, raft { election-timeout-min = 3 s, election-timeout-max = 3500 ms } }
+            """);
+        var sites = ledger.Sites;
+
+        // A client outside both sites has no lease of its own.
+        var client = world.AddNode("client", Configuration.ConfigurationFactory.ParseString(
+            $"akka.smr.groups.ledger.members = [{string.Join(", ", East.Select(static node => $"\"{node}=akka.tcp://sim@{node}:2552\""))}]")
+            .WithFallback(SimulatedGroup.NodeSettings));
+        Smr.Get(client.Start()).StartProxy(LeasedLedger.Group);
+        ledger.Serve("client");
+        var before = ledger.Read("client").Value;
+        world.Network.Across(East, West, sites.Third).Partition();
+        world.Network.Across(["e1"], ["e2"], ["e3"]).Partition();
+
+        var command = ledger.Client("client").Execute<long>(new LeasedLedger.Add());
+        sites.RunFor(1.2);
+        world.Network.Across(["e1"], ["e2"], ["e3"]).Heal();
+
+        Assert.Equal(SmrOutcome.Unknown, sites.Await(command).Outcome);
+        Assert.StartsWith("The site's lease", sites.Await(command).Detail, StringComparison.Ordinal);
+        Assert.Equal(before + 1, ledger.Read("client", ReadConsistency.Local).Value);
+        Assert.Equal(SmrRejection.Unavailable, ledger.Read("client").Rejection);
+    });
+
+    [Fact]
+    public void Wiped_third_site_does_not_revive_the_old_site_while_the_new_primary_reaches_it() => SimulatedWorld.Run(1, world =>
+    {
+        var ledger = new LeasedLedger(world, thirdSiteNodes: 1);
+        var sites = ledger.Sites;
+        ledger.Load("e1");
+        world.Network.Across(East, West, sites.Third).Partition();
+        world.Network.Across(West, sites.Third).Heal();
+        sites.Await(sites.Site("w1").Promote(new PromotionOptions()));
+        var promotedAt = world.Now;
+
+        // The old site finds the empty group first.
+        world["t1"].Crash();
+        world["t1"].Disk.Wipe();
+        world.Network.Across(West, sites.Third).Partition();
+        world.Network.Across(East, sites.Third).Heal();
+        sites.Start("t1");
+        ThirdSite.Await(sites, static state => state.Record?.Primary == "east");
+        sites.RunFor(3);
+        world.Network.Across(West, sites.Third).Heal();
+
+        sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
+        Assert.Empty(ledger.KindsAfter(promotedAt, East));
+    });
+
+    private sealed class Steps : IProgress<string>
+    {
+        public bool IsWaiting { get; private set; }
+
+        public bool HasWaited { get; private set; }
+
+        public void Report(string value) =>
+            (HasWaited, IsWaiting) = (IsWaiting, IsWaiting || value.Contains("for the lease", StringComparison.Ordinal));
+    }
+}
