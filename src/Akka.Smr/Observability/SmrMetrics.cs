@@ -4,8 +4,8 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Observability;
 
 /// <summary>
-/// The meter "Akka.Smr" and its instruments. Every measurement carries the tags <c>smr.group</c> and <c>smr.node</c>. Nothing is computed
-/// or allocated without a listener.
+/// The meter "Akka.Smr" and its instruments. Every measurement carries the tag <c>smr.node</c>, and all but those of compression carry
+/// <c>smr.group</c>. Nothing is computed or allocated without a listener.
 /// </summary>
 internal static class SmrMetrics
 {
@@ -63,6 +63,8 @@ internal static class SmrMetrics
             static groups => FeedsOfLeaders(groups).SelectMany(static led => led.Feed.Subscriptions.Select(position =>
                 new Measurement<long>(
                     led.Feed.CountAfter(position.Value), led.Group.GroupTag, led.Group.NodeTag, new("smr.subscription", position.Key)))));
+        StandbyGauge("smr.standby.lag", "s", "The time since a standby replica last lacked nothing.", static lag => lag.Seconds);
+        StandbyGauge("smr.standby.lag.entries", "{entry}", "Entries that a standby replica has yet to apply.", static lag => lag.Entries);
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
         BackupMetrics.CreateGauges(Meter);
     }
@@ -87,6 +89,15 @@ internal static class SmrMetrics
 
     public static Counter<long> ReplicationBytes { get; } = Meter.CreateCounter<long>(
         "smr.replication.bytes", "By", "Bytes of entries sent to other members.");
+
+    public static Counter<long> CompressionPlainBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.plain_bytes", "By", "The original size of the messages that this node sent compressed.");
+
+    public static Counter<long> CompressionCompressedBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.compressed_bytes", "By", "The size of these messages after compression.");
+
+    public static Counter<long> CompressionSkippedBytes { get; } = Meter.CreateCounter<long>(
+        "smr.compression.skipped_bytes", "By", "Bytes that the settings select for compression but that were sent plain, by reason.");
 
     public static Counter<long> Elections { get; } = Meter.CreateCounter<long>(
         "smr.elections", "{election}", "Elections that this replica started as a candidate.");
@@ -133,6 +144,15 @@ internal static class SmrMetrics
         GaugeSet<GroupMetrics> registry, string name, string unit, string description, Func<GroupMetrics, long> read) =>
         registry.Define(
             name, unit, description, groups => groups.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)));
+
+    private static void StandbyGauge<T>(string name, string unit, string description, Func<StandbyLag, T> read)
+        where T : struct => Replicas.Define(
+        name, unit, description,
+        groups =>
+            from metrics in groups
+            let lag = metrics.Standby
+            where lag is not null
+            select new Measurement<T>(read(lag), metrics.GroupTag, metrics.NodeTag));
 
     private static void FeedGauge(string name, string unit, string description, Func<FeedState, long> read) => Replicas.Define(
         name, unit, description,

@@ -46,6 +46,14 @@ internal sealed class CommandHandler
 
     public void OnBatch(CommandBatch batch)
     {
+        if (!_host.Site.TakesCommands && _incarnation.Role == RoleKind.Leader)
+        {
+            foreach (var request in batch.Requests)
+                _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.Transferring);
+            _incarnation.SendAnswers();
+            return;
+        }
+
         var lacksLease = _incarnation.Role == RoleKind.Leader && _replies.MustWithhold();
         foreach (var request in batch.Requests)
         {
