@@ -12,6 +12,7 @@ internal sealed partial class Story : IDisposable
     private readonly int _transfersPerStep;
     private readonly Customers _customers;
     private readonly Operator _operator;
+    private string _endCause = "The steps are not complete after 10 minutes.";
 
     public Story(Layout layout, int transfersPerStep) =>
         (_layout, _transfersPerStep, _customers, _operator) =
@@ -41,7 +42,7 @@ internal sealed partial class Story : IDisposable
         }
         catch (Exception failure) when (failure is InvalidOperationException or OperationCanceledException)
         {
-            var cause = failure is OperationCanceledException ? "The steps are not complete after 10 minutes." : failure.Message;
+            var cause = failure is OperationCanceledException ? _endCause : failure.Message;
             Console.Error.WriteLine($"FAILED: {cause} The nodes' logs are in {_layout.Folder}.");
             return false;
         }
@@ -109,7 +110,13 @@ internal sealed partial class Story : IDisposable
     private void Start(string site)
     {
         foreach (var node in Layout.NodesOf(site))
-            _nodes.Add(node, new NodeProcess(node, LogOf(node)));
+        {
+            _nodes.Add(node, new NodeProcess(node, LogOf(node), onFailure: () =>
+            {
+                _endCause = $"The node {node} has exited. Check that the ports in PORTS are free.";
+                _end.Cancel();
+            }));
+        }
     }
 
     private void Kill(string[] nodes)

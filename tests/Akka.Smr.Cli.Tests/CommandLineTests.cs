@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cluster.Tests;
@@ -151,7 +152,7 @@ public sealed class CommandLineTests
         var lines = Page.Split('\n');
         foreach (var (path, command) in Leaves("smr", root))
         {
-            var row = Assert.Single(lines, line => line.StartsWith($"| `{path} ", StringComparison.Ordinal));
+            var row = Assert.Single(lines, line => Regex.IsMatch(line, $@"^\| `{path}[ `]"));
             Assert.All(command.Options, option => Assert.Contains(option.Name, row, StringComparison.Ordinal));
         }
 
