@@ -61,6 +61,8 @@ internal static class PluginInstances
     /// <summary>Like <see cref="DeclareAndValidate"/>, for a component that uses only a snapshot store.</summary>
     public static GroupSettings DeclareAndValidateStore(ExtendedActorSystem system, GroupSettings settings)
     {
+        // Where Akka.Persistence has not been used yet, its defaults are not in the configuration.
+        Persistence.Persistence.Instance.Apply(system);
         JournalGuard.CheckSnapshotStore(system.Settings.Config, settings);
         var own = Declare(system, settings);
         JournalGuard.CheckFolders(system.Settings.Config, own with { JournalPluginId = own.SnapshotPluginId });
