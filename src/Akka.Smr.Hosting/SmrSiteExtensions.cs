@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Hosting.Startup;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -34,8 +35,9 @@ public static class SmrSiteExtensions
             builder.WithHealthCheck(SiteCheck.Registration());
 
         // A node without groups must also take part in the site.
-        return builder.StartActors(static (system, _) =>
+        return builder.StartActors((system, _) =>
         {
+            StorageCheck.CheckSite(system, options.DataFolder);
             if (!Smr.Get(system).Site.Settings.IsEnabled)
                 throw new ConfigurationException("WithSite needs the name of this node's site. Set options.Name or akka.smr.site.name.");
         });

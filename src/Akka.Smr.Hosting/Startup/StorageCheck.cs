@@ -35,6 +35,22 @@ internal static class StorageCheck
             Create(owner, folder);
     }
 
+    /// <summary>Checks the storage of the site's role. The groups' own folders and plugins do not apply to it.</summary>
+    public static void CheckSite(ActorSystem system, string? folder)
+    {
+        CheckFolder(system, "The site", folder);
+        var config = system.Settings.Config;
+        string[] keys = ["akka.smr.site.snapshot-plugin-id", "akka.smr.group.snapshot-plugin-id", "akka.persistence.snapshot-store.plugin"];
+        if (config.GetString("akka.smr.site.name", "") is { Length: > 0 } && !config.GetBoolean("akka.smr.group.allow-local-snapshot-store")
+            && keys.Select(key => config.GetString(key, "")).FirstOrDefault(static id => !string.IsNullOrEmpty(id))
+                is null or "akka.persistence.snapshot-store.local")
+        {
+            throw new ConfigurationException(
+                "This node has no persistent storage for the role of its site. In WithSite, set options.DataFolder to the folder of its "
+                + $"groups, or set {keys[0]}.");
+        }
+    }
+
     private static void Create(string owner, string folder)
     {
         try

@@ -1,0 +1,89 @@
+using System.Net;
+using Akka.Configuration;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Hosting.Tests.Dashboard;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests;
+
+/// <summary>Tests <c>WithSite</c>, and the HTTP API and the dashboard at a standby. East has the node n1, and west has n2.</summary>
+public sealed class SiteTests : IAsyncLifetime
+{
+    private readonly TestHosts _hosts = new(2);
+
+    [Fact]
+    public async Task Site_without_a_name_a_store_or_a_valid_lag_is_reported_with_the_option_to_set()
+    {
+        await Fails("Set options.Name", () => _hosts.Start(0, static akka => akka.WithSite()));
+        await Fails("options.DataFolder", () => Start(0, static options => options.DataFolder = null));
+        await Fails("MaxLag must be positive", () => Start(0, static options => options.MaxLag = TimeSpan.Zero));
+        await Fails("akka.smr.site.name", () => Start(0, static options => options.Name = "north"));
+
+        static async Task Fails(string words, Func<Task> start) =>
+            Assert.Contains(words, (await Assert.ThrowsAsync<ConfigurationException>(start)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Standby_is_degraded_above_its_own_lag_limit_and_refuses_changes_with_409()
+    {
+        var east = await Start(0);
+        var west = await Start(1, static options => options.MaxLag = TimeSpan.FromTicks(1));
+        await using var api = await Site.Start(west.System(), static app => app.MapSmr().AllowAnonymousFullAccess());
+
+        await Polling.Until("healthy", () => east.Health("site"), static health => health.Status == HealthStatus.Healthy);
+        await Polling.Until("lagging", () => west.Health("site"), static health =>
+            health.Status == HealthStatus.Degraded && health.Description!.Contains("The standby lags by", StringComparison.Ordinal));
+        Assert.Equal("healthy", (string?)(await api.Get("smr/site?max_lag_seconds=600"))["health"]);
+        Assert.True((bool)(await api.Get("smr/groups"))["groups"]![0]!["healthy"]!);
+
+        await Expect("accounts/admin/transfer", "{}", HttpStatusCode.Conflict, "not_primary");
+        await Expect("site/promote", "{}", HttpStatusCode.Conflict, "OtherSiteIsStopped");
+        await Expect("site/promote", """{"other_site_is_stopped":"yes"}""", HttpStatusCode.BadRequest, "must be true or false");
+        await Expect("site/rejoin", "{}", HttpStatusCode.BadRequest, "discard_lost_commands");
+        await Expect("site/resume", "", HttpStatusCode.Conflict, "primary");
+        Assert.Equal(SiteRole.Standby, Smr.Get(west.System()).Site.Role);
+
+        async Task Expect(string path, string body, HttpStatusCode status, string words)
+        {
+            using var response = await api.Post($"smr/{path}", body, "Smr-Change", "yes");
+            Assert.Matches($"^{status} .*{words}", $"{response.StatusCode} {await response.Content.ReadAsStringAsync()}");
+        }
+    }
+
+    [BrowserFact]
+    [Trait("Category", "Slow")]
+    public async Task Dashboard_of_a_standby_is_healthy_without_a_leader_and_shows_the_loss_of_the_primary()
+    {
+        var east = await Start(0);
+        await using var site = await Site.Start((await Start(1)).System());
+        await using var tab = await Tab.Open();
+        tab.Tolerate("Failed to load resource");
+
+        await tab.Page.GotoAsync($"{site.Url}smr");
+        await tab.Shows("All replicas of the standby are healthy.");
+        await tab.Shows("Lags by");
+        await east.StopAsync();
+        await tab.Shows("No node of the primary site, east, answers.");
+
+        await tab.Page.GotoAsync($"{site.Url}smr#accounts");
+        await tab.Page.Locator("#summary", new() { HasText = "Follows east." }).WaitForAsync();
+        Assert.False(await tab.Page.Locator("#add").IsVisibleAsync());
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _hosts.DisposeAsync().AsTask();
+
+    private Task<IHost> Start(int node, Action<SiteOptions>? configure = null) => _hosts.Start(node, akka => akka
+        .WithSite(options =>
+        {
+            (options.Name, options.InitialPrimary, options.DataFolder) = (node == 0 ? "east" : "west", "east", _hosts.FolderOf(node));
+            (options.Nodes["east"], options.Nodes["west"]) = ([_hosts.Members[0]], [_hosts.Members[1]]);
+            configure?.Invoke(options);
+        })
+        .WithReplicatedActor<Account>(
+            "accounts", options => (options.Members, options.DataFolder) = ([_hosts.Members[node]], _hosts.FolderOf(node))));
+}
