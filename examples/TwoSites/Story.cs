@@ -92,7 +92,7 @@ internal sealed partial class Story : IDisposable
     {
         Console.WriteLine("\n## Fail back\n\nStarting e1, e2 and e3 with their old data.");
         Start(Layout.East);
-        await _operator.RunUntilItReports("Site east is halted", "smr site status --url $EAST");
+        await _operator.RunUntilItReports("at east (halted)", "smr site status --url $EAST");
         await _operator.Run("smr site rejoin --url $EAST");
         await _operator.Run("smr site status --wait --url $EAST");
         await _operator.Run("smr site switch-over --url $EAST");
