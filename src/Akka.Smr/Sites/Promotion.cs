@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Sites.Leases;
 
 namespace Akka.Smr.Sites;
 
@@ -6,7 +7,7 @@ namespace Akka.Smr.Sites;
 /// <remarks>
 /// <list type="number">
 /// <item>The site's nodes stop following, and the other site halts as far as it can be reached.</item>
-/// <item>A majority of the nodes stores the cut.</item>
+/// <item>A majority of the nodes stores the cut. Without a confirmation, the call then waits out the other site's lease.</item>
 /// <item>Each group founds a successor from a log that is cut there, as in a recovery.</item>
 /// <item>The site takes commands, and its regions adopt its nodes.</item>
 /// </list>
@@ -14,10 +15,19 @@ namespace Akka.Smr.Sites;
 internal sealed class Promotion(SiteCalls calls)
 {
     private readonly Takeover _takeover = new(calls);
+    private readonly LeaseFence? _lease = calls.Site.Lease is { } lease ? new LeaseFence(calls, lease) : null;
 
     private SiteSettings Settings => calls.Settings;
 
-    public async Task<PromotionPlan> Inspect() => PlanOf(new PromotionRules(await calls.Inspect().ConfigureAwait(false), Settings));
+    public async Task<PromotionPlan> Inspect()
+    {
+        var picture = await calls.Inspect().ConfigureAwait(false);
+        var plan = PlanOf(new PromotionRules(picture, Settings));
+        if (_lease is null || picture.Role == SiteRole.Primary)
+            return plan;
+        var (wait, obstacle) = await _lease.Inspect(picture).ConfigureAwait(false);
+        return plan with { LeaseWait = wait, Warnings = obstacle is null ? plan.Warnings : [.. plan.Warnings, obstacle] };
+    }
 
     public async Task<PromotionReport> Run(PromotionOptions options)
     {
@@ -26,14 +36,15 @@ internal sealed class Promotion(SiteCalls calls)
         var plan = PlanOf(rules);
         if (!rules.IsDone)
         {
-            RequireFence(options);
+            await RequireFence(picture, options).ConfigureAwait(false);
             calls.Report($"stopping to follow {Settings.OtherName}.");
             picture = await _takeover.Begin(picture, SiteChange.Promotion).ConfigureAwait(false);
             rules = Checked(picture, options);
             var (decision, groups) = (rules.Decision, rules.Groups.ToList());
             plan = PlanOf(rules);
             picture = await _takeover.Decide(picture, decision).ConfigureAwait(false);
-            await Fence(picture.Record, options).ConfigureAwait(false);
+            if (!options.OtherSiteIsStopped)
+                await _lease!.WaitOut(picture.Record).ConfigureAwait(false);
             calls.Report($"founding {groups.Count} groups.");
             await Task.WhenAll(groups.Select(group => Found(group.Name, decision, picture))).ConfigureAwait(false);
         }
@@ -54,19 +65,19 @@ internal sealed class Promotion(SiteCalls calls)
             + $"promote with PromotionOptions.{nameof(PromotionOptions.AcceptInconsistentCut)}.");
     }
 
-    /// <summary>Throws unless <see cref="Fence"/> will be able to exclude the other site.</summary>
-    private void RequireFence(PromotionOptions options)
+    /// <summary>Throws unless the other site is stopped, or waiting out its lease will stop it.</summary>
+    private async Task RequireFence(SitePicture picture, PromotionOptions options)
     {
-        if (!options.OtherSiteIsStopped)
+        if (options.OtherSiteIsStopped)
+            return;
+        var (wait, obstacle) = _lease is null ? default : await _lease.Inspect(picture).ConfigureAwait(false);
+        if (wait is null)
         {
             throw SiteCalls.Refused(
-                $"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its nodes, "
-                + $"and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}.");
+                ($"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its nodes, "
+                + $"and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}. {obstacle}").TrimEnd());
         }
     }
-
-    /// <summary>Completes once the other site can acknowledge nothing more.</summary>
-    private static Task Fence(SiteRecord record, PromotionOptions options) => Task.CompletedTask;
 
     private async Task Found(string group, SiteDecision decision, SitePicture picture)
     {

@@ -204,7 +204,11 @@ internal sealed class SiteActor : UntypedActor
         ConfirmRole();
         _store.Save(_state, stored =>
         {
-            var report = new SiteReport(request.Id, _node, _peers.OwnAddress, stored);
+            var report = new SiteReport(request.Id, _node, _peers.OwnAddress, stored)
+            {
+                LeaseDuration = _site.Lease is null ? TimeSpan.Zero : Settings.Lease.Duration,
+                LeaseProblem = _site.Lease?.Problem,
+            };
             if (request.Step == SiteStep.Update)
                 requester.Tell(report with { Replicas = Replicas(), Problem = _fault ?? _driver.Problem }, self);
             else

@@ -46,6 +46,12 @@ internal sealed class SitePicture
 
     public string? OtherMinority => MinorityOf(_settings.OtherName, _settings.OtherNodes, Others);
 
+    /// <summary>Names the nodes that lack the lease which others have; null if all agree.</summary>
+    public string? LeaseMismatch => Own.Concat(Others).ToLookup(static report => report.LeaseDuration > TimeSpan.Zero) is { Count: 2 } has
+        ? $"akka.smr.site.lease.members is not set on {List(has[false].Select(static report => report.Node))}, but on other nodes. A "
+            + "node without it keeps serving during a promotion. Set it on all nodes."
+        : null;
+
     /// <summary>Lists names for a message, and abbreviates a long list.</summary>
     public static string List(IEnumerable<string> names) => names.ToList() is { Count: > MaxNames } many
         ? $"{string.Join(", ", many.Take(MaxNames))} and {many.Count - MaxNames} more"
@@ -128,6 +134,10 @@ internal sealed class SitePicture
 
         foreach (var problem in Own.Concat(Others).Select(static report => report.Problem).OfType<string>())
             yield return problem;
+        foreach (var same in Own.Concat(Others).Where(static one => one.LeaseProblem is not null).GroupBy(static one => one.LeaseProblem))
+            yield return $"On {List(same.Select(static report => report.Node))}: {same.Key}";
+        if (LeaseMismatch is { } mismatch)
+            yield return mismatch;
         foreach (var node in isFollowing ? standby : [])
         {
             foreach (var same in node.Replicas.Where(static replica => replica.Problem is not null).GroupBy(static one => one.Problem))

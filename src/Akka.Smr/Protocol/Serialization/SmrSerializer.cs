@@ -89,6 +89,12 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<SiteRequest>("DQ1", SiteCodec.Write, b => SiteCodec.Read<SiteRequest>(b)),
         Row<SiteReport>("DA1", SiteCodec.Write, b => SiteCodec.Read<SiteReport>(b)),
         Row<SiteState>(Manifests.SiteState, SiteCodec.Write, b => SiteCodec.Read<SiteState>(b)),
+        Row<LeaseState>("LS1", SiteCodec.Write, b => SiteCodec.Read<LeaseState>(b)),
+        Row<GetLeaseState>("LQ1", SiteCodec.Write, b => SiteCodec.Read<GetLeaseState>(b)),
+        Row<ClaimLease>("LC1", SiteCodec.Write, b => SiteCodec.Read<ClaimLease>(b)),
+        Row<SettleLease>("LT1", SiteCodec.Write, b => SiteCodec.Read<SettleLease>(b)),
+        Row<LeaseRequest>("LR1", SiteCodec.Write, b => SiteCodec.Read<LeaseRequest>(b)),
+        Row<LeaseGrant>("LG1", SiteCodec.Write, b => SiteCodec.Read<LeaseGrant>(b)),
 
         Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
         Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),

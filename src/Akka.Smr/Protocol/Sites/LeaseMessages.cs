@@ -1,3 +1,5 @@
+using Akka.Event;
+
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>The state of the third site's group, which is also its snapshot and the reply to each of its requests.</summary>
@@ -36,10 +38,10 @@ internal sealed record SettleLease(Guid Claim) : ISmrMessage;
 /// <param name="Target">The sender's number for the receiver.</param>
 /// <param name="Site">The sender's site.</param>
 /// <param name="Term">The term of the sender's record.</param>
-internal sealed record LeaseRequest(long Round, int Target, string Site, long Term) : ISmrMessage;
+internal sealed record LeaseRequest(long Round, int Target, string Site, long Term) : ISmrMessage, IDeadLetterSuppression;
 
 /// <summary>Grants a <see cref="LeaseRequest"/>. A refusal is not answered.</summary>
 /// <param name="Round">The request's round.</param>
 /// <param name="Target">The request's target.</param>
 /// <param name="Length">The length of the lease, counted from the time at which the request was sent.</param>
-internal sealed record LeaseGrant(long Round, int Target, TimeSpan Length) : ISmrMessage;
+internal sealed record LeaseGrant(long Round, int Target, TimeSpan Length) : ISmrMessage, IDeadLetterSuppression;

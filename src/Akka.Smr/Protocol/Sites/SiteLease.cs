@@ -35,7 +35,8 @@ internal sealed class SiteLease(SiteContext site, ActorSystem system)
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
     /// <summary>True if no promotion of the other site that waits for the lease can have completed by now.</summary>
-    public bool IsHeld => LeaseEnd.Left(_end, Now) > TimeSpan.Zero || site.View.Record.ServesWithoutLease(site.Settings.Name);
+    public bool IsHeld => site.View is { Role: not SiteRole.Halted } view
+        && (LeaseEnd.Left(_end, Now) > TimeSpan.Zero || view.Record.ServesWithoutLease(site.Settings.Name));
 
     public LeaseEnd? End
     {

@@ -85,6 +85,12 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     /// <summary>The result of <see cref="SiteStep.TakeCut"/>.</summary>
     public SiteCut? Taken { get; init; }
 
+    /// <summary>The duration of the lease in the node's settings; zero if it has none.</summary>
+    public TimeSpan LeaseDuration { get; init; }
+
+    /// <inheritdoc cref="SiteLease.Problem" />
+    public string? LeaseProblem { get; init; }
+
     /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>
     public string? Problem { get; init; }
 }

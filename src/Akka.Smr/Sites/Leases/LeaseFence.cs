@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
@@ -9,12 +8,16 @@ namespace Akka.Smr.Sites.Leases;
 /// A promotion's use of the lease. Once a majority of this site's nodes has stored the promotion, they grant the old primary no lease. Once
 /// the third site has it, neither does the third site. Every earlier lease was requested before then, so it ends within the duration.
 /// </summary>
-internal sealed class LeaseFence(ExtendedActorSystem system, SiteLease lease, CancellationToken cancellationToken)
+internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
 {
-    private const string Remedy = "Stop all nodes of the other site, and confirm that with OtherSiteIsStopped.";
+    private const string Unusable = "The lease cannot replace the confirmation.";
 
-    private readonly SiteSettings _settings = SiteContext.Of(system).Settings;
-    private readonly SmrClient _group = new(SiteContext.Of(system).Settings.Lease.Group, lease.Proxy, system);
+    private readonly SiteSettings _settings = calls.Settings;
+    private readonly SmrClient _group = new(calls.Settings.Lease.Group, lease.Proxy, calls.System);
+
+    private string NotLeased =>
+        $"The third site does not show that {_settings.OtherName} serves under the lease. That site lacks akka.smr.site.lease, was "
+        + "promoted and has had no standby since, or has not reached the third site since it became the primary.";
 
     /// <summary>Returns the time that a new holder waits for the leases of the previous one.</summary>
     public static TimeSpan WaitOf(SiteLeaseSettings settings, LeaseState state) =>
@@ -39,48 +42,46 @@ internal sealed class LeaseFence(ExtendedActorSystem system, SiteLease lease, Ca
         $"{problem} Until then the primary's lease depends on the standby, and a promotion needs the operator's confirmation.";
 
     /// <summary>Returns the time that a promotion would wait, or the reason why it needs the confirmation. It changes nothing.</summary>
-    /// <param name="own">This site's record.</param>
-    public async Task<(TimeSpan? Wait, string? Obstacle)> Inspect(SiteRecord own)
+    public async Task<(TimeSpan? Wait, string? Obstacle)> Inspect(SitePicture picture)
     {
-        var result = await _group.Query<LeaseState>(new GetLeaseState(), ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (!result.IsDone)
-            return (null, $"{Unreachable(_settings.Lease, result)} {Remedy}");
-        var state = result.Value!;
-        if (Conflict(_settings, own, state) is { } conflict)
-            return (null, $"{conflict} {Remedy}");
-        var record = new SiteRecord(Math.Max(own.Term, state.Record?.Term ?? 0) + 1, _settings.Name, SiteChange.Promotion);
+        var (own, token) = (picture.Record, calls.CancellationToken);
+        var result = await _group.Query<LeaseState>(new GetLeaseState(), ReadConsistency.Linearizable, token).ConfigureAwait(false);
+        token.ThrowIfCancellationRequested();
+        if (result.Value is not { } state)
+            return (null, $"{Unusable} {Unreachable(_settings.Lease, result)}");
+        if ((Conflict(_settings, own, state) ?? picture.LeaseMismatch) is { } conflict)
+            return (null, $"{Unusable} {conflict}");
+
+        // If this site is the holder, an interrupted promotion has claimed the lease, or the third site has missed a change.
+        var isOutdated = state.Record is { IsComplete: true } held && held.Primary == _settings.Name;
+        var record = new SiteRecord(long.MaxValue, _settings.Name, SiteChange.Promotion);
         var claimed = SiteLeaseMachine.Claim(state, new ClaimLease(record, _settings.Lease.Duration), Guid.Empty);
-        var isOwnAndComplete = state.Record is { IsComplete: true } held && held.Primary == _settings.Name;
-        return claimed.WasPreviousLeased && !isOwnAndComplete && !own.ServesWithoutLease(_settings.OtherName)
+        return claimed.WasPreviousLeased && !isOutdated && !own.ServesWithoutLease(_settings.OtherName)
             ? (WaitOf(_settings.Lease, claimed), null)
-            : (null, NotLeased);
+            : (null, $"{Unusable} {NotLeased}");
     }
 
     /// <summary>Takes the lease from the other site, and returns when that site's leases have ended.</summary>
     /// <param name="record">The record of the promotion. A majority of this site's nodes must have stored it.</param>
-    /// <param name="progress">Receives a sentence.</param>
-    public async Task WaitOut(SiteRecord record, IProgress<string>? progress)
+    public async Task WaitOut(SiteRecord record)
     {
         var claim = ProxyApi.Idempotent(new ClaimLease(record, _settings.Lease.Duration));
-        var result = await _group.Execute<LeaseState>(claim, cancellationToken).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (!result.IsDone)
-            throw new SmrRejectedException(SmrRejection.Unavailable, $"{Unreachable(_settings.Lease, result)} Then repeat the promotion.");
-        if (result.Value is not { WasPreviousLeased: true, Record: { } held } state || held.Primary != _settings.Name)
-            throw new SmrRejectedException(SmrRejection.InvalidChange, NotLeased);
+        var result = await _group.Execute<LeaseState>(claim, calls.CancellationToken).ConfigureAwait(false);
+        calls.CancellationToken.ThrowIfCancellationRequested();
+        if (result.Value is not { } state)
+            throw SiteCalls.Unavailable($"{Unreachable(_settings.Lease, result)} Then call again.");
+        if (state.Record?.Primary != _settings.Name)
+            throw SiteCalls.Unavailable($"The third site has a later change that makes {_settings.OtherName} the primary. Check its status.");
+        if (!state.WasPreviousLeased)
+            throw SiteCalls.Refused($"{Unusable} {NotLeased}");
 
         var wait = WaitOf(_settings.Lease, state);
-        progress?.Report($"Waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of site \"{_settings.OtherName}\" to end.");
+        calls.Report($"waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of {_settings.OtherName} to end.");
         for (var end = lease.Now.Monotonic + wait; end - lease.Now.Monotonic is { Ticks: > 0 } left;)
         {
-            var elapsed = new TaskCompletionSource(Continuations.In(system));
-            DedicatedThreadScheduler.Of(system).Advanced.ScheduleOnce(left, () => elapsed.TrySetResult());
-            await elapsed.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            var elapsed = new TaskCompletionSource(Continuations.In(calls.System));
+            DedicatedThreadScheduler.Of(calls.System).Advanced.ScheduleOnce(left, () => elapsed.TrySetResult());
+            await elapsed.Task.WaitAsync(calls.CancellationToken).ConfigureAwait(false);
         }
     }
-
-    private string NotLeased =>
-        $"The third site does not show that site \"{_settings.OtherName}\" serves under the lease, so waiting would not stop it. That "
-        + $"site lacks akka.smr.site.lease, or has not reached the third site since it became the primary or the third site was wiped. {Remedy}";
 }

@@ -91,8 +91,6 @@ internal sealed partial class LeaseKeeper : UntypedActor
         if (_record is null || !Serves(_record.RoleOf(_site.Settings.Name)))
             _warnAt = _lease.Now.Monotonic + _site.Settings.Timeout;
         _record = view.Record;
-        if (view.Role == SiteRole.Halted)
-            (_granted, _lease.End) = (null, null);
         Renew();
     }
 
@@ -129,7 +127,7 @@ internal sealed partial class LeaseKeeper : UntypedActor
     }
 
     private static ActorSelection KeeperAt(MemberAddress node) =>
-        Context.ActorSelection(new RootActorPath(Address.Parse(NodeAddress.Normalize(node.Address))) / "system" / GroupPaths.SiteLease);
+        Context.ActorSelection(new RootActorPath(Address.Parse(node.Address)) / "system" / GroupPaths.SiteLease);
 
     /// <summary>The view is durable, so a node that has stored a promotion grants the old primary nothing, even after a restart.</summary>
     private void OnRequest(LeaseRequest request)

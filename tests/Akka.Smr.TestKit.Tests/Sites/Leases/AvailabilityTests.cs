@@ -90,6 +90,7 @@ public sealed class AvailabilityTests
     public void Promotion_needs_the_confirmation_if_the_primary_has_no_lease_in_its_settings() => SimulatedWorld.Run(1, world =>
     {
         var sites = new LeasedLedger(world, 1, static node => East.Contains(node) ? "akka.smr.site.lease.members = []" : "").Sites;
+        Assert.Contains(Problems(sites, "w1"), static text => text.Contains("is not set on e1, e2, e3", StringComparison.Ordinal));
         world.Network.Across(East, West).Partition();
 
         var refused = Assert.Throws<SmrRejectedException>(() => sites.Await(sites.Site("w1").Promote(new PromotionOptions())));
