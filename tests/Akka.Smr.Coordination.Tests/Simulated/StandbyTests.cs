@@ -57,7 +57,7 @@ public sealed class StandbyTests
         foreach (var call in calls)
             Assert.Equal(SmrRejection.NotPrimary, Assert.Throws<SmrRejectedException>(() => sites.Await(call)).Reason);
         sites.RunFor(10);
-        Assert.DoesNotContain(sites.Warnings, static line => West.Contains(line.Node));
+        Assert.Equal("", sites.WarningsOf(West));
     }, more: static _ => "akka.smr.coordination.history.max-revisions = 5000");
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class StandbyTests
 
         var health = sites.Await(PluginHealth.Check(JournalGroups.Of(sites.World["w1"].System).Client("journal"), CancellationToken.None));
         Assert.Equal(PersistenceHealthStatus.Healthy, health.Status);
-        Assert.DoesNotContain(sites.Warnings, static line => West.Contains(line.Node));
+        Assert.Equal("", sites.WarningsOf(West));
         var failure = Assert.Throws<SmrRejectedException>(() => journal.Start("w1", "a"));
         Assert.Equal(SmrRejection.NotPrimary, failure.Reason);
         Assert.Contains("The replicated journal \"journal\"", failure.Message, StringComparison.Ordinal);

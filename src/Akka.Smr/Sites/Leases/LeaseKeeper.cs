@@ -98,7 +98,8 @@ internal sealed partial class LeaseKeeper : UntypedActor
     {
         var heartbeat = _site.Settings.HeartbeatInterval;
         _timers.StartSingleTimer(Tick.Instance, Tick.Instance, heartbeat < Interval ? heartbeat : Interval);
-        if (_record is not null && (_lease.Now.Monotonic >= _renewAt || (Serves(_site.View.Role) && !_lease.IsHeld)))
+        var now = _lease.Now;
+        if (_record is not null && (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2)))
             Renew();
         Report();
     }

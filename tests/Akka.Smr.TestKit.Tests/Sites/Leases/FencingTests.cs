@@ -49,14 +49,15 @@ public sealed class FencingTests
             node.Clock.Drift(East.Contains(node.Name) ? -24_000 : 24_000);
         world.Network.Across(East, West).Partition();
         var cutAt = world.Now;
-        sites.RunFor(1 + random.Next(12));
+        world.RunFor(random.Next(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(12)));
         Assert.Equal(AllKinds, ledger.KindsAfter(cutAt, East));
 
         // The old site renews its lease until just before the third site has the promotion, and does not hear of it.
         var progress = new Steps();
         var promotion = sites.Site(random.Pick(West)).Promote(new PromotionOptions(), progress);
-        sites.Until(() => progress.IsWaiting || promotion.IsCompleted);
+        sites.Until(() => West.Any(node => sites.Site(node).Role == SiteRole.Promoting) || promotion.IsCompleted);
         world.Network.Across(East, sites.Third).Partition();
+        sites.Until(() => progress.IsWaiting || promotion.IsCompleted);
         world[random.Pick(East)].Clock.Jump(TimeSpan.FromHours(-1));
         var paused = world[random.Pick(East)];
         world.After(random.Next(TimeSpan.Zero, TimeSpan.FromSeconds(6)), "pause", paused.Pause);
@@ -89,6 +90,7 @@ public sealed class FencingTests
         var leader = sites.Await(ledger.Client("e1").Status()).Leader!;
         var caller = East.First(node => node != leader);
         ledger.Serve(caller);
+        sites.RunFor(2);
         var before = ledger.Read(leader).Value;
         world.Network.Across(East, West, sites.Third).Partition();
         world.Network.Across(West, sites.Third).Heal();
@@ -148,12 +150,12 @@ public sealed class FencingTests
         // The old site finds the empty group first.
         world["t1"].Crash();
         world["t1"].Disk.Wipe();
-        world.Network.Across(West, sites.Third).Partition();
+        Array.ForEach(West, node => world[node].Pause());
         world.Network.Across(East, sites.Third).Heal();
         sites.Start("t1");
         ThirdSite.Await(sites, static state => state.Record?.Primary == "east");
         sites.RunFor(3);
-        world.Network.Across(West, sites.Third).Heal();
+        Array.ForEach(West, node => world[node].Resume());
 
         sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
         Assert.Empty(ledger.KindsAfter(promotedAt, East));

@@ -104,6 +104,7 @@ internal sealed class LeasedLedger
                 return null;
             });
             Command<Finished>(_ => null);
+            Command<EffectGivenUp>(_ => null);
             Query<Get>(_ => _count);
             Snapshot(() => _count, count => _count = count);
         }

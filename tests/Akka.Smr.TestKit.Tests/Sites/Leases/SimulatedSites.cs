@@ -29,7 +29,7 @@ internal sealed class SimulatedSites
         (World, _start, Third) = (world, start, [.. Enumerable.Range(1, thirdSiteNodes).Select(static number => $"t{number}")]);
         foreach (var name in East.Concat(West).Concat(Third))
         {
-            var own = Third.Contains(name) ? """akka.extensions = ["Akka.Smr.SmrProvider, Akka.Smr"]""" : $$"""
+            var own = Third.Contains(name) ? "" : $$"""
                 akka.smr.site {
                   name = {{(East.Contains(name) ? "east" : "west")}}
                   initial-primary = east
@@ -38,11 +38,12 @@ internal sealed class SimulatedSites
                 akka.smr.groups.{{group}}.members = {{List(East.Contains(name) ? East : West)}}
                 """;
             world.AddNode(name, ConfigurationFactory.ParseString(more?.Invoke(name) ?? "").WithFallback(ConfigurationFactory.ParseString($"""
+                akka.actor.provider = remote
                 akka.smr.node-name = {name}
                 akka.smr.random-seed = "{world.Seed}"
                 akka.smr.site.lease.members = {List(Third)}
                 {own}
-                """)).WithFallback(SimulatedGroup.NodeSettings));
+                """)).WithFallback(SmrDefaults.Config));
         }
 
         world.Network.Across(East, West, Third).Delay(Latency.Between(TimeSpan.FromMilliseconds(38), TimeSpan.FromMilliseconds(42)));
@@ -58,6 +59,9 @@ internal sealed class SimulatedSites
     /// <summary>The warnings and errors that Akka.Smr has logged after each node's start.</summary>
     public List<(string Node, string Text)> Warnings { get; } = [];
 
+    public string WarningsOf(string[] nodes) =>
+        string.Join("\n", Warnings.Where(line => nodes.Contains(line.Node)).Select(static line => line.Text).Distinct());
+
     public SiteClient Site(string node) => Smr.Get(World[node].System).Site;
 
     public void Start(string name)
@@ -66,7 +70,9 @@ internal sealed class SimulatedSites
         var listener = node.Start().ActorOf(Props.Create(() => new Listener(name, warnings)));
         node.System.EventStream.Subscribe(listener, typeof(Warning));
         node.System.EventStream.Subscribe(listener, typeof(Error));
-        if (!Third.Contains(name))
+        if (Third.Contains(name))
+            Smr.Get(node.System);
+        else
             _start(node);
     }
 

@@ -13,9 +13,9 @@ internal static class ThirdSite
 
     public static void Await(SimulatedSites sites, Func<LeaseState, bool> condition)
     {
-        for (var attempt = 0; !condition(Read(sites)); attempt++)
+        for (var end = sites.World.Now + TimeSpan.FromMinutes(1); !condition(Read(sites));)
         {
-            Xunit.Assert.True(attempt < 600, $"The third site has {Read(sites)}.");
+            Xunit.Assert.True(sites.World.Now < end, $"The third site has {Read(sites)}.");
             sites.RunFor(0.1);
         }
     }
