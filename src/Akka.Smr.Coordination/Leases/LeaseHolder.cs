@@ -114,7 +114,8 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
                 catch (Exception fault) when (!cancellation.IsCancellationRequested)
                 {
                     attempts.Last = fault;
-                    if (fault is ConfigurationException or SmrRejectedException { Reason: SmrRejection.NodeLeaving or SmrRejection.NotPrimary })
+                    if (fault is ConfigurationException
+                        or SmrRejectedException { Reason: SmrRejection.NodeLeaving or SmrRejection.NotPrimary })
                         throw new LeaseException($"{owner} cannot acquire the lease \"{lease}\": {fault.Message}", fault);
                 }
 

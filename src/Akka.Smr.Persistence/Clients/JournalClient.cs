@@ -90,7 +90,9 @@ internal sealed class JournalClient
         }
     }
 
-    /// <summary>Runs a query linearizably. At a standby it reads the copy instead, in a state that has applied the given log index.</summary>
+    /// <summary>
+    /// Runs a query linearizably. At a standby it reads the copy instead, in a state that has applied the given log index.
+    /// </summary>
     public async Task<Answer<T>> QueryLatest<T>(IMessage query, long atLeast, CancellationToken cancellationToken)
     {
         try

@@ -5,8 +5,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Persistence.Store;
 
 /// <content>
-/// Continues the journal after a recovery or a promotion. Readers may hold offsets of events that are lost. If new events got those offsets,
-/// such a reader would skip them without notice.
+/// Continues the journal after a recovery or a promotion. Readers may hold offsets of events that are lost. If new events got those
+/// offsets, such a reader would skip them without notice.
 /// </content>
 internal sealed partial class JournalMachine
 {

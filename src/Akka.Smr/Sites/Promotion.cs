@@ -74,8 +74,8 @@ internal sealed class Promotion(SiteCalls calls)
         if (wait is null)
         {
             throw SiteCalls.Refused(
-                ($"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its nodes, "
-                + $"and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}. {obstacle}").TrimEnd());
+                ($"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its "
+                + $"nodes, and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}. {obstacle}").TrimEnd());
         }
     }
 

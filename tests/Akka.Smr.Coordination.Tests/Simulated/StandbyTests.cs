@@ -20,7 +20,7 @@ public sealed class StandbyTests
         var watch = At(sites, "w2").Keys.Watch(KeyRange.Prefix("watched")).GetAsyncEnumerator().MoveNextAsync().AsTask();
         sites.RunFor(2);
         sites.World.Network.Across(East, West).Partition();
-        var lost = Enumerable.Range(0, 20).Select(number => sites.Await(At(sites, East[number % 3]).Lock($"l{number}").Acquire()).Token).Max();
+        var lost = Enumerable.Range(0, 20).Max(number => sites.Await(At(sites, East[number % 3]).Lock($"l{number}").Acquire()).Token);
         sites.Crash(East);
 
         sites.Await(sites.Site("w1").Promote(new PromotionOptions { OtherSiteIsStopped = thirdSiteNodes == 0 }));

@@ -53,7 +53,8 @@ public sealed class StandbyTests
         sites.Await(overtaken.Persist("a1"));
         sites.Await(overtaken.SaveSnapshot("state"));
         sites.Await(idle.Persist("b1"));
-        List<EventEnvelope>[] queries = [.. new[] { "e3", "w3" }.Select(node => journal.Follow(node, static q => q.AllEvents(Offset.NoOffset())).Elements)];
+        List<EventEnvelope>[] queries =
+            [.. East[2..].Concat(West[2..]).Select(node => journal.Follow(node, static q => q.AllEvents(Offset.NoOffset())).Elements)];
 
         sites.Await(sites.Site("w1").SwitchOver());
         var successor = journal.Start("w2", "a");

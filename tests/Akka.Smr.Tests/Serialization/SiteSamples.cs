@@ -46,6 +46,17 @@ internal static class SiteSamples
                 Problem = "none",
             },
             state,
+            new LeaseState
+            {
+                Record = record, Claim = group.Id, Duration = TimeSpan.FromTicks(1), PreviousDuration = TimeSpan.FromTicks(2),
+                WasPreviousLeased = true, IsSettled = true,
+            },
+            new SiteReport(1, "w1", "there", new SiteState(record)) { LeaseDuration = TimeSpan.FromTicks(2), LeaseProblem = "none" },
+            new GetLeaseState(),
+            new ClaimLease(record, TimeSpan.FromTicks(1)),
+            new SettleLease(group.Id),
+            new LeaseRequest(1, 2, "east", 3),
+            new LeaseGrant(1, 2, TimeSpan.FromTicks(3)),
             new RecoveryRequest("bank", RecoveryStep.Move) { UpTo = snapshot.Id },
             new SurvivorReport(member, SurvivorStage.Running) { IsLeader = true },
         ];

@@ -4,7 +4,9 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
 
-/// <summary>The end of a lease on both clocks. A suspended machine may stop its monotonic clock, and a wall clock may be set back.</summary>
+/// <summary>
+/// The end of a lease on both clocks. A suspended machine may stop its monotonic clock, and a wall clock may be set back.
+/// </summary>
 internal sealed record LeaseEnd(TimeSpan Monotonic, long UtcTicks)
 {
     public static LeaseEnd After(Instant start, TimeSpan length) => new(start.Monotonic + length, start.UtcTicks + length.Ticks);

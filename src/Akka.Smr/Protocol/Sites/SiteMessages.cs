@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Event;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -90,9 +91,11 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     public SiteCut? Taken { get; init; }
 
     /// <summary>The duration of the lease in the node's settings; zero if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan LeaseDuration { get; init; }
 
     /// <inheritdoc cref="SiteLease.Problem" />
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? LeaseProblem { get; init; }
 
     /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>

@@ -35,7 +35,7 @@ internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
         state.Record is { } held
         && ((held.Primary != settings.Name && held.Primary != settings.OtherName) || (held.Term == own.Term && held.Primary != own.Primary))
             ? $"The third site's group \"{settings.Lease.Group}\" has \"{held.Primary}\" as the primary of term {held.Term}, but this node "
-                + $"has \"{own.Primary}\" in term {own.Term}. Each deployment needs its own group, and the same initial-primary on all nodes."
+                + $"has \"{own.Primary}\" in term {own.Term}. Give each deployment its own group, and all nodes one initial-primary."
             : null;
 
     public static string Consequence(string problem) =>
@@ -71,7 +71,7 @@ internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
         if (result.Value is not { } state)
             throw SiteCalls.Unavailable($"{Unreachable(_settings.Lease, result)} Then call again.");
         if (state.Record?.Primary != _settings.Name)
-            throw SiteCalls.Unavailable($"The third site has a later change that makes {_settings.OtherName} the primary. Check its status.");
+            throw SiteCalls.Unavailable($"The third site has a later change, to {_settings.OtherName}. Check the status of the sites.");
         if (!state.WasPreviousLeased)
             throw SiteCalls.Refused($"{Unusable} {NotLeased}");
 

@@ -4,9 +4,9 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Sites.Leases;
 
 /// <summary>
-/// The third site's state machine: a linearizable register of the primary. It needs no clock. A node that reads its own site holds the lease
-/// from the time of its request, and a site that replaces the holder waits out the duration on its own clock. Renewals are queries, so the
-/// log grows only when the primary changes.
+/// The third site's state machine: a linearizable register of the primary. It needs no clock. A node that reads its own site holds the
+/// lease from the time of its request, and a site that replaces the holder waits out the duration on its own clock. Renewals are queries,
+/// so the log grows only when the primary changes.
 /// </summary>
 internal sealed class SiteLeaseMachine : StateMachineActor<LeaseState>
 {

@@ -29,7 +29,9 @@ public sealed class AvailabilityTests
             Assert.StartsWith("The site's lease", result.Detail, StringComparison.Ordinal);
         }
 
-        Assert.Equal(count.Value, sites.Await(ledger.Client("e2").Query<long>(new LeasedLedger.Get(), ReadBound.AtLeast(count.Index))).Value);
+        var bounded = ledger.Client("e2").Query<long>(new LeasedLedger.Get(), ReadBound.AtLeast(count.Index));
+        Assert.True(count.IsDone);
+        Assert.Equal(count.Value, sites.Await(bounded).Value);
         Assert.Contains(Problems(sites, "e1"), static text => text.Contains("The site's lease", StringComparison.Ordinal));
         Assert.Single(sites.Warnings, static line => line.Node == "e1" && line.Text.Contains("The site's lease", StringComparison.Ordinal));
         Assert.Empty(ledger.KindsAfter(stoppedAt, East));

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
 
@@ -37,7 +39,7 @@ public sealed class FencingTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Under_a_lease_the_running_old_site_has_no_output_once_the_promotion_has_waited(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Under_a_lease_the_old_site_has_no_output_once_the_promotion_has_waited(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var ledger = new LeasedLedger(world, thirdSiteNodes: seed % 2 == 0 ? 3 : 1);
         var (sites, random) = (ledger.Sites, world.RandomOf("faults"));
@@ -160,6 +162,38 @@ public sealed class FencingTests
         sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
         Assert.Empty(ledger.KindsAfter(promotedAt, East));
     });
+
+    [Fact]
+    public void Standby_node_grants_no_lease_once_it_has_stored_the_promotion_even_after_a_restart() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new LeasedLedger(world, thirdSiteNodes: 1).Sites;
+        var grants = new List<object>();
+        var requester = world["t1"].System.ActorOf(Props.Create(() => new Requester(grants)));
+        Request();
+        Assert.Equal([new LeaseGrant(1, 2, TimeSpan.FromSeconds(9.5))], grants);
+
+        sites.Crash(East);
+        _ = sites.Site("w1").Promote(new PromotionOptions());
+        sites.Until(() => sites.Site("w2").Role == SiteRole.Promoting);
+        Request();
+        world["w2"].Kill();
+        sites.Start("w2");
+        Request();
+        Request();
+        Assert.Single(grants);
+
+        void Request()
+        {
+            world["t1"].System.ActorSelection("akka.tcp://sim@w2:2552/system/smr-site-lease")
+                .Tell(new LeaseRequest(1, 2, "east", 0), requester);
+            sites.RunFor(1);
+        }
+    });
+
+    private sealed class Requester(List<object> replies) : UntypedActor
+    {
+        protected override void OnReceive(object message) => replies.Add(message);
+    }
 
     private sealed class Steps : IProgress<string>
     {

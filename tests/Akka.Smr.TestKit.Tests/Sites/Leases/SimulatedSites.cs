@@ -37,7 +37,8 @@ internal sealed class SimulatedSites
                 }
                 akka.smr.groups.{{group}}.members = {{List(East.Contains(name) ? East : West)}}
                 """;
-            world.AddNode(name, ConfigurationFactory.ParseString(more?.Invoke(name) ?? "").WithFallback(ConfigurationFactory.ParseString($"""
+            var first = ConfigurationFactory.ParseString(more?.Invoke(name) ?? "");
+            world.AddNode(name, first.WithFallback(ConfigurationFactory.ParseString($"""
                 akka.actor.provider = remote
                 akka.smr.node-name = {name}
                 akka.smr.random-seed = "{world.Seed}"
