@@ -18,7 +18,7 @@ public sealed class LayerTests
         ["StateMachines"] = [.. Shared, "Observability", "Storage"],
         ["Clients"] = [.. Shared, "Observability", "Transport", "StateMachines"],
         ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
-        ["Sites"] = [.. Shared, "Observability", "Storage", "Clients"],
+        ["Sites"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients"],
         ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
     };
 

@@ -4,7 +4,9 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
 
-/// <summary>The end of a lease on both clocks. A suspended machine may stop its monotonic clock, and a wall clock may be set back.</summary>
+/// <summary>
+/// The end of a lease on both clocks. A suspended machine may stop its monotonic clock, and a wall clock may be set back.
+/// </summary>
 internal sealed record LeaseEnd(TimeSpan Monotonic, long UtcTicks)
 {
     public static LeaseEnd After(Instant start, TimeSpan length) => new(start.Monotonic + length, start.UtcTicks + length.Ticks);
@@ -35,7 +37,8 @@ internal sealed class SiteLease(SiteContext site, ActorSystem system)
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
     /// <summary>True if no promotion of the other site that waits for the lease can have completed by now.</summary>
-    public bool IsHeld => LeaseEnd.Left(_end, Now) > TimeSpan.Zero || site.View.Record.ServesWithoutLease(site.Settings.Name);
+    public bool IsHeld => site.View is { Role: not SiteRole.Halted } view
+        && (LeaseEnd.Left(_end, Now) > TimeSpan.Zero || view.Record.ServesWithoutLease(site.Settings.Name));
 
     public LeaseEnd? End
     {

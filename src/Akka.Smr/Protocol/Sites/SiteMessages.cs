@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Event;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -9,7 +10,9 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     /// <summary>The node's site, which shows whether the settings belong to this storage.</summary>
     public string Site { get; init; } = "";
 
-    /// <summary>The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.</summary>
+    /// <summary>
+    /// The union of the cuts that the standby has stored. No replica on this node has applied a later entry of its own accord.
+    /// </summary>
     public SiteCut? Cut { get; init; }
 
     /// <summary>The decision of the change that makes this site the primary; null if it was not made yet.</summary>
@@ -50,7 +53,9 @@ internal enum SiteStep : byte
     Prepare = 2,
 }
 
-/// <summary>A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.</summary>
+/// <summary>
+/// A request to a node's site actor. It is idempotent. The node answers with a <see cref="SiteReport"/> once it is durable.
+/// </summary>
 internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>A cut that the standby has stored completely.</summary>
@@ -84,6 +89,14 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
 
     /// <summary>The result of <see cref="SiteStep.TakeCut"/>.</summary>
     public SiteCut? Taken { get; init; }
+
+    /// <summary>The duration of the lease in the node's settings; zero if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan LeaseDuration { get; init; }
+
+    /// <inheritdoc cref="SiteLease.Problem" />
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? LeaseProblem { get; init; }
 
     /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>
     public string? Problem { get; init; }

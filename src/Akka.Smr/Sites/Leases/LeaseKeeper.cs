@@ -91,8 +91,6 @@ internal sealed partial class LeaseKeeper : UntypedActor
         if (_record is null || !Serves(_record.RoleOf(_site.Settings.Name)))
             _warnAt = _lease.Now.Monotonic + _site.Settings.Timeout;
         _record = view.Record;
-        if (view.Role == SiteRole.Halted)
-            (_granted, _lease.End) = (null, null);
         Renew();
     }
 
@@ -100,7 +98,8 @@ internal sealed partial class LeaseKeeper : UntypedActor
     {
         var heartbeat = _site.Settings.HeartbeatInterval;
         _timers.StartSingleTimer(Tick.Instance, Tick.Instance, heartbeat < Interval ? heartbeat : Interval);
-        if (_record is not null && (_lease.Now.Monotonic >= _renewAt || (Serves(_site.View.Role) && !_lease.IsHeld)))
+        var now = _lease.Now;
+        if (_record is not null && (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2)))
             Renew();
         Report();
     }
@@ -129,7 +128,7 @@ internal sealed partial class LeaseKeeper : UntypedActor
     }
 
     private static ActorSelection KeeperAt(MemberAddress node) =>
-        Context.ActorSelection(new RootActorPath(Address.Parse(NodeAddress.Normalize(node.Address))) / "system" / GroupPaths.SiteLease);
+        Context.ActorSelection(new RootActorPath(Address.Parse(node.Address)) / "system" / GroupPaths.SiteLease);
 
     /// <summary>The view is durable, so a node that has stored a promotion grants the old primary nothing, even after a restart.</summary>
     private void OnRequest(LeaseRequest request)

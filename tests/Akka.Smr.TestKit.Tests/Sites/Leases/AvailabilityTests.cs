@@ -29,7 +29,9 @@ public sealed class AvailabilityTests
             Assert.StartsWith("The site's lease", result.Detail, StringComparison.Ordinal);
         }
 
-        Assert.Equal(count.Value, sites.Await(ledger.Client("e2").Query<long>(new LeasedLedger.Get(), ReadBound.AtLeast(count.Index))).Value);
+        var bounded = ledger.Client("e2").Query<long>(new LeasedLedger.Get(), ReadBound.AtLeast(count.Index));
+        Assert.True(count.IsDone);
+        Assert.Equal(count.Value, sites.Await(bounded).Value);
         Assert.Contains(Problems(sites, "e1"), static text => text.Contains("The site's lease", StringComparison.Ordinal));
         Assert.Single(sites.Warnings, static line => line.Node == "e1" && line.Text.Contains("The site's lease", StringComparison.Ordinal));
         Assert.Empty(ledger.KindsAfter(stoppedAt, East));
@@ -90,6 +92,7 @@ public sealed class AvailabilityTests
     public void Promotion_needs_the_confirmation_if_the_primary_has_no_lease_in_its_settings() => SimulatedWorld.Run(1, world =>
     {
         var sites = new LeasedLedger(world, 1, static node => East.Contains(node) ? "akka.smr.site.lease.members = []" : "").Sites;
+        Assert.Contains(Problems(sites, "w1"), static text => text.Contains("is not set on e1, e2, e3", StringComparison.Ordinal));
         world.Network.Across(East, West).Partition();
 
         var refused = Assert.Throws<SmrRejectedException>(() => sites.Await(sites.Site("w1").Promote(new PromotionOptions())));

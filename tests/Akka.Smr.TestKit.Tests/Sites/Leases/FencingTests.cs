@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
 
@@ -37,7 +39,7 @@ public sealed class FencingTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Under_a_lease_the_running_old_site_has_no_output_once_the_promotion_has_waited(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Under_a_lease_the_old_site_has_no_output_once_the_promotion_has_waited(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var ledger = new LeasedLedger(world, thirdSiteNodes: seed % 2 == 0 ? 3 : 1);
         var (sites, random) = (ledger.Sites, world.RandomOf("faults"));
@@ -49,14 +51,15 @@ public sealed class FencingTests
             node.Clock.Drift(East.Contains(node.Name) ? -24_000 : 24_000);
         world.Network.Across(East, West).Partition();
         var cutAt = world.Now;
-        sites.RunFor(1 + random.Next(12));
+        world.RunFor(random.Next(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(12)));
         Assert.Equal(AllKinds, ledger.KindsAfter(cutAt, East));
 
         // The old site renews its lease until just before the third site has the promotion, and does not hear of it.
         var progress = new Steps();
         var promotion = sites.Site(random.Pick(West)).Promote(new PromotionOptions(), progress);
-        sites.Until(() => progress.IsWaiting || promotion.IsCompleted);
+        sites.Until(() => West.Any(node => sites.Site(node).Role == SiteRole.Promoting) || promotion.IsCompleted);
         world.Network.Across(East, sites.Third).Partition();
+        sites.Until(() => progress.IsWaiting || promotion.IsCompleted);
         world[random.Pick(East)].Clock.Jump(TimeSpan.FromHours(-1));
         var paused = world[random.Pick(East)];
         world.After(random.Next(TimeSpan.Zero, TimeSpan.FromSeconds(6)), "pause", paused.Pause);
@@ -89,6 +92,7 @@ public sealed class FencingTests
         var leader = sites.Await(ledger.Client("e1").Status()).Leader!;
         var caller = East.First(node => node != leader);
         ledger.Serve(caller);
+        sites.RunFor(2);
         var before = ledger.Read(leader).Value;
         world.Network.Across(East, West, sites.Third).Partition();
         world.Network.Across(West, sites.Third).Heal();
@@ -148,16 +152,48 @@ public sealed class FencingTests
         // The old site finds the empty group first.
         world["t1"].Crash();
         world["t1"].Disk.Wipe();
-        world.Network.Across(West, sites.Third).Partition();
+        Array.ForEach(West, node => world[node].Pause());
         world.Network.Across(East, sites.Third).Heal();
         sites.Start("t1");
         ThirdSite.Await(sites, static state => state.Record?.Primary == "east");
         sites.RunFor(3);
-        world.Network.Across(West, sites.Third).Heal();
+        Array.ForEach(West, node => world[node].Resume());
 
         sites.AwaitRoles(SiteRole.Halted, SiteRole.Primary);
         Assert.Empty(ledger.KindsAfter(promotedAt, East));
     });
+
+    [Fact]
+    public void Standby_node_grants_no_lease_once_it_has_stored_the_promotion_even_after_a_restart() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new LeasedLedger(world, thirdSiteNodes: 1).Sites;
+        var grants = new List<object>();
+        var requester = world["t1"].System.ActorOf(Props.Create(() => new Requester(grants)));
+        Request();
+        Assert.Equal([new LeaseGrant(1, 2, TimeSpan.FromSeconds(9.5))], grants);
+
+        sites.Crash(East);
+        _ = sites.Site("w1").Promote(new PromotionOptions());
+        sites.Until(() => sites.Site("w2").Role == SiteRole.Promoting);
+        Request();
+        world["w2"].Kill();
+        sites.Start("w2");
+        Request();
+        Request();
+        Assert.Single(grants);
+
+        void Request()
+        {
+            world["t1"].System.ActorSelection("akka.tcp://sim@w2:2552/system/smr-site-lease")
+                .Tell(new LeaseRequest(1, 2, "east", 0), requester);
+            sites.RunFor(1);
+        }
+    });
+
+    private sealed class Requester(List<object> replies) : UntypedActor
+    {
+        protected override void OnReceive(object message) => replies.Add(message);
+    }
 
     private sealed class Steps : IProgress<string>
     {
