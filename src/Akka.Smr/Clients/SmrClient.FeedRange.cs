@@ -6,18 +6,16 @@ namespace Akka.Smr;
 /// <content>Finds the latest events of the feed, whose numbers have a gap wherever the group was restored.</content>
 public sealed partial class SmrClient
 {
-    private const long BeyondAnyEvent = long.MaxValue - 1;
-
     /// <summary>
     /// Returns the position before the latest events, and the sequence number of the last event that was published before the call. Throws
-    /// <see cref="SmrRejectedException"/> if the group has no leader.
+    /// <see cref="SmrRejectedException"/> if the group has no leader. At a standby, the last event is that of its copy.
     /// </summary>
     /// <param name="count">The number of events, which must be less than a gap; null for all that are retained.</param>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     internal async Task<(long After, long Last)> FeedRange(int? count, CancellationToken cancellationToken)
     {
         // A replica reports the end of the feed to a reader whose position is after it.
-        var end = await Read(BeyondAnyEvent).ConfigureAwait(false);
+        var end = await Read(Protocol.Messages.ReadEvents.BeyondAnyEvent).ConfigureAwait(false);
         if (end.Kind != EventsAnswer.BeyondEnd)
             throw new SmrRejectedException(
                 SmrRejection.NotYetHandled,

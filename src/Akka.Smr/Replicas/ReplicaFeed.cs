@@ -110,8 +110,10 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
             RefuseRead(reader);
         else if (AwaitsReceipt(reader))
             Check(reader, _lastUpdateAt);
-        else if (ErrorReplyFor(request) is null)
+        else if (ErrorReplyFor(request) is not { } errorReply)
             Actor.Tell(reader, _host.Me);
+        else if (incarnation.IsCopy && request.After == ReadEvents.BeyondAnyEvent)
+            reader.ReplyTo.Tell(errorReply, _host.Me);
         else if (reader.IsFollowing && _checks.Count < MaxPendingChecks)
             requests.Queries.WhenCurrent(index => Check(reader, index));
         else

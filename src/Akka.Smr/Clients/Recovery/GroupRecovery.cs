@@ -145,7 +145,8 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
                     && configuration.Find(report.Self.Identity) is not null),
             Attempt = (ulong)client.System.Scheduler.Now.UtcTicks,
         };
-        progress?.Report($"{client.Group}: founding the successor from the log of {SurvivorSet.NameOf(source)}, up to {source.Last}.");
+        var last = source.Group == Cut?.Group ? Cut.Last : source.Last;
+        progress?.Report($"{client.Group}: founding the successor from the log of {SurvivorSet.NameOf(source)}, up to {last}.");
         while (true)
         {
             var reports = await Survey(

@@ -13,6 +13,9 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
 {
     public const long FromOldest = -1;
 
+    /// <summary>A position that no feed reaches. The answer to it gives the end of the feed.</summary>
+    public const long BeyondAnyEvent = long.MaxValue - 1;
+
     /// <summary>True if the sender understands <see cref="EventsAnswer.BeyondEnd"/>. Version 1.0.0 neither sets nor reads it.</summary>
     public bool ChecksPosition { get; init; }
 
