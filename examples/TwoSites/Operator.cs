@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace TwoSites;
@@ -59,12 +60,15 @@ internal sealed class Operator(Layout layout, CancellationToken cancellationToke
             RedirectStandardError = true,
             Environment = { ["SMR_TOKEN"] = Layout.Token },
         })!;
+        var lines = new ConcurrentQueue<string?>();
+        tool.OutputDataReceived += (_, line) => lines.Enqueue(line.Data);
+        tool.ErrorDataReceived += (_, line) => lines.Enqueue(line.Data);
+        tool.BeginOutputReadLine();
+        tool.BeginErrorReadLine();
         try
         {
-            var streams = await Task.WhenAll(
-                tool.StandardError.ReadToEndAsync(cancellationToken), tool.StandardOutput.ReadToEndAsync(cancellationToken));
             await tool.WaitForExitAsync(cancellationToken);
-            return (tool.ExitCode, string.Concat(streams).TrimEnd());
+            return (tool.ExitCode, string.Join('\n', lines.OfType<string>()));
         }
         finally
         {
