@@ -142,6 +142,9 @@ internal sealed partial class GroupProxy : UntypedActor
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
                 break;
+            case AdministrationRequest request when _siteGate.RefusalOf(request) is { } refusal:
+                Refuse(request.Caller, SmrRejection.NotPrimary, refusal);
+                break;
             case AdministrationRequest request:
                 Context.ActorOnSameDispatcher(AdministrationCall.Props(
                     request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));

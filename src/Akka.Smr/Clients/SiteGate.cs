@@ -17,7 +17,16 @@ internal sealed class SiteGate(ActorSystem system, string owner)
         if (view.Role != SiteRole.Halted
             && (kind == MessageKind.None || (kind == MessageKind.Query && (isLocal || view.Role == SiteRole.HandingOver))))
             return null;
-        var (own, primary) = (_site.Settings.Name, view.Record.Primary);
+        return Describe(view);
+    }
+
+    /// <summary>Returns the reason to reject an admin request that needs a leader, or null.</summary>
+    public string? RefusalOf(AdministrationRequest request) =>
+        request.IsForLeader && _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view ? Describe(view) : null;
+
+    private string Describe(SiteView view)
+    {
+        var (own, primary) = (_site!.Settings.Name, view.Record.Primary);
         return view.Role switch
         {
             SiteRole.Halted => $"The site {own} has halted, because {primary} was promoted. Send the request to {primary}.",
