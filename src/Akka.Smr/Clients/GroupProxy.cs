@@ -8,6 +8,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -52,6 +53,7 @@ internal sealed partial class GroupProxy : UntypedActor
     public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
     {
         _settings = settings;
+        _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         _losses = new RequestLossCheck(settings.Name, Context);
         _siteGate = new SiteGate(Context.System, settings.Owner);
@@ -139,6 +141,9 @@ internal sealed partial class GroupProxy : UntypedActor
                 break;
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
+                break;
+            case AdministrationRequest request when _siteGate.RefusalOf(request) is { } refusal:
+                Refuse(request.Caller, SmrRejection.NotPrimary, refusal);
                 break;
             case AdministrationRequest request:
                 Context.ActorOnSameDispatcher(AdministrationCall.Props(

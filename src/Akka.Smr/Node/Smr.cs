@@ -7,6 +7,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Runtime;
 using Akka.Smr.Sites;
+using Akka.Smr.Sites.Leases;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Tables;
@@ -45,6 +46,7 @@ public sealed class Smr : IExtension
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
         ShutdownTasks.Register(system, _guardian);
         Site = SiteActor.Start(system, group => _running.TryGetValue(group, out var running) ? running.Value.Client : null);
+        LeaseGroup.StartKeeper(system);
     }
 
     /// <summary>The role of this node's site, and the calls that switch between a primary and a standby site.</summary>
@@ -165,6 +167,8 @@ public sealed class Smr : IExtension
 
     internal void StartDeclaredGroups()
     {
+        if (LeaseGroup.ReplicaSettings(_system) is { } lease)
+            Start(lease, Props.Create<SiteLeaseMachine>());
         if (!Settings.AutoStart)
             return;
         foreach (var group in Settings.Groups)

@@ -1,0 +1,87 @@
+using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Sites.Leases;
+
+/// <summary>
+/// A promotion's use of the lease. Once a majority of this site's nodes has stored the promotion, they grant the old primary no lease. Once
+/// the third site has it, neither does the third site. Every earlier lease was requested before then, so it ends within the duration.
+/// </summary>
+internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
+{
+    private const string Unusable = "The lease cannot replace the confirmation.";
+
+    private readonly SiteSettings _settings = calls.Settings;
+    private readonly SmrClient _group = new(calls.Settings.Lease.Group, lease.Proxy, calls.System);
+
+    private string NotLeased =>
+        $"The third site does not show that {_settings.OtherName} serves under the lease. That site lacks akka.smr.site.lease, was "
+        + "promoted and has had no standby since, or has not reached the third site since it became the primary.";
+
+    /// <summary>Returns the time that a new holder waits for the leases of the previous one.</summary>
+    public static TimeSpan WaitOf(SiteLeaseSettings settings, LeaseState state) =>
+        state.PreviousDuration > settings.Duration ? state.PreviousDuration : settings.Duration;
+
+    public static string Unreachable<T>(SiteLeaseSettings settings, in SmrResult<T> result) =>
+        $"The third site ({string.Join(", ", settings.Members.Select(static member => member.Address))}) does not answer for the group "
+        + $"\"{settings.Group}\". "
+        + (result is { Outcome: SmrOutcome.Rejected, Rejection: not SmrRejection.NoLeader }
+            ? result.Detail
+            : "Check that a majority of its nodes runs with the same akka.smr.site.lease, and is reachable.");
+
+    /// <summary>Returns the reason why the third site's state cannot belong to this deployment; null if it can.</summary>
+    public static string? Conflict(SiteSettings settings, SiteRecord own, LeaseState state) =>
+        state.Record is { } held
+        && ((held.Primary != settings.Name && held.Primary != settings.OtherName) || (held.Term == own.Term && held.Primary != own.Primary))
+            ? $"The third site's group \"{settings.Lease.Group}\" has \"{held.Primary}\" as the primary of term {held.Term}, but this node "
+                + $"has \"{own.Primary}\" in term {own.Term}. Give each deployment its own group, and all nodes one initial-primary."
+            : null;
+
+    public static string Consequence(string problem) =>
+        $"{problem} Until then the primary's lease depends on the standby, and a promotion needs the operator's confirmation.";
+
+    /// <summary>Returns the time that a promotion would wait, or the reason why it needs the confirmation. It changes nothing.</summary>
+    public async Task<(TimeSpan? Wait, string? Obstacle)> Inspect(SitePicture picture)
+    {
+        var (own, token) = (picture.Record, calls.CancellationToken);
+        var result = await _group.Query<LeaseState>(new GetLeaseState(), ReadConsistency.Linearizable, token).ConfigureAwait(false);
+        token.ThrowIfCancellationRequested();
+        if (result.Value is not { } state)
+            return (null, $"{Unusable} {Unreachable(_settings.Lease, result)}");
+        if ((Conflict(_settings, own, state) ?? picture.LeaseMismatch) is { } conflict)
+            return (null, $"{Unusable} {conflict}");
+
+        // If this site is the holder, an interrupted promotion has claimed the lease, or the third site has missed a change.
+        var isOutdated = state.Record is { IsComplete: true } held && held.Primary == _settings.Name;
+        var record = new SiteRecord(long.MaxValue, _settings.Name, SiteChange.Promotion);
+        var claimed = SiteLeaseMachine.Claim(state, new ClaimLease(record, _settings.Lease.Duration), Guid.Empty);
+        return claimed.WasPreviousLeased && !isOutdated && !own.ServesWithoutLease(_settings.OtherName)
+            ? (WaitOf(_settings.Lease, claimed), null)
+            : (null, $"{Unusable} {NotLeased}");
+    }
+
+    /// <summary>Takes the lease from the other site, and returns when that site's leases have ended.</summary>
+    /// <param name="record">The record of the promotion. A majority of this site's nodes must have stored it.</param>
+    public async Task WaitOut(SiteRecord record)
+    {
+        var claim = ProxyApi.Idempotent(new ClaimLease(record, _settings.Lease.Duration));
+        var result = await _group.Execute<LeaseState>(claim, calls.CancellationToken).ConfigureAwait(false);
+        calls.CancellationToken.ThrowIfCancellationRequested();
+        if (result.Value is not { } state)
+            throw SiteCalls.Unavailable($"{Unreachable(_settings.Lease, result)} Then call again.");
+        if (state.Record?.Primary != _settings.Name)
+            throw SiteCalls.Unavailable($"The third site has a later change, to {_settings.OtherName}. Check the status of the sites.");
+        if (!state.WasPreviousLeased)
+            throw SiteCalls.Refused($"{Unusable} {NotLeased}");
+
+        var wait = WaitOf(_settings.Lease, state);
+        calls.Report($"waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of {_settings.OtherName} to end.");
+        for (var end = lease.Now.Monotonic + wait; end - lease.Now.Monotonic is { Ticks: > 0 } left;)
+        {
+            var elapsed = new TaskCompletionSource(Continuations.In(calls.System));
+            DedicatedThreadScheduler.Of(calls.System).Advanced.ScheduleOnce(left, () => elapsed.TrySetResult());
+            await elapsed.Task.WaitAsync(calls.CancellationToken).ConfigureAwait(false);
+        }
+    }
+}
