@@ -21,9 +21,13 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     public string? NodeName { get; set; }
 
     /// <summary>
-    /// This node's failure domain, such as a rack, a room or a data centre. Null uses its first cluster role that starts with <c>zone-</c>.
+    /// This node's failure domain in this region, such as a rack, a room or a data centre. Null uses <c>akka.smr.zone</c>, or else the
+    /// node's first cluster role that starts with <c>zone-</c>.
     /// </summary>
     public string? Zone { get; set; }
+
+    /// <summary>The zone over whose nodes the shards' leaders are spread while it is healthy. Use the same value on all nodes.</summary>
+    public string? LeaderZone { get; set; }
 
     /// <summary>The number of shards of a new region, 1 to 1024. The default, also for zero, is one for each initial node.</summary>
     public int? Shards { get; set; }
@@ -78,6 +82,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     private protected override void WriteTo(HoconSection section)
     {
         section.Add("zone", Zone);
+        section.Add("leader-zone", LeaderZone);
         section.Add("shards", Shards);
         section.Add("replicas", Replicas);
         section.Add("state", State?.ToString().ToLowerInvariant());

@@ -29,7 +29,8 @@ public sealed partial class Coordination : IExtension
     internal Coordination(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
-        Settings = CoordinationSettings.Create(system.Settings.Config);
+        var configured = CoordinationSettings.Create(system.Settings.Config);
+        Settings = configured.Zone.Length > 0 ? configured : configured with { Zone = NodeZone.Of(system) };
         CoordinationSettings.LogWarnings(system);
         SettingsWarnings.Log(system, SmrLease.ConfigPath, SmrLease.DefaultConfiguration.GetValue(SmrLease.ConfigPath));
         Time = new NodeTime(system);
@@ -92,7 +93,7 @@ public sealed partial class Coordination : IExtension
     private static StoreClient StartGroup(ExtendedActorSystem system, CoordinationSettings settings, NodeTime time, out bool isMember)
     {
         var smr = Smr.Get(system);
-        var group = GroupSettings.Create(settings.Group, system.Settings.Config) with { AnswersWhileLeaving = true };
+        var group = GroupSettings.Create(settings.Group, system.Settings.Config) with { AnswersWhileLeaving = true, Zone = settings.Zone };
         isMember = settings.Replica == ReplicaChoice.On || (settings.Replica == ReplicaChoice.Auto && Membership.IsMember(system, group));
         if (isMember)
             smr.Start(group, Props.Create<CoordinationMachine>());

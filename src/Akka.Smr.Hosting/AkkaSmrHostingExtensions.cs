@@ -85,6 +85,22 @@ public static class AkkaSmrHostingExtensions
         builder.WithReplicatedActor<TKey>(groupName, (_, _, _) => actorProps, options);
 
     /// <summary>
+    /// Sets this node's zone, <c>akka.smr.zone</c>, for all its groups, regions and services. Reads that any replica may answer then prefer
+    /// a replica in that zone.
+    /// </summary>
+    /// <param name="builder">The builder.</param>
+    /// <param name="zone">Any text, such as the name of a rack or an availability zone. It is case-sensitive.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithSmrZone(this AkkaConfigurationBuilder builder, string zone)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrWhiteSpace(zone);
+        var node = new HoconSection("akka.smr");
+        node.Add("zone", zone);
+        return builder.AddHocon(node.ToConfig(), HoconAddMode.Prepend);
+    }
+
+    /// <summary>
     /// Starts a proxy for a replicated actor on a node without a replica, and registers it under <typeparamref name="TKey"/> in the
     /// <see cref="ActorRegistry"/>.
     /// </summary>

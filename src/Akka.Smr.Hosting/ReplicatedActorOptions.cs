@@ -30,6 +30,12 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     /// </summary>
     public BootstrapMode? Bootstrap { get; set; }
 
+    /// <summary>
+    /// The zone to which leadership moves while a member there is healthy. Use the same value on all members, and give each node its zone
+    /// with <see cref="AkkaSmrHostingExtensions.WithSmrZone"/>.
+    /// </summary>
+    public string? LeaderZone { get; set; }
+
     /// <summary>The journal plugin, instead of <see cref="DataFolder"/>, as in <c>akka.persistence.journal.sql</c>.</summary>
     public string? JournalPluginId { get; set; }
 
@@ -85,6 +91,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     {
         base.WriteTo(section);
         section.Add("bootstrap", Bootstrap);
+        section.Add("leader-zone", LeaderZone);
         var (journal, snapshots) = (InMemory, DataFolder) switch
         {
             (true, _) => ("akka.persistence.journal.inmem", "akka.persistence.snapshot-store.inmem"),

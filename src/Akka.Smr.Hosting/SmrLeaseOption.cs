@@ -31,6 +31,9 @@ public sealed class SmrLeaseOption : LeaseOptionBase
     /// <summary>The folder in which a member stores the group's data, on a persistent disk. Null uses the journal named in HOCON.</summary>
     public string? DataFolder { get; set; }
 
+    /// <inheritdoc cref="ReplicatedActorOptions.LeaderZone"/>
+    public string? LeaderZone { get; set; }
+
     /// <summary>For tests: keeps all data in memory.</summary>
     public bool InMemory { get; set; }
 
@@ -66,6 +69,7 @@ public sealed class SmrLeaseOption : LeaseOptionBase
             {
                 Members = Members,
                 DataFolder = DataFolder,
+                LeaderZone = LeaderZone,
                 InMemory = InMemory
             }.ToConfig(SmrLeaseExtensions.Group), HoconAddMode.Prepend);
         builder.AddHocon(SmrLease.DefaultConfiguration, HoconAddMode.Append);

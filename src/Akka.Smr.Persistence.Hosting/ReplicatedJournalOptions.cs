@@ -24,6 +24,9 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorOptions.NodeName"/>
     public string? NodeName { get; set; }
 
+    /// <inheritdoc cref="ReplicatedActorOptions.LeaderZone"/>
+    public string? LeaderZone { get; set; }
+
     /// <inheritdoc cref="ReplicatedActorOptions.Bootstrap"/>
     public BootstrapMode? Bootstrap { get; set; }
 
@@ -94,6 +97,7 @@ public sealed class ReplicatedJournalOptions
         Members = Members,
         DataFolder = DataFolder,
         NodeName = NodeName,
+        LeaderZone = LeaderZone,
         Bootstrap = Bootstrap,
         BootstrapExpect = BootstrapExpect,
         Role = Role,

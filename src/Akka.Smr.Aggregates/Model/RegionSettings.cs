@@ -35,12 +35,19 @@ public sealed record RegionSettings
     public string Role { get; init; } = "";
 
     /// <summary>
-    /// The failure domain of this node. Empty means the node's first cluster role that starts with <see cref="ZoneRole"/>.
+    /// The failure domain of this node in this region. Empty means the node's zone; see <see cref="SmrSettings.Zone"/>.
     /// </summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The prefix of the cluster roles that name zones.</summary>
+    /// <summary>
+    /// The prefix of the cluster roles that name zones. Any value but the default replaces <see cref="SmrSettings.ZoneRole"/>.
+    /// </summary>
     public string ZoneRole { get; init; } = "zone-";
+
+    /// <summary>
+    /// The zone in which the shards' leaders are placed. Empty means <see cref="GroupSettings.LeaderZone"/> of <see cref="Group"/>.
+    /// </summary>
+    public string LeaderZone { get; init; } = "";
 
     /// <summary>
     /// The number of shards of a new region. Unless it is set to a value other than zero, it is the number of nodes that bootstrap the

@@ -37,6 +37,7 @@ internal static class RegionSettingsParser
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
+            LeaderZone = reader.Text("leader-zone"),
             Shards = reader.Count("shards"),
             Replicas = reader.Count("replicas"),
             MovesAtOnce = reader.Count("moves-at-once"),

@@ -58,4 +58,32 @@ internal static class LeaderBalancer
 
         long WeightOf(RegionGroup group) => 1 + ((loads?.GetValueOrDefault(group.Number)?.Commands ?? 0) / CommandsOfOneShard);
     }
+
+    /// <summary>
+    /// Spreads the leaders over the nodes of one zone. Returns the preferred leader of each shard that has a member there.
+    /// </summary>
+    /// <remarks>
+    /// Every node computes this from its copy of the plan. Storing it would change the results of the coordinator group's commands, which
+    /// must be the same in all versions. It ignores the order of a group's members, which <see cref="Balance"/> keeps changing.
+    /// </remarks>
+    public static IReadOnlyDictionary<int, string> WithinZone(RegionPlan plan, string zone)
+    {
+        var leads = plan.Nodes.Where(node => node.Zone == zone && !node.IsLeaving)
+            .ToDictionary(static node => node.Name, static _ => 0, StringComparer.Ordinal);
+
+        // Shards with the fewest choices go first. A shard without slices gets no requests, so it does not count.
+        var inUse = plan.Slices.ToHashSet();
+        var shards = plan.Groups.Skip(1)
+            .Select(group => (
+                group.Number, Choices: group.Members.Where(name => name != group.Leaving && leads.ContainsKey(name)).ToList()))
+            .Where(static shard => shard.Choices.Count > 0).OrderBy(static shard => shard.Choices.Count);
+        var preferred = new Dictionary<int, string>();
+        foreach (var (number, choices) in shards)
+        {
+            var leader = preferred[number] = choices.Order(StringComparer.Ordinal).MinBy(name => leads[name])!;
+            leads[leader] += inUse.Contains(number) ? 1 : 0;
+        }
+
+        return preferred;
+    }
 }

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -48,6 +49,9 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             else if (hasReplica && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
                 smr.UpdateMembers(groups.ForReplica(group, plan));
         }
+
+        if (settings.Group.LeaderZone.Length > 0)
+            PreferLeaders(plan);
     }
 
     /// <summary>Called with the answer to <see cref="Plans.ShowLoad"/>, or with null if there was none.</summary>
@@ -89,6 +93,19 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         _orphans.Complete(isClean, Now);
         ApplyPlan(plan, plan);
+    }
+
+    /// <summary>
+    /// Tells the local replicas which members may get leadership for <c>leader-zone</c>. None may while moves are paused.
+    /// </summary>
+    private void PreferLeaders(RegionPlan plan)
+    {
+        var preferred = LeaderBalancer.WithinZone(plan, settings.Group.LeaderZone);
+        foreach (var group in plan.Groups.Where(group => smr.HasReplica(groups.NameOf(group.Number))))
+        {
+            var excluded = group.Members.Where(member => plan.IsHeld || group.IsMoving || plan.Find(member) is { IsLeaving: true });
+            smr.PreferLeader(groups.NameOf(group.Number), new LeaderPreference(preferred.GetValueOrDefault(group.Number), [.. excluded]));
+        }
     }
 
     /// <summary>Passes the switch to decisions on to the running shards, or warns once that it is still to be made.</summary>

@@ -18,25 +18,25 @@ internal static class RegionNodeResolver
         if (members.Count == 0 && requested.ExpectNodes == 0 && own.Host is null)
             members = [new MemberAddress(
                 requested.Group.NodeName.Length > 0 ? requested.Group.NodeName : MemberList.NameOf(own), own.ToString())];
+        var zone = ZoneOf(system, requested);
         var group = requested.Group with
         {
             Name = requested.Name,
             Members = members,
+            Zone = zone,
+            LeaderZone = requested.LeaderZone.Length > 0 ? requested.LeaderZone : requested.Group.LeaderZone,
             StorageName = requested.Group.StorageName.Length > 0 ? requested.Group.StorageName : requested.Name,
         };
         group = NodeSettingsResolver.Complete(system, group, hostsReplica: true);
-        return requested with { Group = group with { Members = [] }, Members = group.Members, Zone = ZoneOf(system, requested) };
+        return requested with { Group = group with { Members = [] }, Members = group.Members, Zone = zone };
     }
 
     /// <summary>Returns true if the region requires no role or this node has the role.</summary>
     public static bool MayHaveAggregates(ExtendedActorSystem system, RegionSettings settings) =>
         settings.Role.Length == 0 || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
 
-    private static string ZoneOf(ExtendedActorSystem system, RegionSettings requested)
-    {
-        if (requested.Zone.Length > 0 || requested.ZoneRole.Length == 0 || !BootstrapValidator.IsInCluster(system))
-            return requested.Zone;
-        return Cluster.Cluster.Get(system).SelfRoles.Where(role => role.StartsWith(requested.ZoneRole, StringComparison.Ordinal))
-            .Order(StringComparer.Ordinal).FirstOrDefault() ?? "";
-    }
+    private static string ZoneOf(ExtendedActorSystem system, RegionSettings requested) =>
+        requested.Zone.Length > 0 ? requested.Zone
+        : requested.Group.Zone.Length > 0 ? requested.Group.Zone
+        : NodeZone.Of(system, requested.ZoneRole == NodeZone.DefaultRolePrefix ? null : requested.ZoneRole);
 }

@@ -99,7 +99,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         else if (_addition is { } add)
             Ask(new ChangeMembership(MembershipStep.Add, add.Node, add.Address), leader);
         else if (status.Node == _node && status.Members.Count > 1)
-            Ask(new TransferLeadership(""), leader);
+            Ask(new TransferLeadership("") { IsAutomatic = true }, leader);
         else
             Ask(new ChangeMembership(MembershipStep.Remove, _node, ""), leader);
     }

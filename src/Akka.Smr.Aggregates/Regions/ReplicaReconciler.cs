@@ -30,7 +30,7 @@ internal sealed class ReplicaReconciler(
             return;
         _nextRoundAt = now + settings.AwayAfter;
         foreach (var group in plan.Groups.Where(group => !group.IsMoving && group.Members.Contains(settings.NodeName)))
-            SendToReplica(new ReplicaCheck(group.Number, group.Members[0]), GetStatus.Instance);
+            SendToReplica(new ReplicaCheck(group.Number, PreferredLeaderOf(group, plan)), GetStatus.Instance);
         if (SeedNodeAffinity.Of(plan, [.. settings.CoordinatorMembers.Select(static member => member.Name)], settings.NodeName) is { } move)
             SendToCoordinator(move, new ReplicaCheck(0, settings.NodeName));
     }
@@ -52,9 +52,18 @@ internal sealed class ReplicaReconciler(
         // A transfer that fails now is retried in the next round.
         _unrecognized.Remove(check.Group);
         if (status is { Role: LeaderRole, IntendedMembers.Count: 0 } && check.PreferredLeader != settings.NodeName && check.Group > 0)
-            SendToReplica(check, new TransferLeadership(check.PreferredLeader));
+            SendToReplica(check, new TransferLeadership(check.PreferredLeader) { IsAutomatic = true });
         return true;
     }
+
+    /// <summary>
+    /// Returns the member to which this node passes leadership. Transfers into and within <c>leader-zone</c> are left to the replicas, and
+    /// none leaves that zone, so the two rules cannot undo each other.
+    /// </summary>
+    private string PreferredLeaderOf(RegionGroup group, RegionPlan plan) =>
+        settings.Group.LeaderZone is { Length: > 0 } zone && (settings.Group.Zone == zone || plan.Find(group.Members[0])?.Zone == zone)
+            ? settings.NodeName
+            : group.Members[0];
 
     private void SendToCoordinator(object command, ReplicaCheck check) =>
         coordinator.Submit(command, MessageKind.Command, new ActorCompletion(region, check));

@@ -65,15 +65,20 @@ internal static class GroupHealth
             printer.Line(obstacle);
         if (IsSuspended(view))
             printer.Line("Timers and effects are suspended until smr resume.");
+        if (view.Items("members").Find(member => member.Text("name") == view.Text("leader"))?["said"] is { } leader
+            && leader.Text("leader_zone") is { } leaderZone)
+            printer.Line(leader.Text("leader_zone_warning") ?? $"Leaders prefer the zone {leaderZone}.");
+        var hasZones = view.Items("members").Exists(static member => member["said"].Text("zone") is not null);
         printer.Table(
-            ["Member", "Address", "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
-            view.Items("members").Select(static member => new object?[]
-            {
-                member.Text("name"), member.Text("address"), member.Text("kind"), member.Is("answers") ? member["said"].Text("role") : null,
+            ["Member", "Address", .. Zone("Zone"), "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
+            view.Items("members").Select(object?[] (member) =>
+            [
+                member.Text("name"), member.Text("address"), .. Zone(member["said"].Text("zone")), member.Text("kind"),
+                member.Is("answers") ? member["said"].Text("role") : null,
                 member["said"].Number("applied"), member.Number("behind"),
                 member["said"].Number("log_bytes") is { } log ? Printer.Size(log) : null,
                 member["said"].Number("snapshot_index"), StateOf(member) is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
-            }));
+            ]));
 
         // These texts are too long for a cell.
         foreach (var member in view.Items("members"))
@@ -81,6 +86,8 @@ internal static class GroupHealth
             if (member.Is("answers") && DetailOf(member["said"]) is { } detail)
                 printer.Line($"{member.Text("name")}: {detail}");
         }
+
+        T[] Zone<T>(T cell) => hasZones ? [cell] : [];
     }
 
     // Version 1.0.0 reports only the failure of a snapshot.

@@ -40,6 +40,9 @@ internal sealed record StatusView(
     private static readonly string OwnVersion =
         typeof(SmrClient).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
 
+    /// <summary>The member's zone; null for none.</summary>
+    public string? Zone { get; init; }
+
     public static StatusView Of(GroupStatus status) => new(
         status.Node,
         status.Role,
@@ -60,7 +63,10 @@ internal sealed record StatusView(
         status.SnapshotBytes,
         status.SnapshotFault,
         MemberView.Of(status.IntendedMembers),
-        ReplicaView.MissingOf(status));
+        ReplicaView.MissingOf(status))
+    {
+        Zone = ReplicaView.NullIfEmpty(status.Zone),
+    };
 }
 
 /// <summary>A member of the group.</summary>
@@ -169,6 +175,15 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
     public bool Suspended { get; init; }
 
+    /// <summary>The member's zone; null for none.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>The member's <c>leader-zone</c>; null for none.</summary>
+    public string? LeaderZone { get; init; }
+
+    /// <summary>See <see cref="GroupStatus.LeaderZoneWarning"/>.</summary>
+    public string? LeaderZoneWarning { get; init; }
+
     public static ReplicaView Of(GroupStatus status) => new(
         status.Role,
         status.Term,
@@ -191,7 +206,12 @@ internal sealed record ReplicaView(
         Warning = status.Warning(),
         Replicates = status.Replicates(),
         Suspended = status.IsScheduledWorkSuspended,
+        Zone = NullIfEmpty(status.Zone),
+        LeaderZone = NullIfEmpty(status.LeaderZone),
+        LeaderZoneWarning = status.LeaderZoneWarning,
     };
+
+    public static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
 
     public static string? FaultKindOf(GroupStatus? status) =>
         status?.FaultKind is { } kind and not ReplicaFault.None ? kind.ToString() : null;

@@ -103,6 +103,7 @@ internal sealed partial class GroupProxy
         switch (reason)
         {
             case RefusalReason.NotLeader or RefusalReason.StorageStalled or RefusalReason.Halted:
+                _routing.OnBatchFailed(inflight, now);
                 var isBypassed = BypassLocalReplica(inflight, now + _settings.RetryInterval);
                 if (!_routing.Finder.OnNotLeader(inflight.Target, batch.Leader) || isBypassed)
                     queue.Pause(now, AtMost(batch.RetryAfter, _settings.RetryInterval), MaxLeaderSearchDelay);
@@ -145,11 +146,7 @@ internal sealed partial class GroupProxy
             return false;
         inflight.Queue.BypassLocalUntil = until;
         while (inflight.Queue == _immediateQueries && _immediateQueries.HasWork)
-        {
-            var next = _immediateQueries.TakeNext();
-            _queries[(int)next.Consistency].Enqueue(next);
-        }
-
+            _boundedQueries.Enqueue(_immediateQueries.TakeNext());
         return true;
     }
 

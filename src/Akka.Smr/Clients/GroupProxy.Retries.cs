@@ -14,6 +14,7 @@ internal sealed partial class GroupProxy
                 continue;
             queue.OnTimeout();
             BypassLocalReplica(inflight, now + (2 * _settings.RetryInterval));
+            _routing.OnBatchFailed(inflight, now);
             _routing.Finder.OnTimeout(inflight.Target);
             Retry(inflight);
         }

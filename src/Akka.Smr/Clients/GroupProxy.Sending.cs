@@ -92,17 +92,17 @@ internal sealed partial class GroupProxy
     };
 
     /// <summary>
-    /// Chooses the queue of a request. A bounded query goes to the local replica first. If that replica cannot answer immediately, the
-    /// query joins the linearizable queries and keeps its bound: the receiving replica answers alone if its state is recent enough, and
+    /// Chooses the queue of a request. A bounded query goes to the nearest replica first. If that replica cannot answer immediately, the
+    /// query is sent as linearizable and keeps its bound: the receiving replica answers alone if its state is recent enough, and
     /// with the leader's help otherwise.
     /// </summary>
     private RequestQueue QueueOf(PendingRequest request)
     {
         if (request.Kind != RequestKind.Query)
             return _commands;
-        var isFirst = request is { Bound: not null, WasSent: false } && _routing.LocalAddress is not null
-            && Now >= _immediateQueries.BypassLocalUntil;
-        return isFirst ? _immediateQueries : _queries[(int)request.Consistency];
+        if (request.Bound is null)
+            return _queries[(int)request.Consistency];
+        return !request.WasSent && _routing.NearestFor(_immediateQueries, Now) is not null ? _immediateQueries : _boundedQueries;
     }
 
     /// <summary>

@@ -34,8 +34,11 @@ internal sealed partial class GroupProxy : UntypedActor
     private readonly CommandQueue _commands;
     private readonly RequestQueue[] _queries;
 
-    // Bounded queries that the local replica should answer immediately. Queries that wait for a leader cannot block this queue.
+    // Bounded queries that the nearest replica should answer immediately. Queries that wait for a leader cannot block this queue.
     private readonly RequestQueue _immediateQueries;
+
+    // The other bounded queries. On a node without a zone, this is the queue of the linearizable queries.
+    private readonly RequestQueue _boundedQueries;
     private readonly RequestQueue[] _queues;
 
     // Requests that arrived before the state machine's handled types were known, in order.
@@ -61,8 +64,11 @@ internal sealed partial class GroupProxy : UntypedActor
         _session = new ProxySession(settings.Sessions.WindowCommands);
         _commands = new CommandQueue(NewBackoff(), _session);
         _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new RequestQueue(NewBackoff(), consistency))];
-        _immediateQueries = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable);
-        _queues = [_commands, .. _queries, _immediateQueries];
+        _immediateQueries = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable) { PrefersNearby = true };
+        _boundedQueries = settings.Zone.Length == 0
+            ? _queries[(int)ReadConsistency.Linearizable]
+            : new RequestQueue(NewBackoff(), ReadConsistency.Linearizable) { PrefersNearby = true, WaitsForBound = true };
+        _queues = [_commands, .. _queries.Union([_boundedQueries]), _immediateQueries];
 
         Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, random);
     }
@@ -148,12 +154,14 @@ internal sealed partial class GroupProxy : UntypedActor
             case HistoricalQueryRequest request:
                 Context.ActorOnSameDispatcher(
                     HistoricalQueryCall.Props(
-                        request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.FormatVersion));
+                        request, _settings, _routing.NearestFirst(Now), _routing.Replicas, _description.FormatVersion));
                 break;
             case LongPollRequest request:
                 _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
-                var replicas = _routing.Finder.Candidates.Select(address => (address, _routing.Replicas.At(address)));
-                _longPollClient.Tell(request with { Replicas = [.. replicas] });
+                _longPollClient.Tell(_routing.Route(request, Now));
+                break;
+            case NearbyReplicaSilent silent:
+                _routing.OnSilent(silent.Address);
                 break;
             case PrepareToLeave:
                 if (_shutdown.Start(Sender))

@@ -7,8 +7,8 @@ namespace Akka.Smr.Clients;
 
 /// <summary>
 /// Runs the long polls of all callers on this node. A replica answers a long poll as soon as it has something to report. Any replica can
-/// serve it: this node's is tried first, or else the one that answered last. A replica is skipped if it times out, is disconnected, runs a
-/// version without the request, or cannot serve it. Callers therefore survive the failure of any replica.
+/// serve it: this node's is tried first, or else one in this zone, or else the one that answered last. A replica is skipped if it times
+/// out, is disconnected, runs a version without the request, or cannot serve it. Callers therefore survive the failure of any replica.
 /// </summary>
 internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 {
@@ -52,6 +52,8 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
                 // A duplicate reply.
                 break;
             case PollTimeout timeout when _polls.TryGetValue(timeout.Number, out var poll):
+                if (poll.Target is { } silent && poll.Request.Nearby.Contains(silent))
+                    Context.Parent.Tell(new NearbyReplicaSilent(silent));
                 AskNext(poll);
                 break;
             case DisassociatedEvent lost:
@@ -67,10 +69,10 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 
     private void StartPoll(LongPollRequest request)
     {
-        // A local replica is first in the list, and is the cheapest to ask.
-        var hasOwn = request.Replicas is [{ Replica: IActorRefScope { IsLocal: true } }, ..];
+        // A local or nearby replica is first in the list, and is the cheapest to ask.
+        var isFirstNear = request.Nearby.Count > 0 || request.Replicas is [{ Replica: IActorRefScope { IsLocal: true } }, ..];
         var first = 0;
-        for (var i = 0; i < request.Replicas.Count && !hasOwn; i++)
+        for (var i = 0; i < request.Replicas.Count && !isFirstNear; i++)
         {
             if (request.Replicas[i].Address == _lastServed)
                 first = i;

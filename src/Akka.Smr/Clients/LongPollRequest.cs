@@ -14,6 +14,9 @@ internal abstract record LongPollRequest(RequestCompletion Caller) : ILocalMessa
     /// <summary>The replicas to try, with this node's first. The proxy fills them in.</summary>
     public IReadOnlyList<(string Address, IActorRef? Replica)> Replicas { get; init; } = [];
 
+    /// <summary>The addresses of the healthy replicas in this node's zone. They follow this node's in <see cref="Replicas"/>.</summary>
+    public IReadOnlyList<string> Nearby { get; init; } = [];
+
     /// <summary>Describes the operation, for the error message when no replica can serve it.</summary>
     public abstract string Purpose { get; }
 

@@ -16,6 +16,8 @@ internal sealed class ProxyRouting
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _proxy;
     private readonly Func<string, IActorRef?> _resolve;
+    private readonly NearbyReplicas _nearby;
+    private readonly bool _isWitness;
     private IActorRef? _localReplica;
 
     // The nodes of the cluster, held back until the local replica has reported whether it is a member.
@@ -28,6 +30,8 @@ internal sealed class ProxyRouting
     {
         (_settings, _system, _proxy, _resolve) = (settings, (ExtendedActorSystem)proxy.System, proxy.Self, resolve);
         (Replicas, Finder) = Locate(localReplica, settings.Members.Select(member => member.Address));
+        _nearby = new NearbyReplicas(settings, address => Replicas.At(address)?.Tell(new DescribeGroup(settings.Name), _proxy));
+        _isWitness = settings.OwnEntry is { IsWitness: true };
     }
 
     /// <summary>The address of this node if it has a replica, otherwise null.</summary>
@@ -46,13 +50,53 @@ internal sealed class ProxyRouting
     public void SubscribeToLeaders() => _localReplica?.Tell(WatchLeaders.Instance, _proxy);
 
     /// <summary>
-    /// The address for the next batch of a queue. Queries go to the local replica unless it has just failed to serve one.
+    /// The address for the next batch of a queue. Queries go to the local replica unless it has just failed to serve one. The next choice
+    /// is a replica in this zone if the queries allow it, and then the leader.
     /// </summary>
     public string? TargetOf(RequestQueue queue, TimeSpan now) =>
-        queue is not CommandQueue && LocalAddress is not null && now >= queue.BypassLocalUntil ? LocalAddress : Finder.Target;
+        queue is CommandQueue ? Finder.Target : NearestFor(queue, now) ?? Finder.Target;
+
+    /// <summary>The replica on this node or in this zone for a queue of queries; null if there is none.</summary>
+    public string? NearestFor(RequestQueue queue, TimeSpan now)
+    {
+        var local = now >= queue.BypassLocalUntil ? LocalAddress : null;
+        return queue.PrefersNearby && (local is null || _isWitness)
+            ? _nearby.Choose(Finder.Candidates, now, queue.WaitsForBound) ?? local
+            : local;
+    }
+
+    /// <summary>All addresses for a read that tries one replica after another: this node's, those in this zone, and the rest.</summary>
+    public IReadOnlyList<string> NearestFirst(TimeSpan now)
+    {
+        if (LocalAddress is null || _isWitness)
+            _nearby.Choose(Finder.Candidates, now);
+        return _nearby.Addresses.Count == 0
+            ? Finder.Candidates
+            : [.. Finder.Candidates.OrderBy(address => address == LocalAddress ? 0 : IsNearby(address) ? 1 : 2)];
+    }
+
+    /// <summary>Returns a long poll with the replicas to try.</summary>
+    public LongPollRequest Route(LongPollRequest request, TimeSpan now) => request with
+    {
+        Replicas = [.. NearestFirst(now).Select(address => (address, Replicas.At(address)))],
+        Nearby = [.. _nearby.Addresses],
+    };
+
+    /// <summary>Handles a batch that has timed out or was refused, if it went to a replica in this zone.</summary>
+    public void OnBatchFailed(InflightBatch batch, TimeSpan now)
+    {
+        if (batch.Queue.WaitsForBound)
+            _nearby.OnLagging(batch.Target, now);
+        else if (batch.Queue.PrefersNearby)
+            _nearby.Drop(batch.Target);
+    }
+
+    /// <summary>Stops preferring a replica in this zone until it answers again.</summary>
+    public void OnSilent(string address) => _nearby.Drop(address);
 
     /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
-    public int MaxInflightBatches(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;
+    public int MaxInflightBatches(string target) =>
+        Finder.IsConfirmed || target == LocalAddress || IsNearby(target) ? _settings.MaxInflightBatches : 1;
 
     /// <summary>The addresses to try for an admin request. A known leader comes first if other replicas would only redirect.</summary>
     public IReadOnlyList<string> AddressesFor(AdministrationRequest request)
@@ -106,6 +150,9 @@ internal sealed class ProxyRouting
     {
         if (description.Addresses.Count > 0 || description.Leader is not null)
             Finder.UpdateMembers(description.Addresses, description.Leader);
+        if (_settings.Zone.Length > 0 && Finder.Candidates.FirstOrDefault(
+            address => address != LocalAddress && sender.Path.Equals(Replicas.At(address)?.Path)) is { } from)
+            _nearby.OnDescribed(from, description.Zone);
         SchedulePoll(now);
         return sender.Equals(_localReplica) && AddClusterNodes(description.Addresses);
     }
@@ -126,6 +173,7 @@ internal sealed class ProxyRouting
     /// <summary>Polls more often after the loss of a member's node. It may return at another address, and others may follow.</summary>
     public void OnConnectionLost(string node, TimeSpan now)
     {
+        _nearby.Drop(node);
         if (Finder.Candidates.Contains(node))
             (_pollMembersAt, _pollFastUntil) = (now, now + FastPollingPeriod);
     }
@@ -141,6 +189,8 @@ internal sealed class ProxyRouting
         SchedulePoll(now);
         Replicas.At(leader)?.Tell(new DescribeGroup(_settings.Name), _proxy);
     }
+
+    private bool IsNearby(string address) => _nearby.Addresses.Contains(address);
 
     private void SchedulePoll(TimeSpan now) => _pollMembersAt = now + (_settings.RetryInterval * (now < _pollFastUntil ? 1 : 8));
 

@@ -15,6 +15,12 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// <summary>The consistency level of a query queue; null for commands.</summary>
     public ReadConsistency? Consistency { get; } = consistency;
 
+    /// <summary>True if any replica may answer the queue's queries, so that one in the caller's zone is preferred to the leader.</summary>
+    public bool PrefersNearby { get; init; } = consistency == ReadConsistency.Local;
+
+    /// <summary>True if a replica may hold the queue's bounded queries until it has caught up.</summary>
+    public bool WaitsForBound { get; init; }
+
     /// <summary>The batches in flight.</summary>
     public List<InflightBatch> InflightBatches { get; } = [];
 

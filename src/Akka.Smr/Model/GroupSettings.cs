@@ -64,6 +64,18 @@ public sealed record GroupSettings
     /// <summary>Allows Akka.NET's default snapshot store, which writes to a folder below the working directory.</summary>
     public bool AllowLocalSnapshotStore { get; init; }
 
+    /// <summary>The zone of this node in this group. If empty, the node's zone is used; see <see cref="SmrSettings.Zone"/>.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>The zone to which leadership moves while a voter there is healthy and has caught up. Empty for none.</summary>
+    public string LeaderZone { get; init; } = "";
+
+    /// <summary>The time for which a voter in <see cref="LeaderZone"/> must be healthy and caught up before it gets leadership.</summary>
+    public TimeSpan LeaderZoneDelay { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time for which <see cref="LeaderZone"/> does not undo <see cref="SmrClient.TransferLeadership"/>.</summary>
+    public TimeSpan LeaderZonePause { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>The consistency level of queries that do not specify one.</summary>
     public ReadConsistency Read { get; init; } = ReadConsistency.Linearizable;
 

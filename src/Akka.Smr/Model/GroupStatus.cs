@@ -12,6 +12,15 @@ public sealed record GroupStatus
     /// <summary>The member's name.</summary>
     public required string Node { get; init; }
 
+    /// <summary>The member's zone; empty if it has none or its version does not report it.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>The member's <see cref="GroupSettings.LeaderZone"/>; empty if it has none or its version does not report it.</summary>
+    public string LeaderZone { get; init; } = "";
+
+    /// <summary>For the leader: the reason why its <see cref="LeaderZone"/> cannot take effect; null if there is none.</summary>
+    public string? LeaderZoneWarning { get; init; }
+
     /// <summary>The replica's Raft role, or "Recovering", "Founding" (bootstrapping) or "Stopped".</summary>
     public required string Role { get; init; }
 

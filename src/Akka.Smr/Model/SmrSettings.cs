@@ -13,6 +13,15 @@ public sealed record SmrSettings
     public string NodeName { get; init; } = "";
 
     /// <summary>
+    /// The zone of this node, such as a rack or a data centre. If empty, it is the node's first cluster role that starts with
+    /// <see cref="ZoneRole"/>.
+    /// </summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>The prefix of the cluster roles that name zones. If empty, roles are ignored.</summary>
+    public string ZoneRole { get; init; } = NodeZone.DefaultRolePrefix;
+
+    /// <summary>
     /// The seed of all random numbers in the plugin, for simulations. It is combined with the node's address and start time. If empty, the
     /// operating system provides the seeds.
     /// </summary>
@@ -73,6 +82,8 @@ public sealed record SmrSettings
             RestrictPayloadTypes = restrictTypes,
             AllowedPayloadTypes = allowedTypes,
             NodeName = reader.Text("node-name"),
+            Zone = reader.Text("zone"),
+            ZoneRole = reader.Text("zone-role"),
             RandomSeed = reader.Text("random-seed"),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),

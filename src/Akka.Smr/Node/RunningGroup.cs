@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime;
@@ -91,6 +92,9 @@ internal sealed class RunningGroup
     /// <summary>Sends the current member addresses to this node's replica.</summary>
     public void UpdateMembers(IReadOnlyList<MemberAddress> members) =>
         _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
+
+    /// <summary>Sends a region's preference for the leader to this node's replica.</summary>
+    public void PreferLeader(LeaderPreference preference) => _replica?.Tell(preference, ActorRefs.NoSender);
 
     /// <summary>Asks this node's replica to switch its group to decisions.</summary>
     public void RequestDecisions() => _replica?.Tell(new RequestDecisions(), ActorRefs.NoSender);

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
@@ -143,6 +144,9 @@ public sealed class Smr : IExtension
 
     /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
     internal void UpdateMembers(GroupSettings settings) => Running(settings.Name).UpdateMembers(settings.Members);
+
+    /// <inheritdoc cref="RunningGroup.PreferLeader" />
+    internal void PreferLeader(string group, LeaderPreference preference) => Running(group).PreferLeader(preference);
 
     /// <inheritdoc cref="RunningGroup.RequestDecisions" />
     internal void RequestDecisions(string group) => Running(group).RequestDecisions();

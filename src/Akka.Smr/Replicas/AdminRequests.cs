@@ -30,9 +30,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
 
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
-    public void Transfer(TransferLeadership transfer, IActorRef requester) =>
-        incarnation.Step(
-            Input.TransferRequested(Register(requester), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
+    public void Transfer(TransferLeadership transfer, IActorRef requester) => Transfer(transfer.To, requester);
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
     public void RedirectToLeader()
@@ -45,11 +43,11 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
         _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { IsRetryable = true }, _host.Me);
     }
 
-    /// <summary>Transfers leadership to another member because this node is shutting down.</summary>
-    public void TransferBeforeShutdown(IActorRef requester)
+    /// <summary>Transfers leadership because this node is shutting down. With an empty name, the core chooses the member.</summary>
+    public void TransferBeforeShutdown(IActorRef requester, string to)
     {
         _shutdownRequester = requester;
-        incarnation.Step(Input.TransferRequested(Register(_shutdownRequester), MemberId.None));
+        Transfer(to, requester);
     }
 
     /// <summary>Replies to the requester with the outcome that the core reported.</summary>
@@ -114,6 +112,9 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
             lines.Add(new LogLine(entry.Index.Value, entry.Term.Value, entry.Kind.ToString(), entry.Hash));
         _host.Sender.Tell(new LogDescription(lines), _host.Me);
     }
+
+    private void Transfer(string to, IActorRef requester) =>
+        incarnation.Step(Input.TransferRequested(Register(requester), to.Length == 0 ? MemberId.None : MemberNames.IdOf(to)));
 
     private void ConfirmShutdown()
     {

@@ -249,6 +249,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(new GroupDescription(_settings.Name, [], [], null, 0) { Fault = UnavailableReason(state) }, Self);
                 break;
             case PrepareToLeave:
+                _host.IsLeaving = true;
                 Sender.Tell(ReadyToLeave.Instance, Self);
                 break;
             case WatchLeaders:
@@ -296,6 +297,9 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case UpdateMemberAddresses list:
                 _host.Peers.UpdateStaticList(list.Members);
+                break;
+            case LeaderPreference preference:
+                _host.LeaderPreference = preference;
                 break;
             case RequestDecisions:
                 _host.WantsDecisions = true;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Requests;
@@ -76,6 +77,12 @@ internal sealed class ReplicaContext
 
     /// <inheritdoc cref="GroupSettings.WantsDecisions" />
     public bool WantsDecisions { get; set; }
+
+    /// <summary>True once the node has begun to shut down.</summary>
+    public bool IsLeaving { get; set; }
+
+    /// <summary>The region's latest preference for the leader.</summary>
+    public LeaderPreference LeaderPreference { get; set; } = LeaderPreference.None;
 
     /// <summary>The acceptance of changed results that is not in effect yet; null if there is none.</summary>
     public Receipts.Acceptance? Acceptance { get; set; }

@@ -36,6 +36,7 @@ internal sealed partial class ReplicaIncarnation
                     IsCountingEvents = Feed.IsCounting,
                     ReplicatesDecisions = Requests.Switch.IsOn,
                     HandlerChangeWarning = Requests.Switch.Warning,
+                    LeaderZoneWarning = LeaderZone.Warning,
                 };
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
@@ -126,7 +127,7 @@ internal sealed partial class ReplicaIncarnation
                 Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                if (!TryHandleReceiptMessage(message) && !Tables.Receive(message))
+                if (!TryHandleReceiptMessage(message) && !TryHandleZoneMessage(message) && !Tables.Receive(message))
                     _unhandled(message);
                 break;
         }
@@ -144,6 +145,7 @@ internal sealed partial class ReplicaIncarnation
         {
             PayloadFormat = Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
+            Zone = ReportZone(),
         };
     }
 }

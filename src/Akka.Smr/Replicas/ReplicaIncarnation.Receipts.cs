@@ -28,7 +28,7 @@ internal sealed partial class ReplicaIncarnation
         Transfers.WhenRecorded(() => AdminRequests.Transfer(transfer, requester));
 
     private void TransferBeforeShutdown(IActorRef requester) =>
-        Transfers.WhenRecorded(() => AdminRequests.TransferBeforeShutdown(requester));
+        Transfers.WhenRecorded(() => AdminRequests.TransferBeforeShutdown(requester, LeaderZone.ChooseSuccessor()));
 
     /// <summary>Handles the results of entries that the core already knows to be applied.</summary>
     private void OnResults(EntriesApplied applied)

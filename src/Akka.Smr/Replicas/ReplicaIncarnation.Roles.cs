@@ -64,12 +64,13 @@ internal sealed partial class ReplicaIncarnation
                     new AdministrationDone(false, false, "A command handler is running.", null) { IsRetryable = true }, Host.Me);
                 break;
             case TransferLeadership transfer:
-                Transfer(transfer, Host.Sender);
+                Transfer(WithZoneRule(transfer), Host.Sender);
                 break;
             case ResumeScheduledWork:
                 ScheduledWork.Resume(Host.Sender);
                 break;
             case PrepareToLeave:
+                Host.IsLeaving = true;
                 TransferBeforeShutdown(Host.Sender);
                 break;
             case DisassociatedEvent lost:
@@ -98,6 +99,7 @@ internal sealed partial class ReplicaIncarnation
                 AdminRequests.RedirectToLeader();
                 break;
             case PrepareToLeave:
+                Host.IsLeaving = true;
                 Host.Sender.Tell(ReadyToLeave.Instance, Host.Me);
                 break;
             default:
@@ -144,6 +146,7 @@ internal sealed partial class ReplicaIncarnation
                 Requests.Decisions.KeepAwake();
                 Step(Input.TimerFired());
                 Log.CheckFollowers();
+                LeaderZone.OnCoreActive();
                 break;
             case ReplicaSignals.TimerDue:
                 ScheduledWork.TimerDue();

@@ -100,6 +100,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Divergence = new DivergenceHandler(this, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
+        LeaderZone = CreateLeaderZoneDriver();
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
         Backups = new BackupHandler(this, Store, Snapshots, Requests, Feed, Confirmations, Tables);
     }

@@ -13,6 +13,8 @@ internal static class StatusReports
     {
         Group = settings.Name,
         Node = settings.NodeName,
+        Zone = settings.Zone,
+        LeaderZone = settings.LeaderZone,
         Role = core.Role.ToString(),
         Term = core.Term.Value,
         IsAsleep = core.IsAsleep,
@@ -38,8 +40,15 @@ internal static class StatusReports
     };
 
     /// <summary>Returns the status of a replica about which nothing is known yet.</summary>
-    public static GroupStatus Empty(GroupSettings settings) =>
-        new() { Group = settings.Name, Node = settings.NodeName, Role = "", Members = [] };
+    public static GroupStatus Empty(GroupSettings settings) => new()
+    {
+        Group = settings.Name,
+        Node = settings.NodeName,
+        Zone = settings.Zone,
+        LeaderZone = settings.LeaderZone,
+        Role = "",
+        Members = [],
+    };
 
     public static IReadOnlyList<GroupMember> Of(Raft.Membership.Configuration configuration) =>
         Of(configuration.Members.ToArray(), configuration.IsJoint);

@@ -15,6 +15,7 @@ public sealed class SettingsTests
     [InlineData("history = past", "History = past")]
     [InlineData("zone = rack7", "Zone = rack7")]
     [InlineData("zone-role = room-", "ZoneRole = room-")]
+    [InlineData("leader-zone = rack7", "LeaderZone = rack7")]
     [InlineData("shards = 7", "Shards = 7")]
     [InlineData("replicas = 7", "Replicas = 7")]
     [InlineData("moves-at-once = 7", "MovesAtOnce = 7")]

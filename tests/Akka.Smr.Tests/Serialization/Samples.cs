@@ -107,6 +107,16 @@ internal static class Samples
         new DescribeGroup("bank"),
         new GroupDescription("bank", [new HandledType("A, B", true), new HandledType("C, D", false)], ["x", "", "z"], "x", 100_000),
         new GroupDescription("bank", [], [], null, 0),
+        new GroupDescription("bank", [], [], null, 0)
+        {
+            Zone = new ZoneReport(Ann, "east", "west")
+            {
+                ServesReads = true, MayLead = true, Term = 7, AppliedIndex = 9, Uptime = TimeSpan.FromSeconds(3), TransferredTerm = 6,
+            },
+        },
+        new TransferLeadership("") { IsAutomatic = true },
+        new StatusReport(
+            new GroupStatus { Group = "", Node = "", Role = "", Members = [], Zone = "a", LeaderZone = "b", LeaderZoneWarning = "none" }),
         new LeaderKnown("bank", 7, "akka.tcp://bank@n2:4051", "n2"),
         new LeaderKnown("", 0, "", null),
         new GroupDescription("bank", [], [], null,

@@ -13,8 +13,8 @@ namespace Akka.Smr.Tests.Settings;
 /// </summary>
 public partial class ReferenceTests
 {
-    // Properties without a key in the group's section: the section's name, the node-level key, and values computed when the group starts.
-    private static readonly string[] WithoutKey = ["Name", "NodeName", "Raft.Seed", "Raft.MaxCommandBytes"];
+    // Properties without a key in the group's section: the section's name, the node-level keys, and values computed when the group starts.
+    private static readonly string[] WithoutKey = ["Name", "NodeName", "Zone", "Raft.Seed", "Raft.MaxCommandBytes"];
 
     // By default there is no lease, so the drift setting has no effect.
     private static readonly Config WithLease = "akka.smr.group.lease.duration = 900 ms";
@@ -111,7 +111,7 @@ public partial class ReferenceTests
         "new" => "join",
         "auto" => "block",
         "linearizable" => "local",
-        "" => "some-text",
+        "" or "zone-" => "some-text",
         null when key == "allowed-payload-types" => "[\"Shop.*\"]",
         null => "[\"n9=akka.tcp://s@h:9\"]",
         _ when long.TryParse(value, out var count) => $"{count + 1}",

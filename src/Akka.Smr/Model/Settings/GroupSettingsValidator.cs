@@ -58,6 +58,8 @@ internal static class GroupSettingsValidator
         errors.Between("tables.kept-checkpoints", settings.Tables.KeptCheckpoints, 1, 10_000);
         if (settings.TimerCheckpointInterval != TimeSpan.Zero)
             errors.Between("timer-checkpoint-interval", settings.TimerCheckpointInterval, Second, TimeSpan.FromDays(1));
+        errors.Between("leader-zone-delay", settings.LeaderZoneDelay, Second, TimeSpan.FromHours(1));
+        errors.Between("leader-zone-pause", settings.LeaderZonePause, TimeSpan.Zero, TimeSpan.FromDays(30));
         CheckTimes(settings.Raft, errors);
         errors.Require(
             settings.Raft.MaxLogBytes >= 2 * settings.MaxCommandBytes, "raft.max-log-bytes", settings.Raft.MaxLogBytes,

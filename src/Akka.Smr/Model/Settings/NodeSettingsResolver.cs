@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Model.Settings;
 
 /// <summary>
-/// Fills in the group settings that depend on the node: its name, its address and the limits that follow from its frame size.
+/// Fills in the group settings that depend on the node: its name, address and zone, and the limits from its frame size.
 /// </summary>
 internal static class NodeSettingsResolver
 {
@@ -30,6 +30,7 @@ internal static class NodeSettingsResolver
         {
             Members = members,
             NodeName = nodeName,
+            Zone = requested.Zone.Length > 0 ? requested.Zone : NodeZone.Of(system),
             MaxCommandBytes = maxCommandBytes,
             Raft = requested.Raft with { MaxCommandBytes = FrameBudget.WithSession(maxCommandBytes, requested.Sessions) },
         };

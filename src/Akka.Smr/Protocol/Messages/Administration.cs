@@ -29,7 +29,11 @@ internal sealed record GetLog(LogIndex From, LogIndex To) : ISmrMessage;
 internal sealed record LogDescription(IReadOnlyList<LogLine> Lines) : ISmrMessage;
 
 /// <summary>Asks the leader to transfer leadership. <paramref name="To"/> is a member's name, or empty to let the leader choose.</summary>
-internal sealed record TransferLeadership(string To) : ISmrMessage;
+internal sealed record TransferLeadership(string To) : ISmrMessage
+{
+    /// <summary>True if a region requests the transfer. Only an operator's transfer starts <c>leader-zone-pause</c>.</summary>
+    public bool IsAutomatic { get; init; }
+}
 
 /// <summary>Asks a replica to take a snapshot now.</summary>
 internal sealed record DemandSnapshot : ISmrMessage

@@ -62,6 +62,9 @@ internal sealed record GroupDescription(
 
     /// <summary>The group's replicated session window; zero if the proxy is to use its own setting.</summary>
     public int WindowCommands { get; init; }
+
+    /// <summary>The replica's zone and fitness; null if it has no zone settings, or its version has no zones.</summary>
+    public ZoneReport? Zone { get; init; }
 }
 
 /// <summary>A type that the state machine handles.</summary>

@@ -15,6 +15,8 @@ internal static class AdministrationCodec
         {
             Group = status.Group,
             Node = status.Node,
+            Zone = status.Zone,
+            LeaderZone = status.LeaderZone,
             Role = status.Role,
             Term = status.Term,
             CommitIndex = status.CommitIndex,
@@ -40,6 +42,8 @@ internal static class AdministrationCodec
         };
         if (status.Leader is { } leader)
             message.Leader = leader;
+        if (status.LeaderZoneWarning is { } zoneWarning)
+            message.LeaderZoneWarning = zoneWarning;
         if (status.Fault is { } fault)
             message.Fault = fault;
         if (status.SnapshotFault is { } snapshotFault)
@@ -60,6 +64,9 @@ internal static class AdministrationCodec
         {
             Group = message.Group,
             Node = message.Node,
+            Zone = message.Zone,
+            LeaderZone = message.LeaderZone,
+            LeaderZoneWarning = message.HasLeaderZoneWarning ? message.LeaderZoneWarning : null,
             Role = message.Role,
             Term = message.Term,
             Leader = message.HasLeader ? message.Leader : null,
@@ -131,9 +138,14 @@ internal static class AdministrationCodec
     public static LogDescription ReadLog(ReadOnlyMemory<byte> bytes) =>
         new([.. Proto.LogDescription.Parser.Read(bytes).Lines.Select(l => new LogLine(l.Index, l.Term, l.Kind, l.Checksum))]);
 
-    public static byte[] Write(TransferLeadership request) => new Proto.TransferLeadership { To = request.To }.ToByteArray();
+    public static byte[] Write(TransferLeadership request) =>
+        new Proto.TransferLeadership { To = request.To, IsAutomatic = request.IsAutomatic }.ToByteArray();
 
-    public static TransferLeadership ReadTransfer(ReadOnlyMemory<byte> bytes) => new(Proto.TransferLeadership.Parser.Read(bytes).To);
+    public static TransferLeadership ReadTransfer(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.TransferLeadership.Parser.Read(bytes);
+        return new TransferLeadership(message.To) { IsAutomatic = message.IsAutomatic };
+    }
 
     public static byte[] Write(ChangeMembership request) => new Proto.ChangeMembership
     {

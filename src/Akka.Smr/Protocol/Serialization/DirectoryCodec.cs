@@ -21,6 +21,7 @@ internal static class DirectoryCodec
             MaxPayloadBytes = (uint)description.MaxPayloadBytes,
             Form = RequestCodec.NumberOf(description.PayloadFormat),
             WindowCommands = (uint)description.WindowCommands,
+            Zone = description.Zone is { } zone ? ToProto(zone) : null,
         };
         if (description.Leader is { } leader)
             message.Leader = leader;
@@ -42,6 +43,7 @@ internal static class DirectoryCodec
             Fault = message.HasFault ? message.Fault : null,
             PayloadFormat = RequestCodec.FormatOf(Small(message.Form, int.MaxValue)),
             WindowCommands = Small(message.WindowCommands, int.MaxValue),
+            Zone = message.Zone is { } zone ? ToReport(zone) : null,
         };
     }
 
@@ -58,4 +60,27 @@ internal static class DirectoryCodec
         var message = Proto.LeaderKnown.Parser.Read(bytes);
         return new LeaderKnown(message.Group, Count(message.Term), message.Leader, message.HasLeaderName ? message.LeaderName : null);
     }
+
+    private static Proto.ZoneReport ToProto(ZoneReport report) => new()
+    {
+        Member = report.Member.ToProto(),
+        Zone = report.Zone,
+        LeaderZone = report.LeaderZone,
+        ServesReads = report.ServesReads,
+        MayLead = report.MayLead,
+        Term = report.Term,
+        AppliedIndex = report.AppliedIndex,
+        UptimeTicks = report.Uptime.Ticks,
+        TransferredTerm = report.TransferredTerm,
+    };
+
+    private static ZoneReport ToReport(Proto.ZoneReport message) => new(message.Member.ToCore(), message.Zone, message.LeaderZone)
+    {
+        ServesReads = message.ServesReads,
+        MayLead = message.MayLead,
+        Term = Count(message.Term),
+        AppliedIndex = Count(message.AppliedIndex),
+        Uptime = TimeSpan.FromTicks(Count(message.UptimeTicks)),
+        TransferredTerm = Count(message.TransferredTerm),
+    };
 }
