@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Model.Settings;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
@@ -27,6 +28,8 @@ public sealed class ClusterTests
                     i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.DefaultTimeout));
             var plan = (await Smr.Get(systems[4]).Region("orders").Plan()).Value!;
             Assert.Equal(["zone-a", "zone-b", "zone-c", "zone-d"], plan.Nodes.Select(node => node.Zone).Order());
+            Assert.Equal("zone-b", NodeZone.Of((ExtendedActorSystem)systems[1]));
+            Assert.Equal("", NodeZone.Of((ExtendedActorSystem)systems[1], rolePrefix: ""));
 
             // Three of the nodes form the coordinator group, and all four host shards.
             Assert.Equal(3, plan.Groups[0].Members.Count);

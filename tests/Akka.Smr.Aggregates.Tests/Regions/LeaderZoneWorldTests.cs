@@ -21,7 +21,7 @@ public sealed class LeaderZoneWorldTests
 
         region.Kill("n1");
         Assert.Equal([0, 6, 0], Settle(world));
-        region.Ask<Added>("x", new Add(1));
+        region.Ask<int>("x", new Add(1));
 
         region.Start("n1");
         Assert.Equal([3, 3, 0], Settle(world));
@@ -52,7 +52,7 @@ public sealed class LeaderZoneWorldTests
 
         Settle(world);
 
-        region.Ask<Added>("x", new Add(1));
+        region.Ask<int>("x", new Add(1));
     });
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class LeaderZoneWorldTests
             region.Start(node);
         region.StartProxy("n4");
         world.RunFor(TimeSpan.FromSeconds(20));
-        region.Ask<Added>("x", new Add(7), "n4");
+        region.Ask<int>("x", new Add(7), "n4");
         world.RunFor(TimeSpan.FromSeconds(1));
 
         var start = world.Now;

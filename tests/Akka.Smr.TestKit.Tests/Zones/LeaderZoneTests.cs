@@ -267,6 +267,29 @@ public sealed class LeaderZoneTests
         });
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Quiesced_group_returns_to_a_zone_that_was_partitioned_or_suspended(bool isSuspended) => SimulatedWorld.Run(17, world =>
+    {
+        var group = new ZoneWorld(world, "a1 b1 c1", $"raft.sleep-after = 300 ms\n{InA}");
+        group.AwaitLeaderIn('a');
+        group.AssertLeaderStays(5);
+        if (isSuspended)
+            world["a1"].Pause();
+        else
+            group.ToMembers("a1").Partition();
+        world.RunFor(Seconds(9));
+        Assert.NotEqual("a1", group.Leader);
+
+        if (isSuspended)
+            world["a1"].Resume();
+        else
+            group.ToMembers("a1").Heal();
+
+        group.AwaitLeaderIn('a', seconds: 30);
+    });
+
     [Fact]
     public void Group_with_a_leader_zone_loses_nothing_under_random_faults() => SimulatedCluster.Run<Till>(
         Soak.Seeds(regular: 2, soak: 20),

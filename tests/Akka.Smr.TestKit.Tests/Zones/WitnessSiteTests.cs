@@ -36,7 +36,10 @@ public sealed class WitnessSiteTests
     {
         var group = Start(world, nodes);
         world.Network.Around("cw").Delay(Latency.None);
-        group.Write(group.Leader);
+
+        // The first commands also open a session and check that all members can run them.
+        for (var i = 0; i < 3; i++)
+            group.Write(group.Leader);
         world.RunFor(Seconds(1));
         var start = world.Now;
 
@@ -53,6 +56,7 @@ public sealed class WitnessSiteTests
         var group = Start(world, nodes);
         var sites = nodes.Split(' ').ToLookup(static node => node[0]);
         sites['b'].ToList().ForEach(node => world[node].Crash());
+        world.RunFor(Seconds(2));
         group.Write("a1");
 
         sites['a'].ToList().ForEach(node => world[node].Crash());

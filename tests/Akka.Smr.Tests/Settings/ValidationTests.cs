@@ -26,6 +26,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     public static TheoryData<string, string, string> Ranges => new()
     {
         { "bootstrap-expect", "8", "0" },
+        { "leader-zone-delay", "999 ms", "1 s" },
+        { "leader-zone-pause", "31 d", "0 s" },
         { "lease.duration", "299 ms", "300 ms" },
         { "lease.duration", "60001 ms", "60 s" },
         { "request-timeout", "9 ms", "501 ms" },

@@ -41,7 +41,7 @@ function memberRow(first) {
       const late = isLagging(member, view), leads = member.answers && said.role === "Leader";
       setText(name, member.name);
       setText(here, member.name === view.node ? " this node" : "");
-      setText(where, `${member.address}${member.priority ? `, priority ${member.priority}` : ""}`);
+      setText(where, [member.address, member.said?.zone, member.priority && `priority ${member.priority}`].filter(Boolean).join(", "));
       dot.className = `dot ${!isHealthy(member) ? "off" : member.becomes ? "busy" : late || needsAttention(member) ? "late" : ""}`;
       row.className = member.answers ? "" : "silent";
       setText(role, roleOf(member));

@@ -133,6 +133,8 @@ internal sealed class LeaderZoneDriver
         UpdateWarning(voters);
         if (voters.Contains(member) && IsDue(member, voters, now))
             TransferTo(member, now);
+        else if (!_host.Timers.IsTimerActive(ZoneRoundDue.Instance))
+            RunRound(); // A late answer shows that a member is back, even if it has not woken the group.
     }
 
     /// <summary>Records an operator's request, so that the next leader does not undo it at once.</summary>

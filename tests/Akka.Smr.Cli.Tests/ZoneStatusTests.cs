@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Hosting;
+using Depot;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Akka.Smr.Cli.Tests;
+
+/// <summary>Tests that the zone options of Akka.Hosting reach the replicas, and from there the HTTP API and the tool.</summary>
+[Trait("Category", "Slow")]
+public sealed class ZoneStatusTests
+{
+    [Fact]
+    public async Task Status_shows_the_zones_and_a_leader_zone_that_no_member_has()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddAkka("zones", static akka => akka
+            .AddHocon("akka { loglevel = OFF, smr.node-name = n1 }", HoconAddMode.Prepend)
+            .WithSmrZone("east")
+            .WithReplicatedActor<WarningTests.Notebook>("near", static options => (options.InMemory, options.LeaderZone) = (true, "east"))
+            .WithReplicatedActor<ZoneStatusTests>(
+                "far", Props.Create<WarningTests.Notebook>(), new ReplicatedActorOptions { InMemory = true, LeaderZone = "west" })
+            .WithAggregates<WarningTests.Diary>(
+                "diaries", configure: static options => (options.InMemory, options.LeaderZone) = (true, "east")));
+        await using var app = builder.Build();
+        app.MapSmr().RequireBearerToken(DepotApp.Token);
+        await app.StartAsync();
+        var smr = new Tool($"{app.Urls.First()}/smr");
+
+        await Shows("near", "Leaders prefer the zone east.");
+        await Shows("near", "Zone");
+        await Shows("far", "leader-zone = \"west\" has no effect");
+        await Shows("diaries.1", "Leaders prefer the zone east.");
+        Assert.Equal("east", (string?)(await smr.Json("status far"))["members"]![0]!["said"]!["zone"]);
+        await app.StopAsync();
+
+        Task Shows(string name, string text) =>
+            Polling.Until($"{name} shows {text}", () => smr.Run($"status {name}"), run => run.Out.Contains(text, StringComparison.Ordinal));
+    }
+}
