@@ -53,6 +53,7 @@ public sealed class LeaseTests
             options.HeartbeatTimeout = TimeSpan.FromSeconds(60);
             options.TimeToStop = TimeSpan.FromSeconds(10);
             options.LeaseOperationTimeout = TimeSpan.FromSeconds(5);
+            options.LeaderZone = "east";
         }));
         var config = host.System().Settings.Config.GetConfig(SmrLease.ConfigPath);
 
@@ -61,6 +62,7 @@ public sealed class LeaseTests
             new[] { "heartbeat-timeout", "time-to-stop", "lease-operation-timeout", "heartbeat-interval" }.Select(
                 key => config.GetTimeSpan(key)));
         Assert.Equal(typeof(SmrLease), Type.GetType(config.GetString("lease-class")));
+        Assert.Equal("east", GroupSettings.Create("coordination", host.System().Settings.Config).LeaderZone);
         await host.System().Terminate();
     }
 

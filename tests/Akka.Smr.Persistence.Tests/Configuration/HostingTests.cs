@@ -4,6 +4,7 @@ using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
+using Akka.Smr.Hosting;
 using Akka.Smr.Persistence.Hosting;
 using Akka.Smr.Persistence.Tests.Queries;
 using Akka.Smr.Persistence.Tests.Support;
@@ -48,6 +49,11 @@ public sealed class HostingTests
         akka => akka.StartActors((system, _) => new Incarnation(system, "a").Persist("early"))
             .WithReplicatedJournal(journal => (journal.InMemory, journal.NodeName) = (true, "first")),
         async system => Assert.Equal("first", (await ReplicatedJournal.Get(system).Client().Status()).Node));
+
+    [Fact]
+    public Task Journal_has_the_nodes_zone_and_the_leader_zone_of_its_options() => Run(
+        akka => akka.WithSmrZone("east").WithReplicatedJournal(journal => (journal.InMemory, journal.LeaderZone) = (true, "east")),
+        async system => Assert.True(await ReplicatedJournal.Get(system).Client().Status() is { Zone: "east", LeaderZone: "east" }));
 
     [Fact]
     public Task Named_journal_does_not_replace_the_default_plugin() => Run(
