@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.TestKit.Tests.Clusters;
@@ -94,6 +95,8 @@ public sealed class LeaderZoneTests
         group.AssertLeaderStays(20);
 
         Assert.Equal(ReplicaFault.Diverged, group.StatusOf("a1").FaultKind);
+        var described = group.Await(ReplicaOn(world, "a1").Ask<GroupDescription>(new DescribeGroup(Name)));
+        Assert.True(described.Zone is { ServesReads: false, MayLead: false });
         group.Start("a1");
         group.AwaitLeaderIn('a');
     });
@@ -105,7 +108,7 @@ public sealed class LeaderZoneTests
         group.Start("a1");
         world.RunFor(Seconds(2));
 
-        world["a1"].System.ActorSelection($"/system/smr-replica-{Name}").Tell(PrepareToLeave.Instance);
+        ReplicaOn(world, "a1").Tell(PrepareToLeave.Instance);
 
         group.AssertLeaderStays(20);
     });
@@ -182,7 +185,7 @@ public sealed class LeaderZoneTests
     [Theory]
     [InlineData("a1 b1 c1", "x", "a1 is in \"a\", b1 is in \"b\", c1 is in \"c\".")]
     [InlineData("a1 b1 cw", "c", "a1 is in \"a\", b1 is in \"b\".")]
-    public void Zone_without_a_voter_with_data_gets_one_warning(string nodes, string zone, string members) => SimulatedWorld.Run(12, world =>
+    public void Zone_without_a_data_voter_gets_one_warning(string nodes, string zone, string members) => SimulatedWorld.Run(12, world =>
     {
         var group = new ZoneWorld(world, nodes, $"leader-zone = {zone}");
 
@@ -315,6 +318,9 @@ public sealed class LeaderZoneTests
             Config = ConfigurationFactory.ParseString(
                 "akka.loglevel = ERROR\nakka.smr.group { leader-zone = n2, leader-zone-delay = 1 s, leader-zone-pause = 0 s }"),
         });
+
+    private static IActorRef ReplicaOn(SimulatedWorld world, string node) =>
+        ((ExtendedActorSystem)world[node].System).Provider.ResolveActorRef($"akka://sim/system/smr-replica-{Name}");
 
     /// <summary>Returns a group whose preferred leader has led for a while, and is now down.</summary>
     private static ZoneWorld WithoutZoneA(SimulatedWorld world)

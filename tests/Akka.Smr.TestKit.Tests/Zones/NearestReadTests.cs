@@ -101,6 +101,9 @@ public sealed class NearestReadTests
             Assert.Equal(new Counted(1, "c1"), Read(group, "cp", ReadConsistency.Local));
         }
 
+        var start = world.Now;
+        Read(group, "cp", ReadBound.AtLeast(group.Write("cp")));
+        Assert.InRange(world.Now - start, TimeSpan.Zero, 10 * Distance);
         group.ToMembers("c1").Heal();
         Eventually(world, () => Read(group, "cp", ReadBound.AtLeast(group.Write("cp"))).Replica == "c1");
     });
