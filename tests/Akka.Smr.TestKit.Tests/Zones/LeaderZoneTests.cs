@@ -243,32 +243,30 @@ public sealed class LeaderZoneTests
     });
 
     [Fact]
-    public void Quiesced_group_returns_to_the_zone_and_is_as_quiet_as_one_without_a_zone()
-    {
-        Assert.Equal(IdleSteps(""), IdleSteps(InA), tolerance: 20);
-
-        static double IdleSteps(string setting) => SimulatedWorld.Run(() =>
+    public void Quiesced_group_does_no_work_for_a_zone_that_is_down_and_returns_to_it() => SimulatedWorld.Run(
+        16,
+        world =>
         {
-            var world = new SimulatedWorld(16);
-            var group = new ZoneWorld(world, "a1 b1 c1", $"raft.sleep-after = 300 ms\n{setting}");
-            group.TransferTo("b1");
-            world.RunFor(Seconds(10));
-            group.TransferTo("a1");
+            var group = new ZoneWorld(world, "a1 b1 c1", $"raft.sleep-after = 300 ms\n{InA}");
+            group.AwaitLeaderIn('a');
             group.Kill("a1");
             world.RunFor(Seconds(15));
-            var steps = world.Steps;
-            group.AssertLeaderStays(120);
-            steps = world.Steps - steps;
-            Assert.True(group.StatusOf(group.Leader).IsAsleep);
+            var steps = ReplicaSteps();
+            Assert.NotEqual(0, steps);
 
+            group.AssertLeaderStays(60);
+
+            Assert.Equal(steps, ReplicaSteps());
             group.Start("a1");
-            if (setting.Length > 0)
-                group.AwaitLeaderIn('a', seconds: 30);
-            world.RunFor(Seconds(5));
-            Assert.True(group.StatusOf(group.Leader).IsAsleep);
-            return steps;
-        });
-    }
+            group.AwaitLeaderIn('a', seconds: 30);
+            world.RunFor(Seconds(10));
+            steps = ReplicaSteps();
+            group.AssertLeaderStays(60);
+            Assert.Equal((steps, true), (ReplicaSteps(), group.StatusOf("a1").IsAsleep));
+
+            int ReplicaSteps() => world.Trace.Lines.Count(static line => line.Contains($"smr-replica-{Name}", StringComparison.Ordinal));
+        },
+        keepsText: true);
 
     [Theory]
     [InlineData(false)]
