@@ -36,6 +36,7 @@ internal sealed partial class ReplicaIncarnation
                     IsCountingEvents = Feed.IsCounting,
                     ReplicatesDecisions = Requests.Switch.IsOn,
                     HandlerChangeWarning = Requests.Switch.Warning,
+                    LeaderZoneWarning = LeaderZone.Warning,
                 };
                 var role = IsCopy ? StandbyRole : Role.ToString();
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, role, Leader?.LeaderName, isRunning: true), Host.Me);
@@ -127,7 +128,8 @@ internal sealed partial class ReplicaIncarnation
                 Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                if (!TryHandleReceiptMessage(message) && !TryHandleSiteMessage(message) && !Tables.Receive(message))
+                if (!TryHandleReceiptMessage(message) && !TryHandleZoneMessage(message) && !TryHandleSiteMessage(message)
+                    && !Tables.Receive(message))
                     _unhandled(message);
                 break;
         }
@@ -147,6 +149,7 @@ internal sealed partial class ReplicaIncarnation
         {
             PayloadFormat = Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
+            Zone = ReportZone(),
         };
     }
 }
