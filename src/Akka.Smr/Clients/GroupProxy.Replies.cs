@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Actor;
+using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
@@ -97,8 +98,23 @@ internal sealed partial class GroupProxy
                 break;
         }
 
-        if (!request.IsQueued && !request.IsInFlight)
+        if (request.IsQueued || request.IsInFlight)
+            return;
+
+        // The site may have stopped being the primary since the request was accepted.
+        var kind = request.Kind == RequestKind.Query ? MessageKind.Query : MessageKind.Command;
+        if (!request.InDoubt && _siteGate.RefusalOf(request, kind) is { } refusal)
+            Reject(request, SmrRejection.NotPrimary, refusal);
+        else
             QueueOf(request).Enqueue(request);
+    }
+
+    private void Measure(PendingRequest request, in SmrResult<object?> result)
+    {
+        _metrics.Pending = _pending.Count;
+        SmrTracing.EndRequest(request.Activity, result.Outcome, result.Index);
+        if (request.Kind != RequestKind.Opening)
+            _metrics.RequestCompleted(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, PreciseNow - request.ArrivedAt);
     }
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) =>

@@ -390,12 +390,4 @@ internal sealed partial class GroupProxy : UntypedActor
         else
             request.Caller?.Answer(result);
     }
-
-    private void Measure(PendingRequest request, in SmrResult<object?> result)
-    {
-        _metrics.Pending = _pending.Count;
-        SmrTracing.EndRequest(request.Activity, result.Outcome, result.Index);
-        if (request.Kind != RequestKind.Opening)
-            _metrics.RequestCompleted(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, PreciseNow - request.ArrivedAt);
-    }
 }

@@ -30,6 +30,27 @@ public sealed class SwitchOverTests
     });
 
     [Fact]
+    public void Command_that_waits_for_a_leader_is_rejected_once_its_site_hands_over() => Run(4, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        var leader = sites.Await(sites["e1"].Status()).Leader!;
+        var late = East.First(node => node != leader);
+        sites.Write(late, 2, 1);
+        sites.Await(sites[late].Execute<int>(new Note(3)));
+        sites.World[late].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(50));
+        var switchOver = sites.Site("w1").SwitchOver();
+        sites.AwaitRole([leader], SiteRole.HandingOver);
+        Assert.Equal(SiteRole.Primary, sites.Site(late).Role);
+
+        var result = sites.Await(sites[late].Execute<int>(new Note(4)));
+
+        Assert.Equal((SmrOutcome.Rejected, SmrRejection.NotPrimary), (result.Outcome, result.Rejection));
+        sites.Await(switchOver);
+        Assert.Equal([1, 2, 3], sites.Read("w1"));
+    });
+
+    [Fact]
     public void Pending_effect_continues_at_the_new_primary_without_resume() => Run(2, sites =>
     {
         sites.Until(() => sites["e1"].Execute<int>(new StartCall(), "call", 1), static result => result.IsDone);
