@@ -25,7 +25,7 @@ public sealed class DefaultsTests : IAsyncLifetime
 
     private static readonly Config AkkaDefaults = ConfigurationFactory.Default()
         .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf"))
-        .WithFallback(ConfigurationFactory.FromResource<Cluster.Cluster>("Akka.Cluster.Configuration.Cluster.conf"))
+        .WithFallback(ConfigurationFactory.FromResource<Akka.Cluster.Cluster>("Akka.Cluster.Configuration.Cluster.conf"))
         .WithFallback(Persistence.Persistence.DefaultConfig());
 
     private ActorSystem? _system;
@@ -132,7 +132,7 @@ public sealed class DefaultsTests : IAsyncLifetime
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             {{Internal}}.dedicated-thread-pool.thread-count = 1
             """);
-        var cluster = Cluster.Cluster.Get(system);
+        var cluster = Akka.Cluster.Cluster.Get(system);
         await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(WaitTimeout);
         var blocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var released = new TaskCompletionSource();
