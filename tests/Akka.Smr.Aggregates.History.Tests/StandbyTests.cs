@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
-using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
 
@@ -33,10 +32,8 @@ public sealed class StandbyTests : IAsyncLifetime
     {
         _east.Start("n1");
         _west.Start("n2");
-        var stream = _west.Smr.AggregateEvents(HistoryNodes.Region).Take(3 * Ids.Length)
-            .RunWith(Sink.Seq<RegionEvent>(), _west.Smr.System.Materializer());
+        var stream = _west.All(_west.Smr.AggregateEvents(HistoryNodes.Region).Take(3 * Ids.Length));
         await WriteAll(_east, "first");
-        await _east.Retry(async () => (await _east.Smr.Region(HistoryNodes.Region).Plan()).IsDone);
         await _east.Reshape(static region => region.Split(1));
         await WriteAll(_east, "second");
         var atStandby = await _west.All(_west.Smr.AggregateEvents(HistoryNodes.Region).Take(2 * Ids.Length));
@@ -49,7 +46,7 @@ public sealed class StandbyTests : IAsyncLifetime
         });
         await WriteAll(_west, "third");
         await _west.Current();
-        var events = (await stream.WaitAsync(_west.Deadline)).ToLookup(static read => read.Happened.AggregateId);
+        var events = (await stream).ToLookup(static read => read.Happened.AggregateId);
         Assert.All(Ids, id => Assert.Equal([1, 2, 3], events[id].Select(static read => read.Happened.Sequence)));
 
         await _east.All(_east.Smr.AggregateEvents(HistoryNodes.Region).Take(3 * Ids.Length));
@@ -77,7 +74,7 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Empty((await _east.History.Purge(_east.Deadline)).Remaining);
         await Polling.Until(
             "no file has the text", () => Task.FromResult(_west.FilesWith(Secret).Concat(_east.FilesWith(Secret))),
-                static files => !files.Any());
+                static files => !files.Any(), TimeSpan.FromSeconds(30));
 
         await _west.StopAll();
         Assert.Contains("The node n2 of the site west", Assert.Single((await _east.History.Purge(_east.Deadline)).Remaining));

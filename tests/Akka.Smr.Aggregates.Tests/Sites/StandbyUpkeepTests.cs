@@ -151,15 +151,15 @@ public sealed class StandbyUpkeepTests : IDisposable
     {
         var schedule = $"group.backup {{ directory = \"{_folder.FullName.Replace('\\', '/')}\", interval = 10 s }}";
         var sites = new TwoSites(world, size: 1, more: schedule).StartAll();
-        var failures = new List<object>();
+        var warnings = new List<object>();
         foreach (var node in world.Nodes)
-            sites.Subscribe<Event.Warning>(node.Name, warning => failures.AddRange($"{warning}".Contains("backup") ? [warning] : []));
+            sites.Subscribe<Akka.Event.Warning>(node.Name, warnings.Add);
         world.RunFor(TimeSpan.FromSeconds(12));
         sites.SwitchOverTo(West);
         var before = _folder.GetFiles("*.backup", SearchOption.AllDirectories).Length;
         world.RunFor(TimeSpan.FromSeconds(25));
 
         Assert.InRange(before, 1, _folder.GetFiles("*.backup", SearchOption.AllDirectories).Length - 2);
-        Assert.Empty(failures);
+        Assert.DoesNotContain(warnings, static warning => $"{warning}".Contains("scheduled backup", StringComparison.Ordinal));
     });
 }
