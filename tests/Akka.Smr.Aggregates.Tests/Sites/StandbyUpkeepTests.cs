@@ -70,6 +70,32 @@ public sealed class StandbyUpkeepTests : IDisposable
         ];
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Halted_site_is_promoted_again_with_its_own_data_and_the_other_site_rejoins(bool restarts) => SimulatedWorld.Run(8, world =>
+    {
+        var sites = new TwoSites(world, size: 4).StartAll();
+        BookAll(sites, "e1", 1);
+        sites.Promote(West);
+        sites.CrashSite(West);
+        if (restarts)
+            sites.CrashSite(East);
+        sites.StartSite(East);
+        world.RunFor(TimeSpan.FromSeconds(2));
+
+        sites.Operate(East, site => site.Promote(Confirmed with { AcceptInconsistentCut = true }, sites));
+        BookAll(sites, "e4", 2);
+        AssertLocalReads(sites, East, [1, 2]);
+        sites.AssertEachSliceIsServedOnce(East);
+        Assert.True(sites.PlanOf(East, Orders).IsSuspended);
+
+        sites.StartSite(West);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        sites.Operate(West, static site => site.Rejoin(discardLostCommands: true));
+        AssertLocalReads(sites, West, [1, 2]);
+    });
+
     [Fact]
     public void Standby_node_that_has_missed_the_promotion_gets_its_replicas_again() => SimulatedWorld.Run(3, world =>
     {
