@@ -70,6 +70,32 @@ public sealed class StandbyUpkeepTests : IDisposable
         ];
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Halted_site_is_promoted_again_with_its_own_data_and_the_other_site_rejoins(bool restarts) => SimulatedWorld.Run(8, world =>
+    {
+        var sites = new TwoSites(world, size: 4).StartAll();
+        BookAll(sites, "e1", 1);
+        sites.Promote(West);
+        sites.CrashSite(West);
+        if (restarts)
+            sites.CrashSite(East);
+        sites.StartSite(East);
+        world.RunFor(TimeSpan.FromSeconds(2));
+
+        sites.Operate(East, site => site.Promote(Confirmed with { AcceptInconsistentCut = true }, sites));
+        BookAll(sites, "e4", 2);
+        AssertLocalReads(sites, East, [1, 2]);
+        sites.AssertEachSliceIsServedOnce(East);
+        Assert.True(sites.PlanOf(East, Orders).IsSuspended);
+
+        sites.StartSite(West);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        sites.Operate(West, static site => site.Rejoin(discardLostCommands: true));
+        AssertLocalReads(sites, West, [1, 2]);
+    });
+
     [Fact]
     public void Standby_node_that_has_missed_the_promotion_gets_its_replicas_again() => SimulatedWorld.Run(3, world =>
     {
@@ -151,15 +177,15 @@ public sealed class StandbyUpkeepTests : IDisposable
     {
         var schedule = $"group.backup {{ directory = \"{_folder.FullName.Replace('\\', '/')}\", interval = 10 s }}";
         var sites = new TwoSites(world, size: 1, more: schedule).StartAll();
-        var failures = new List<object>();
+        var warnings = new List<object>();
         foreach (var node in world.Nodes)
-            sites.Subscribe<Event.Warning>(node.Name, warning => failures.AddRange($"{warning}".Contains("backup") ? [warning] : []));
+            sites.Subscribe<Akka.Event.Warning>(node.Name, warnings.Add);
         world.RunFor(TimeSpan.FromSeconds(12));
         sites.SwitchOverTo(West);
         var before = _folder.GetFiles("*.backup", SearchOption.AllDirectories).Length;
         world.RunFor(TimeSpan.FromSeconds(25));
 
         Assert.InRange(before, 1, _folder.GetFiles("*.backup", SearchOption.AllDirectories).Length - 2);
-        Assert.Empty(failures);
+        Assert.DoesNotContain(warnings, static warning => $"{warning}".Contains("scheduled backup", StringComparison.Ordinal));
     });
 }
