@@ -59,6 +59,8 @@ internal sealed partial class ReplicaActor
             Restart(TimeSpan.Zero);
         else if (_dormant is { Report: var report } dormant && _change is { } change && change.AppliesTo(report.Group, report.Fence))
             dormant.Write(change);
+        else
+            RejoinIfDormant();
     }
 
     /// <summary>Handles a message that may concern a recovery. Returns false for any other message.</summary>

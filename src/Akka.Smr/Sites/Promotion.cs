@@ -75,7 +75,13 @@ internal sealed class Promotion(SiteCalls calls)
 
         // An earlier call has founded the successor, or an interrupted switch-over has moved the group here.
         if (!survivors.NeedsRecovery)
+        {
+            // A move that has only begun would complete when the other site returns, and take the group to the standby.
+            if (survivors.Source!.Configuration?.Intent is not null)
+                await new SwitchOver(calls).Move(group, null, picture).ConfigureAwait(false);
             return;
+        }
+
         var plan = survivors.ToPlan();
         var members = survivors.Participants.OrderByDescending(report => report == survivors.Source)
             .ThenBy(static report => report.Self.IsWitness).Select(Clients.Recovery.SurvivorSet.NameOf);

@@ -62,7 +62,7 @@ internal sealed class SwitchOver(SiteCalls calls)
 
     private string Interrupted =>
         $"Neither site takes commands now. Call SiteClient.SwitchOver again: at {Settings.Name} to go on, or at {Settings.OtherName} to go "
-        + $"back. If {Settings.OtherName} is lost, call SiteClient.Promote.";
+        + "back. If one site is lost, call SiteClient.Promote at the other.";
 
     private string? ObstacleIn(SitePicture picture) => picture.Role switch
     {
@@ -118,7 +118,8 @@ internal sealed class SwitchOver(SiteCalls calls)
                     ?? "Start the group on all its nodes, and wait until the lag is small.");
     }
 
-    private async Task Move(string group, CutPosition? position, SitePicture picture)
+    /// <summary>Makes this site's replicas the members of a group. That replaces a change that is pending.</summary>
+    public async Task Move(string group, CutPosition? position, SitePicture picture)
     {
         var recovery = calls.RecoveryOf(group);
         var own = (await recovery.Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false)).Participants

@@ -97,10 +97,10 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         return true;
     }
 
-    /// <summary>Publishes this replica's progress, if its site has copies. Called after each step of the core.</summary>
+    /// <summary>Publishes this replica's progress, if its site could be promoted. Called after each step of the core.</summary>
     public void Report()
     {
-        if (!_host.Site.HasCopies || incarnation.HasEnded)
+        if (_host.Site.TakesCommands || incarnation.HasEnded)
             return;
         Lag.OnApplied(Core.AppliedIndex);
         var progress = Progress();
