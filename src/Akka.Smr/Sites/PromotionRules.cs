@@ -23,12 +23,13 @@ internal sealed class PromotionRules
             IsDone ? [] : [.. (_wanted.Cut?.Groups ?? []).Where(position => !FullReplicas(position.Name).Any(one => Has(one, position)))];
     }
 
-    public bool IsConsistent => _wanted.Cut is not null && _lacking.Count == 0;
+    /// <summary>A group that is newer than the cut may have commands whose causes the cut lacks.</summary>
+    public bool IsConsistent => HasCut && Newer.Count == 0;
 
     /// <summary>True if the groups are promoted already.</summary>
     public bool IsDone => _picture.Role == SiteRole.Primary;
 
-    public SiteDecision Decision => IsConsistent ? _wanted : new SiteDecision(0, null, KeepsWholeLogs: true);
+    public SiteDecision Decision => HasCut ? _wanted : new SiteDecision(0, null, KeepsWholeLogs: true);
 
     /// <summary>
     /// The groups to promote. A shard that is newer than the cut had no slices at that moment. Any other such group keeps its whole log.
@@ -43,6 +44,7 @@ internal sealed class PromotionRules
     /// <summary>Explains why there is no consistent cut.</summary>
     public string Inconsistency => _wanted.Cut is null
         ? $"The site {_settings.Name} has no consistent cut, because it has not completed its first copy or is not a standby."
+        : HasCut ? $"These groups are newer than the cut of {_wanted.Cut.At:u}: {SitePicture.List(Newer)}."
         : $"No running replica has {SitePicture.List(_lacking.Select(static position => position.Name))} as of the cut of "
             + $"{_wanted.Cut.At:u}. Either its nodes are down, or it has replaced that state with a later snapshot.";
 
@@ -67,6 +69,10 @@ internal sealed class PromotionRules
             return Groups.Any() ? null : $"The site {_settings.Name} has no data. Start its groups and regions, or restore a backup.";
         }
     }
+
+    private bool HasCut => _wanted.Cut is not null && _lacking.Count == 0;
+
+    private List<string> Newer => [.. Groups.Select(static group => group.Name).Where(group => _wanted.Cut?.Find(group) is null)];
 
     public PromotionPlan ToPlan(string? obstacle) => new()
     {
@@ -100,15 +106,15 @@ internal sealed class PromotionRules
 
     private IEnumerable<string> Warnings()
     {
-        yield return IsConsistent
+        yield return HasCut
             ? $"Commands that {_settings.OtherName} acknowledged after {_wanted.Cut!.At:yyyy-MM-dd HH:mm:ss.fff}Z, by its clock, may "
                 + "be lost."
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
         var promoted = Groups.Select(static group => group.Name).ToList();
-        if (IsConsistent && promoted.FindAll(group => _wanted.Cut!.Find(group) is null) is [_, ..] newer)
-            yield return $"These groups are newer than the cut, and keep their whole logs: {SitePicture.List(newer)}.";
+        if (HasCut && !IsConsistent)
+            yield return $"{Inconsistency} They would keep their whole logs, and may have commands whose causes in other groups are lost.";
         var empty = _picture.Replicas.Where(static group => group.Key == group.First().Replica.Owner).Select(static group => group.Key)
             .Union(_lacking.Select(static position => position.Name)).Except(promoted).ToList();
         if (empty.Count > 0)

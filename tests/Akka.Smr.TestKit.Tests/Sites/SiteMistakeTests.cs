@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
 
@@ -33,4 +34,29 @@ public sealed class SiteMistakeTests
         Assert.Equal(East, sites.Await(sites["e1"].Status()).Members.Select(static member => member.Name).Order());
         sites.Write("e2", 4, 1);
     });
+
+    [Fact]
+    public void Promotion_of_groups_that_are_newer_than_the_cut_is_not_called_consistent() => RunStopped(
+        2,
+        sites =>
+        {
+            sites.Groups = [];
+            sites.Start([.. East, .. West]);
+            sites.AwaitStatus("w1", static status => status.CutAt is not null);
+            foreach (var system in East.Concat(West).Select(node => sites.World[node].System))
+            {
+                foreach (var group in new[] { Notes, Copies })
+                    Smr.Get(system).Start(GroupSettings.Create(group, system.Settings.Config), sites.Machine, Props.Empty);
+            }
+
+            var index = sites.Write("e1", 1, 2);
+            sites.AwaitStatus("w1", status => status.Groups is [{ IsCopying: false }, var notes] && notes.StoredIndex >= index);
+            sites.Crash(East);
+
+            Assert.False(sites.Await(sites.Site("w1").InspectPromotion()).HasConsistentCut);
+            Assert.Contains("newer than the cut", sites.Rejection(sites.Site("w1").Promote(Confirmed)), StringComparison.Ordinal);
+            Assert.False(sites.Await(sites.Site("w1").Promote(Confirmed with { AcceptInconsistentCut = true })).IsConsistent);
+            Assert.Equal([1, 2], sites.Read("w2"));
+        },
+        "akka.smr.site.cut-interval = 2 m");
 }
