@@ -304,7 +304,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private SiteHello CreateHello()
     {
         var (groups, regions) = CutService.OwnersOf(_site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
-        return new SiteHello(Settings.Name, _state!.Record, groups, regions) { IsStarting = !_isRoleKnown };
+        return new SiteHello(Settings.Name, _state!.Record, groups, regions) { IsStarting = !_isRoleKnown || _store.HasFailed };
     }
 
     private sealed record HeartbeatDue : ILocalMessage

@@ -27,6 +27,9 @@ internal sealed class SiteStore(
     private long _number;
     private bool _isWriting;
 
+    /// <summary>True if the last write has failed.</summary>
+    public bool HasFailed { get; private set; }
+
     public void OnAnswered(SnapshotStoreCall.Answered answer) => _store.OnAnswered(answer);
 
     /// <summary>Reads the state, and calls back with it, or with null if the node has stored none.</summary>
@@ -72,7 +75,7 @@ internal sealed class SiteStore(
         _isWriting = true;
         _store.Save(_id, number, state, outcome =>
         {
-            _isWriting = false;
+            (_isWriting, HasFailed) = (false, outcome.Failure is not null);
             if (outcome.Failure is { } failure)
             {
                 // The requests of the waiters are repeated by their senders.

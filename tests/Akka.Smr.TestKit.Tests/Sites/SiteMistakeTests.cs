@@ -59,4 +59,27 @@ public sealed class SiteMistakeTests
             Assert.Equal([1, 2], sites.Read("w2"));
         },
         "akka.smr.site.cut-interval = 2 m");
+
+    [Theory]
+    [InlineData("w3", "full")]
+    [InlineData("w3", "stalled")]
+    [InlineData("w1", "full from the start")]
+    public void Standby_advances_while_one_node_cannot_store_its_state(string node, string disk) => Run(3, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        if (disk == "full from the start")
+            sites.Wipe(node);
+        if (disk == "stalled")
+            sites.World[node].Disk.Stall();
+        else
+            sites.World[node].Disk.Fill();
+        if (disk == "full from the start")
+            sites.Start(node);
+        sites.World.RunFor(TimeSpan.FromSeconds(15));
+
+        sites.Write("e1", 2, 1);
+
+        sites.AwaitNotes(West.Except([node]), [1, 2]);
+    });
 }

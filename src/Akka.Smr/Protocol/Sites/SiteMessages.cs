@@ -32,7 +32,7 @@ internal sealed record SiteDecision(long Term, SiteCut? Cut, bool KeepsWholeLogs
 internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<string> Groups, IReadOnlyList<string> Regions)
     : ISmrMessage, IDeadLetterSuppression
 {
-    /// <summary>True while the sender does not know its role, because it has not heard from a node that does.</summary>
+    /// <summary>True while the sender does not know its role, or cannot store it. No node waits for such a sender.</summary>
     public bool IsStarting { get; init; }
 
     /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
