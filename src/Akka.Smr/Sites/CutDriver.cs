@@ -26,6 +26,7 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
 
     // The request for a cut that is in flight. Polls have the id zero.
     private long? _requestId;
+    private SiteCut? _completeAtRequest;
     private long _lastId;
     private TimeSpan _requestedAt = TimeSpan.MinValue / 2;
     private TimeSpan _takenAt;
@@ -114,6 +115,7 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
         for (var tries = 0; tries < Settings.OtherNodes.Count && !peers.IsUp(Settings.OtherNodes[_primaryNode].Address); tries++)
             _primaryNode = (_primaryNode + 1) % Settings.OtherNodes.Count;
         (_requestId, _requestedAt) = (_lastId = Math.Max(_lastId + 1, Now.Ticks), Now);
+        _completeAtRequest = _complete;
         var request = SiteCalls.CutRequest(site.View.Record, _complete, Replicas) with { Id = _lastId };
         SitePeers.At(context.System, Settings.OtherNodes[_primaryNode].Address).Tell(request, context.Self);
     }
@@ -126,6 +128,15 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
         if (report.Taken is not { } taken)
         {
             OnFailed(report.Problem ?? "The primary has sent no cut.");
+            return;
+        }
+
+        // The union with such a cut would keep the old positions under the new time, and hide that the standby no longer follows.
+        if (taken.Groups.Where(position => _completeAtRequest?.Find(position.Name)?.IsAfter(position) == true).ToList() is [_, ..] lost)
+        {
+            OnFailed(
+                $"The primary has lost committed entries of {SitePicture.List(lost.Select(static position => position.Name))} that the "
+                + "standby has. Its storage has gone back to an earlier state. Promote the standby, or wipe all its nodes at once.");
             return;
         }
 

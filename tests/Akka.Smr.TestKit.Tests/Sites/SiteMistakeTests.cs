@@ -82,4 +82,27 @@ public sealed class SiteMistakeTests
 
         sites.AwaitNotes(West.Except([node]), [1, 2]);
     });
+
+    [Fact]
+    public void Primary_whose_disks_have_gone_back_in_time_is_reported_and_the_cut_stays() => Run(5, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.World.RunFor(TimeSpan.FromSeconds(5));
+        foreach (var disk in East.Select(node => sites.World[node].Disk))
+            (disk.AcknowledgesUnflushed, disk.FlushLag) = (true, Latency.Of(TimeSpan.FromHours(1)));
+        sites.Write("e1", 2, 60);
+        sites.AwaitNotes(West, Enumerable.Range(1, 61));
+        sites.Crash(East);
+        sites.World.RunFor(TimeSpan.FromSeconds(5));
+        var cutAt = sites.Await(sites.Site("w1").Status()).CutAt;
+
+        sites.Start(East);
+        sites.Write("e1", 100, 1);
+        Assert.DoesNotContain(61, sites.Read("e1"));
+        sites.World.RunFor(TimeSpan.FromSeconds(20));
+
+        var status = sites.Await(sites.Site("w1").Status());
+        Assert.Contains(status.Problems, static problem => problem.Contains("has lost committed entries", StringComparison.Ordinal));
+        Assert.Equal(cutAt, status.CutAt);
+    });
 }
