@@ -33,6 +33,8 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private SiteCut? _nextCut;
     private bool _isRoleKnown;
     private bool _isLoading;
+    private bool _isNew;
+    private TimeSpan? _disputedAt;
     private string? _fault;
 
     public SiteActor(GroupSettings defaults, string node)
@@ -141,7 +143,9 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         _store.Retry();
-        if (Now - _startedAt >= Settings.Timeout)
+
+        // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
+        if (Now - (_isNew ? _disputedAt ?? _startedAt : _startedAt) >= Settings.Timeout)
             ConfirmRole();
         SendHellos();
     }
@@ -158,6 +162,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         (_state, _fault) = (stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary)) { Site = Settings.Name }, null);
+        _isNew = stored is null;
 
         // A node that takes itself for the primary asks first, because the other site may have been promoted while it was down.
         if (stored is not null && stored.Record.RoleOf(Settings.Name) != SiteRole.Primary)
@@ -168,15 +173,16 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private void OnHello(SiteHello hello)
     {
         var address = Sender.Path.Address.ToString();
-        _peers.Record(address, hello);
         if (hello.Record.Term == 0 && _state!.Record.Term == 0 && hello.Record.Primary != _state.Record.Primary)
         {
+            _disputedAt = Now;
             Report(
-                $"The node at {address} takes {hello.Record.Primary} for the initial primary, and this node {_state.Record.Primary}. Give "
+                $"A node of {hello.Site} takes {hello.Record.Primary} for the initial primary, and this node {_state.Record.Primary}. Give "
                 + "all nodes the same akka.smr.site.initial-primary, and wipe the storage of those that had the wrong one.");
             return;
         }
 
+        _peers.Record(address, hello);
         Update(_state! with { Record = _state.Record.Merge(hello.Record) });
         if (!hello.IsStarting || _peers.HaveAllAnswered)
             ConfirmRole();

@@ -84,6 +84,17 @@ public sealed class SiteMistakeTests
     });
 
     [Fact]
+    public void New_sites_that_each_name_themselves_the_initial_primary_take_no_commands() => Run(
+        4,
+        sites =>
+        {
+            sites.World.RunFor(TimeSpan.FromSeconds(20));
+
+            Assert.All(East.Concat(West), node => Assert.Equal(SiteRole.Starting, sites.Site(node).Role));
+        },
+        "akka.smr.site.initial-primary = OWN-SITE");
+
+    [Fact]
     public void Primary_whose_disks_have_gone_back_in_time_is_reported_and_the_cut_stays() => Run(5, sites =>
     {
         sites.Write("e1", 1, 1);

@@ -21,7 +21,11 @@ internal sealed class SiteWorld
     {
         (World, Groups) = (world, groups);
         foreach (var node in East.Concat(West))
-            world.AddNode(node, ConfigurationFactory.ParseString(config).WithFallback(ConfigOf(node)));
+        {
+            var own = config.Replace("OWN-SITE", East.Contains(node) ? "east" : "west", StringComparison.Ordinal);
+            world.AddNode(node, ConfigurationFactory.ParseString(own).WithFallback(ConfigOf(node)));
+        }
+
         Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(40)));
     }
 
