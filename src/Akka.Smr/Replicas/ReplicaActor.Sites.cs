@@ -84,7 +84,7 @@ internal sealed partial class ReplicaActor
 
     private void OnSiteChanged()
     {
-        var before = _host.Site;
+        var (before, couldBootstrap) = (_host.Site, _host.MayBootstrap);
         _host.RefreshSite();
         var (role, hasChanged) = (_host.Site.Role, _host.Site.Role != before.Role);
         if (_isDeactivated)
@@ -97,7 +97,8 @@ internal sealed partial class ReplicaActor
             Restart(TimeSpan.Zero);
         else if (hasChanged && role == SiteRole.Halted && (_incarnation is not null || _dormant is not null))
             TryHalt();
-        else if (_startup is { IsBootstrapping: true } && _host.Site.TakesCommands != before.TakesCommands)
+        else if (_startup is { IsBootstrapping: true }
+            && (_host.Site.TakesCommands, _host.MayBootstrap) != (before.TakesCommands, couldBootstrap))
             Restart(TimeSpan.Zero);
         else if (_incarnation is { } incarnation)
             incarnation.OnSiteChanged(hasChanged);

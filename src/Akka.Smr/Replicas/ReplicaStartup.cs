@@ -182,7 +182,7 @@ internal sealed class ReplicaStartup
 
     private void StartBootstrap()
     {
-        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.Site.TakesCommands);
+        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.MayBootstrap);
         if (_expected is not null)
             _bootstrap.Expect(_expected);
         if (_host.Site.TakesCommands)
@@ -291,7 +291,16 @@ internal sealed class ReplicaStartup
     /// <summary>Reports a fault if no group was found and the storage's earlier use forbids bootstrapping one.</summary>
     private void ReportIfBootstrapForbidden()
     {
-        if (_ownerCheck.OwnerDescription is { } ownerDescription)
+        if (!_host.MayBootstrap && _host.Settings.Bootstrap == BootstrapMode.New)
+        {
+            var other = _host.SiteSettings.OtherName;
+            _host.Health.Report(
+                ReplicaFault.NotAMember,
+                $"The group is not bootstrapped until a node of the site {other} has answered, because that site may be the primary by "
+                + $"now. Start {other}, or repair the link. If {other} does not exist, set akka.smr.site.bootstrap-alone = on.",
+                isRunning: true);
+        }
+        else if (_ownerCheck.OwnerDescription is { } ownerDescription)
             _host.Health.Report(
                 ReplicaFault.NotAMember,
                 $"Cannot bootstrap a new group in storage that was already used by this group. "

@@ -16,6 +16,9 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
     private const int MaxPending = 4;
     private const int PollsPerCut = 8;
 
+    // After both sites have restarted, neither runs a group at first. For this many timeouts, that does not remove it from the cut.
+    private const int StartTimeouts = 10;
+
     private readonly ILoggingAdapter _log = context.GetLogger();
     private readonly List<(SiteCut Cut, TimeSpan At)> _pending = [];
     private readonly SortedDictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
@@ -116,7 +119,8 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
             _primaryNode = (_primaryNode + 1) % Settings.OtherNodes.Count;
         (_requestId, _requestedAt) = (_lastId = Math.Max(_lastId + 1, Now.Ticks), Now);
         _completeAtRequest = _complete;
-        var request = SiteCalls.CutRequest(site.View.Record, _complete, Replicas) with { Id = _lastId };
+        var hasSettled = Now - _activeSince >= StartTimeouts * Settings.Timeout;
+        var request = SiteCalls.CutRequest(site.View.Record, _complete, hasSettled ? Replicas : null) with { Id = _lastId };
         SitePeers.At(context.System, Settings.OtherNodes[_primaryNode].Address).Tell(request, context.Self);
     }
 

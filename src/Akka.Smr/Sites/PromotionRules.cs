@@ -119,6 +119,9 @@ internal sealed class PromotionRules
             .Union(_lacking.Select(static position => position.Name)).Except(promoted).ToList();
         if (empty.Count > 0)
             yield return $"This site has no data of {SitePicture.List(empty)}. Whatever the primary had in them is lost.";
+        if (promoted.FindAll(group =>
+            FullReplicas(group).Count() < FullReplicas(group).Max(static one => (int?)one.Expected)) is [_, ..] few)
+            yield return $"Only the replicas that are running become members, so {SitePicture.List(few)} will tolerate fewer failures.";
         if (promoted.FindAll(group => FullReplicas(group).All(static replica => replica.MissingEvents > 0)) is [_, ..] incomplete)
             yield return $"Some published events of {SitePicture.List(incomplete)} have not been copied, and are lost.";
         foreach (var problem in _picture.Own.Select(static report => report.Problem).OfType<string>().Distinct())

@@ -143,6 +143,12 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         _store.Retry();
+        if (_site.View.Role == SiteRole.Standby && !_site.Replicas.IsEmpty && Settings.Nodes.All(node => node.Address != _peers.OwnAddress))
+        {
+            Report(
+                $"This node runs replicas, but akka.smr.site.nodes.{Settings.Name} lacks its address, {_peers.OwnAddress}. They apply "
+                + "nothing, and take no part in a promotion. List this node on all nodes of both sites.");
+        }
 
         // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
         if (Now - (_isNew ? _disputedAt ?? _startedAt : _startedAt) >= Settings.Timeout)
@@ -183,8 +189,11 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         _peers.Record(address, hello);
-        Update(_state! with { Record = _state.Record.Merge(hello.Record) });
-        if (!hello.IsStarting || _peers.HaveAllAnswered)
+        var (record, isSettled) = (_state!.Record.Merge(hello.Record), !hello.IsStarting || _peers.HaveAllAnswered);
+        if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
+            record = record with { IsAgreed = true };
+        Update(_state with { Record = record });
+        if (isSettled)
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
             Sender.Tell(CreateHello() with { IsReply = true }, Self);
@@ -300,7 +309,8 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     {
         if (IsKnown(site) && IsKnown(record.Primary))
             return true;
-        Report($"The node at {Sender.Path.Address} has other sites, so it is ignored. Give all nodes the same akka.smr.site.nodes.");
+        if (_fault is null)
+            Report($"The node at {Sender.Path.Address} has other sites, so it is ignored. Give all nodes the same akka.smr.site.nodes.");
         return false;
     }
 

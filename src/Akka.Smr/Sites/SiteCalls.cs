@@ -28,11 +28,15 @@ internal sealed class SiteCalls(
     /// Creates the request for a cut. It names the groups that the standby runs and has in its last cut, in case all their nodes at the
     /// primary are down. A group leaves the cut only when neither site runs it.
     /// </summary>
-    public static SiteRequest CutRequest(SiteRecord record, SiteCut? last, IEnumerable<ReplicaProgress> replicas)
+    /// <param name="record">The standby's record.</param>
+    /// <param name="last">Its last cut.</param>
+    /// <param name="replicas">Its replicas; null while some may not have started.</param>
+    public static SiteRequest CutRequest(SiteRecord record, SiteCut? last, IEnumerable<ReplicaProgress>? replicas)
     {
-        var running = replicas.Select(static replica => replica.Owner).ToHashSet();
+        var running = replicas?.Select(static replica => replica.Owner).ToHashSet();
         var (groups, regions) = CutService.OwnersOf(
-            (last?.Groups ?? []).Where(position => running.Contains(position.Owner)).Select(static one => (one.Name, one.Owner)));
+            (last?.Groups ?? []).Where(position => running?.Contains(position.Owner) != false)
+                .Select(static one => (one.Name, one.Owner)));
         return new SiteRequest(1, SiteStep.TakeCut, record) { Groups = groups, Regions = regions };
     }
 

@@ -119,7 +119,7 @@ internal sealed class Sites : IDisposable
         var (toEast, toWest) = (RoutesTo(east), RoutesTo(west));
         var sites = $"akka.smr.site {{ initial-primary = east, nodes.east = {ListOf(east)}, nodes.west = {ListOf(west)} }}";
         var oneReplica = $"akka.smr.regions.{NodeConfiguration.Region}.replicas = 1";
-        await Add(east, [sites, "akka.smr.site.name = east", .. LinkTransport.Settings(toWest)]);
+        await Add(east, [sites, "akka.smr.site { name = east, bootstrap-alone = on }", .. LinkTransport.Settings(toWest)]);
         await Add(west, [sites, "akka.smr.site.name = west", oneReplica, .. LinkTransport.Settings(toEast)]);
         Standby = _deployments[1].Nodes[0];
 

@@ -19,6 +19,7 @@ public sealed class CutTests
             Lead(sites, Notes, "e1");
             Lead(sites, Copies, "e2");
             sites.World.Network.Between("e1", "e2").Delay(Latency.Of(TimeSpan.FromMilliseconds(20)));
+            sites.AwaitCaughtUp("w1");
             var (number, cuts) = (0, new HashSet<(int Notes, int Copies)>());
 
             for (var round = 0; round < 6; round++)

@@ -51,6 +51,9 @@ public sealed class PromotionTests
 
         sites.Start("w2", "w3");
         sites.AwaitNotes(["w2", "w3"], [1, 2, 3]);
+        Assert.Contains(
+            sites.Await(sites.Site("w3").InspectPromotion()).Warnings,
+            static warning => warning.Contains("tolerate fewer failures", StringComparison.Ordinal));
         Assert.True(sites.Await(sites.Site("w3").Promote(Confirmed)).IsConsistent);
         sites.Crash("w2", "w3");
         sites.Start("w2", "w3");

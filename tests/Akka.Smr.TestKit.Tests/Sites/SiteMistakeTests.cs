@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
 
@@ -115,5 +116,72 @@ public sealed class SiteMistakeTests
         var status = sites.Await(sites.Site("w1").Status());
         Assert.Contains(status.Problems, static problem => problem.Contains("has lost committed entries", StringComparison.Ordinal));
         Assert.Equal(cutAt, status.CutAt);
+
+        // The primary's log grows past the standby's.
+        sites.Write("e1", 101, 90);
+        sites.AwaitStatus("w1", static status => status.Problems.Any(
+            static problem => problem.Contains("has another entry at index", StringComparison.Ordinal)));
+        sites.AwaitNotes(West, Enumerable.Range(1, 61));
     });
+
+    [Fact]
+    public void Initial_primary_that_was_replaced_and_wiped_does_not_bootstrap_while_the_link_is_down() => Run(6, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        sites.Await(sites.Site("w1").SwitchOver());
+        sites.Wipe(East);
+        sites.Link.Partition();
+
+        sites.Start(East);
+        sites.World.RunFor(TimeSpan.FromSeconds(10));
+
+        var refused = sites.Await(sites["e1"].Execute<int>(new Note(99)));
+        Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
+        Assert.Contains("bootstrap-alone", refused.Detail, StringComparison.Ordinal);
+        sites.Link.Heal();
+        sites.AwaitNotes(East, [1]);
+    });
+
+    [Fact]
+    public void Group_stays_in_the_cut_while_both_sites_restart_and_start_it_late() => Run(
+        7,
+        sites =>
+        {
+            sites.Write("e1", 1, 1, group: Copies);
+            sites.AwaitNotes(West, [1], Copies);
+            sites.Crash([.. East, .. West]);
+
+            sites.Groups = [Notes];
+            sites.Start([.. East, .. West]);
+            sites.World.RunFor(TimeSpan.FromSeconds(15));
+            sites.Crash([.. East, .. West]);
+            sites.Groups = [Notes, Copies];
+            sites.Start(West);
+
+            sites.AwaitNotes(West, [1], Copies);
+            Assert.True(sites.Await(sites.Site("w1").Promote(Confirmed)).IsConsistent);
+        },
+        "",
+        Notes,
+        Copies);
+
+    [Fact]
+    public void Group_that_neither_site_runs_any_more_leaves_the_cut() => Run(
+        8,
+        sites =>
+        {
+            sites.Write("e1", 1, 1, group: Copies);
+            sites.AwaitNotes(West, [1], Copies);
+            sites.Crash([.. East, .. West]);
+
+            sites.Groups = [Notes];
+            sites.Start([.. East, .. West]);
+
+            sites.Write("e1", 2, 1);
+            sites.AwaitNotes(West, [2]);
+        },
+        "",
+        Notes,
+        Copies);
 }

@@ -11,6 +11,7 @@ internal sealed class SiteWorld
 {
     public const string Notes = "notes";
     public const string Copies = "copies";
+    public const string Alone = "akka.smr.site.bootstrap-alone = on";
 
     public static readonly string[] East = ["e1", "e2", "e3"];
     public static readonly string[] West = ["w1", "w2", "w3"];

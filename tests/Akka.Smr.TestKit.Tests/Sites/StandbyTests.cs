@@ -87,7 +87,7 @@ public sealed class StandbyTests
             sites.Crash(East);
             Assert.Equal(1, ((Note)sites.Until(() => sites["w3"].ReadEvents(0), static events => events.Count > 0)[0].Event!).Number);
         },
-        SmallLog);
+        $"{SmallLog}\n{Alone}");
 
     /// <summary>Test 6 of the design. The latencies are in virtual time, and only compared with each other.</summary>
     [Fact]

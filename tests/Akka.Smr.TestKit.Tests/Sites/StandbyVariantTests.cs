@@ -32,7 +32,7 @@ public sealed class StandbyVariantTests
 
             Assert.Equal(Enumerable.Range(1, 91), sites.Read("e2"));
         },
-        "akka.smr.group { tables.overlay-bytes = 4 KiB, raft.trailing-entries = 0 }");
+        $"{Alone}\nakka.smr.group {{ tables.overlay-bytes = 4 KiB, raft.trailing-entries = 0 }}");
 
     [Theory]
     [InlineData(false)]

@@ -19,7 +19,7 @@ public sealed class SiteSettingsTests
     {
         var site = Read("""
             local-groups = [leases], snapshot-plugin-id = store, cut-interval = 21 ms, max-pause = 22 ms, heartbeat-interval = 60 ms
-            timeout = 2 s, window-bytes = 70 KiB, retain-for = 3 m
+            timeout = 2 s, window-bytes = 70 KiB, retain-for = 3 m, bootstrap-alone = on
             """);
 
         Assert.Equal(("west", "east", "east", "store"), (site.Name, site.InitialPrimary, site.OtherName, site.SnapshotPluginId));
@@ -28,7 +28,7 @@ public sealed class SiteSettingsTests
             [21, 22, 60, 2000, 180_000],
             new[] { site.CutInterval, site.MaxPause, site.HeartbeatInterval, site.Timeout, site.RetainFor }
                 .Select(static time => time.TotalMilliseconds));
-        Assert.Equal(70 << 10, site.WindowBytes);
+        Assert.Equal((70 << 10, true), (site.WindowBytes, site.BootstrapAlone));
     }
 
     [Theory]

@@ -25,6 +25,7 @@ internal static class SiteSettingsParser
         {
             Name = name,
             InitialPrimary = reader.Text("initial-primary"),
+            BootstrapAlone = reader.Switch("bootstrap-alone"),
             Nodes = sites.Contains(name) ? reader.Section("nodes").Members(name) : [],
             OtherName = other,
             OtherNodes = other.Length > 0 ? reader.Section("nodes").Members(other) : [],

@@ -22,6 +22,7 @@ internal static class FetchCodec
             writer.Present(7, (ulong)index);
         if (request.Staging is { } staging)
             writer.Transfer(8, staging);
+        writer.Fixed64(9, request.AfterHash);
         return writer.ToArray();
     }
 
@@ -40,6 +41,7 @@ internal static class FetchCodec
                 6 => request with { MaxBytes = reader.Small(int.MaxValue) },
                 7 => request with { MinSnapshot = reader.Count() },
                 8 => request with { Staging = reader.Transfer() },
+                9 => request with { AfterHash = reader.Fixed64() },
                 _ => request,
             };
         }
@@ -91,7 +93,7 @@ internal static class FetchCodec
     private static FetchedEntries With(FetchedEntries answer, ref ProtoReader reader) => reader.Field switch
     {
         1 => answer with { Id = reader.Count() },
-        2 => answer with { Kind = (FetchAnswer)reader.Small((int)FetchAnswer.Snapshot) },
+        2 => answer with { Kind = (FetchAnswer)reader.Small((int)FetchAnswer.Contradicted) },
         3 => answer with { Group = reader.Group() },
         4 => answer with { PrimaryIndex = reader.Count() },
         5 => answer with { ObservedAfter = new TimeSpan(Math.Clamp(reader.Int64(), long.MinValue / 4, long.MaxValue / 4)) },

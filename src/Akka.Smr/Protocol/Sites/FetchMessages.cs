@@ -21,6 +21,11 @@ internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : IS
     /// <summary>The requester's last entry.</summary>
     public EntryId After { get; init; }
 
+    /// <summary>
+    /// The hash of that entry; zero if it is compacted. A primary that has lost entries may have reused its index and term.
+    /// </summary>
+    public ulong AfterHash { get; init; }
+
     /// <summary>The maximum size of the entries. With zero, the answer only describes the log.</summary>
     public int MaxBytes { get; init; }
 
@@ -43,11 +48,14 @@ internal enum FetchAnswer : byte
     /// <summary>Committed entries, possibly none.</summary>
     Entries = 2,
 
-    /// <summary>The requester's last entry is not known to be committed.</summary>
+    /// <summary>The replica has not committed the index of the requester's last entry.</summary>
     Unconfirmed = 3,
 
     /// <summary>The entries are compacted, so the replica offers its snapshot.</summary>
     Snapshot = 4,
+
+    /// <summary>The replica has committed another entry at the index of the requester's last one.</summary>
+    Contradicted = 5,
 }
 
 /// <summary>An answer to <see cref="FetchEntries"/>.</summary>

@@ -38,6 +38,13 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long PrimaryDiscardEpoch { get; init; }
 
+    /// <summary>
+    /// True once nodes of both sites have agreed on the initial record. Until then it comes from the settings alone, and a site that has
+    /// lost its storage may have been replaced long ago.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAgreed { get; init; }
+
     public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true, IsFinished = true };
 
     public long DiscardEpochOf(string site) => site == Primary ? PrimaryDiscardEpoch : DiscardEpoch;
@@ -65,6 +72,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
         {
             IsComplete = IsComplete || other.IsComplete,
             IsFinished = IsFinished || other.IsFinished,
+            IsAgreed = IsAgreed || other.IsAgreed,
             IsRejoined = IsRejoined || other.IsRejoined,
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
             PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),

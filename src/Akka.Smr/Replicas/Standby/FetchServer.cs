@@ -94,11 +94,7 @@ internal sealed class FetchServer(
         }
 
         requester.Sending = null;
-        if (request.After.Index <= Committed && core.IdAt(request.After.Index) != request.After)
-        {
-            Send(requester, Describe(requester, FetchAnswer.Unconfirmed));
-        }
-        else if (Committed > request.After.Index && request.MaxBytes > 0)
+        if (IsContradicted(request) || (Committed > request.After.Index && request.MaxBytes > 0))
         {
             Answer(requester);
         }
@@ -113,9 +109,10 @@ internal sealed class FetchServer(
     {
         Release(requester);
         var (core, previous) = (incarnation.Core, requester.Request.After);
-        if (previous.Index > Committed || core.IdAt(previous.Index) != previous)
+        var isContradicted = IsContradicted(requester.Request);
+        if (isContradicted || previous.Index > Committed || previous.Index < core.LogBase.Index)
         {
-            Send(requester, Describe(requester, FetchAnswer.Unconfirmed));
+            Send(requester, Describe(requester, isContradicted ? FetchAnswer.Contradicted : FetchAnswer.Unconfirmed));
             return;
         }
 
@@ -129,6 +126,11 @@ internal sealed class FetchServer(
             previous = last;
         }
     }
+
+    private bool IsContradicted(FetchEntries request) =>
+        request.After.Index <= Committed && incarnation.Core.IdAt(request.After.Index) is { } own
+        && (own != request.After || (request.AfterHash != 0 && StandbyFollower.HashAt(incarnation.Core, own.Index) is not 0 and var hash
+            && hash != request.AfterHash));
 
     /// <summary>Returns as many entries as an append may have, and at least one if there is any.</summary>
     private ReadOnlyMemory<Entry> Frame(LogIndex first, ref long room)

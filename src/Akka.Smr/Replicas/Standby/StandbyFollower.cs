@@ -60,6 +60,9 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     // A promotion decides on the logs as they are, so they stop changing.
     private bool MustFetch => IsCopy && _host.Site.Role != SiteRole.Promoting;
 
+    /// <summary>Returns the hash of an entry; zero if the log does not retain it.</summary>
+    public static ulong HashAt(RaftReplica core, LogIndex index) => core.Read(index, index, 1).Span is [var entry] ? entry.Hash : 0;
+
     /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
     public void OnSiteChanged()
     {
@@ -154,11 +157,13 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         _host.Timers.Cancel(FetchDue.Instance);
         var id = incarnation.NextNumber() + _host.Clock.Ticks;
         (_request, _heardAt) = ((id, _host.Clock), _host.Clock);
+        var after = _offersWholeLog ? Core.LastEntry : Core.IdAt(Core.CopiedIndex)!.Value;
         source.Tell(
             new FetchEntries(id, incarnation.Self, _sources.IsSibling)
             {
                 Group = Core.Group,
-                After = _offersWholeLog ? Core.LastEntry : Core.IdAt(Core.CopiedIndex)!.Value,
+                After = after,
+                AfterHash = HashAt(Core, after.Index),
                 MaxBytes = HasRoom ? _window : 0,
                 MinSnapshot = Core.Configuration is null ? 0 : Core.WantedSnapshot > LogIndex.Zero ? Core.WantedSnapshot.Value : null,
                 Staging = Core.Staging,
@@ -176,7 +181,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             return;
         if (answer.Kind != FetchAnswer.Unavailable && answer.Group != Core.Group && !OnOtherGroup(answer))
             answer = answer with { Kind = FetchAnswer.Unavailable };
-        else if (answer.Kind != FetchAnswer.Unavailable && answer.IsConnected)
+        else if (answer is { Kind: FetchAnswer.Entries or FetchAnswer.Snapshot, IsConnected: true })
             _conflict = null;
         var isNewSource = _sources.OnAnswer(answer);
         if (isNewSource || _sources.Source is null)
@@ -189,7 +194,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         }
 
         _heardAt = _host.Clock;
-        if (answer.ObservedAfter is { } after && answer.Group == Core.Group)
+        if (answer is { ObservedAfter: { } after, Kind: not (FetchAnswer.Unconfirmed or FetchAnswer.Contradicted) }
+            && answer.Group == Core.Group)
             Lag.Observe(answer.PrimaryIndex, sentAt + after < _host.Clock ? sentAt + after : _host.Clock);
         var isUrgent = Apply(answer);
         if (answer.HasMore || incarnation.HasEnded)
@@ -210,7 +216,12 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                     _window = (int)Math.Min(_host.SiteSettings.WindowBytes, 2L * _window);
                 incarnation.Step(Input.Copied(answer.Previous, answer.Entries));
                 return HasRoom;
-            case FetchAnswer.Unconfirmed:
+            case FetchAnswer.Contradicted when !_offersWholeLog:
+                OnConflict(
+                    $"The primary has another entry at index {Core.CopiedIndex} than the one that it had committed there, so its storage "
+                    + "has gone back to an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at once.");
+                return false;
+            case FetchAnswer.Unconfirmed or FetchAnswer.Contradicted:
                 var wasWhole = _offersWholeLog;
                 _offersWholeLog = false;
                 return wasWhole;
