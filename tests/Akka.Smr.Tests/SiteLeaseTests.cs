@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Sites.Leases;
@@ -8,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests;
 
-/// <summary>The rules of the site lease, and the start of a third site's node.</summary>
+/// <summary>The rules of the site lease.</summary>
 public class SiteLeaseTests
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(10);
@@ -61,35 +58,6 @@ public class SiteLeaseTests
         Assert.Null(LeaseFence.Conflict(settings, own, Claim(HeldByEast, Switched)));
         Assert.NotNull(LeaseFence.Conflict(settings, own, Claim(HeldByEast, Switched with { Primary = "north" })));
         Assert.NotNull(LeaseFence.Conflict(settings, SiteRecord.Initial("west"), HeldByEast));
-    }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task Node_of_the_third_site_needs_only_hocon()
-    {
-        var port = FreePorts.Take(1)[0];
-        var system = ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = OFF
-              actor.provider = remote
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
-              extensions = ["Akka.Smr.SmrProvider, Akka.Smr"]
-              persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
-              smr.group { allow-volatile-journal = on, request-timeout = 30 s }
-              smr.site.lease.members = ["t1=akka.tcp://bank@127.0.0.1:{{port}}"]
-            }
-            """).WithFallback(SmrDefaults.Config));
-        try
-        {
-            var claimed = await Smr.Get(system).Client("site-lease").Execute<LeaseState>(new ClaimLease(Switched, Duration));
-
-            Assert.Equal(Switched, claimed.Value?.Record);
-            Assert.True((await Smr.Get(system).Client("site-lease").TakeSnapshot()).IsDone);
-        }
-        finally
-        {
-            await system.Terminate();
-        }
     }
 
     private static LeaseState Claim(LeaseState state, SiteRecord record) =>

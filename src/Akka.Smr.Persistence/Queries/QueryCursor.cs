@@ -20,6 +20,9 @@ internal sealed record QueryRange(Listing Listing, string Name = "", long After 
 /// </summary>
 internal sealed class QueryCursor(JournalClient client, QueryRange query, bool isLive)
 {
+    // The log of a recovered group continues at the time in microseconds, so its indexes jump by more than this.
+    private const long MinRecoveryJump = 100_000;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly EventReader _reader = new(client);
@@ -88,6 +91,10 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
             _index = await client.Changes.IndexAfter(_index, cancellationToken).ConfigureAwait(false);
         }
 
+        // Lost sequence numbers are issued again. This read fails if the state of the last page was lost.
+        if (query.Listing == Listing.Stream && _readAt > 0 && _index - _readAt > MinRecoveryJump)
+            await client.Query<HeadRow>(new GetHead(), _readAt, cancellationToken).ConfigureAwait(false);
+
         var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
         (_next, _index, _isCaughtUp) = (EventReader.Following(_next!, page.Value), page.Index, page.Value.AtEnd);
         _readAt = page.Index;
@@ -116,11 +123,6 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
             throw new InvalidOperationException(
                 $"The query has read up to position {_next.After}, but the journal \"{client.Group.Group}\" now ends at {end}. "
                 + "The journal was restored to an earlier state. Rebuild what was derived from the lost events.");
-        }
-        else if (query.Listing == Listing.Stream && _readAt < index)
-        {
-            // Lost sequence numbers are issued again. This read fails if the state of the last page was lost.
-            await client.Query<HeadRow>(new GetHead(), _readAt, cancellationToken).ConfigureAwait(false);
         }
 
         _index = index;

@@ -17,6 +17,7 @@ public sealed class StandbyTests
     private const string Plugins = """
         akka.persistence.journal.plugin = "akka.persistence.journal.smr"
         akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.smr"
+        akka.smr.site.snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
         akka.smr.groups.journal {
           journal-plugin-id = "akka.persistence.journal.simulated"
           snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
