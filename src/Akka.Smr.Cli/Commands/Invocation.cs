@@ -41,31 +41,30 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     public Task ConfirmFact(string fact, string flag) => Prompt(terminal.IsInteractive && !parsed.GetValue(options.Yes), fact, flag);
 
     /// <summary>Requests a change that reports its steps, prints them, and returns the last line, which has the result.</summary>
-    /// <param name="activity">Names the change.</param>
+    /// <remarks>There is no progress bar, because it would overwrite the steps.</remarks>
     /// <param name="target">The owner of the route.</param>
     /// <param name="path">The route.</param>
     /// <param name="request">The body.</param>
     /// <param name="remedy">Advice for the case that the outcome is unknown.</param>
-    public Task<JsonNode> RunSteps(string activity, Target target, string path, object? request, string remedy) =>
-        Printer.WithProgress(activity, async _ =>
+    public async Task<JsonNode> RunSteps(Target target, string path, object? request, string remedy)
+    {
+        try
         {
-            try
+            await foreach (var line in await Api.PostForLines(target, path, request))
             {
-                await foreach (var line in await Api.PostForLines(target, path, request))
-                {
-                    if (line["report"] is not null || line.Is("done"))
-                        return line;
-                    if (line.Text("progress") is { } step)
-                        Printer.Note(step);
-                }
+                if (line["report"] is not null || line.Is("done"))
+                    return line;
+                if (line.Text("progress") is { } step)
+                    Printer.Note(step);
             }
-            catch (CommandException failure) when (failure.Code == ExitCode.Unknown)
-            {
-                throw new CommandException(ExitCode.Unknown, $"{failure.Message} {remedy}");
-            }
+        }
+        catch (CommandException failure) when (failure.Code == ExitCode.Unknown)
+        {
+            throw new CommandException(ExitCode.Unknown, $"{failure.Message} {remedy}");
+        }
 
-            throw new CommandException(ExitCode.Unknown, $"The node ended its response without a report. {remedy}");
-        });
+        throw new CommandException(ExitCode.Unknown, $"The node ended its response without a report. {remedy}");
+    }
 
     /// <summary>
     /// Polls until a value satisfies a condition or <c>--timeout</c> elapses, and returns the last value. An unavailable node or group is

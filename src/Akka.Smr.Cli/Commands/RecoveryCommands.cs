@@ -60,7 +60,7 @@ internal static class RecoveryCommands
                 MissingMembersAreStopped = true,
             };
             const string Remedy = "A recovery is safe to repeat: run the same command again.";
-            var report = (await call.RunSteps("Recovering", target, "admin/recover", request, Remedy))["report"]!;
+            var report = (await call.RunSteps(target, "admin/recover", request, Remedy))["report"]!;
             call.Printer.Result(report, () => RecoveryTables.PrintReport(call.Printer, target, report));
             if (RecoveryTables.HasLosses(report))
                 call.Result = ExitCode.Unhealthy;

@@ -65,7 +65,7 @@ internal static class SiteCommands
                 AcceptInconsistentCut = call.Get(inconsistent),
                 AcceptLossOfShards = call.Get(losses),
             };
-            var report = (await call.RunSteps("Promoting", Target.Site, "promote", request, Repeat))["report"]!;
+            var report = (await call.RunSteps(Target.Site, "promote", request, Repeat))["report"]!;
             call.Printer.Result(report, () => SiteTables.PrintReport(call.Printer, report));
         });
     }
@@ -92,7 +92,7 @@ internal static class SiteCommands
         "resume", "Resume the timers and effects of all groups and regions after a promotion. Needs confirmation.", [], async call =>
         {
             await call.Confirm("This resumes the timers and effects of all groups and regions. The lost site may have run them already.");
-            await call.RunSteps("Resuming", Target.Site, "resume", null, Repeat);
+            await call.RunSteps(Target.Site, "resume", null, Repeat);
             call.Printer.Done("The timers and effects of all groups and regions are running.");
         });
 
@@ -102,7 +102,7 @@ internal static class SiteCommands
             var (site, other) = await Sites(call);
             await call.Confirm(
                 $"This makes site {site} the primary, and {other} the standby. Neither site takes commands while the groups move.");
-            await call.RunSteps("Switching over", Target.Site, "switch-over", null, Repeat);
+            await call.RunSteps(Target.Site, "switch-over", null, Repeat);
             call.Printer.Done($"Site {site} is the primary, and {other} is the standby. Send the clients to {site}.");
         });
 
@@ -113,7 +113,7 @@ internal static class SiteCommands
             await call.Confirm(
                 $"This makes site {site} follow {other}, and cannot be undone. The commands that only {site} has are discarded. To keep "
                 + "them, copy the data folders of its nodes first.");
-            await call.RunSteps("Rejoining", Target.Site, "rejoin", new { DiscardLostCommands = true }, Repeat);
+            await call.RunSteps(Target.Site, "rejoin", new { DiscardLostCommands = true }, Repeat);
             call.Printer.Done($"Site {site} is the standby of {other}. To wait until it has caught up, run: smr site status --wait");
         });
 

@@ -96,9 +96,12 @@ internal static class StatusCommand
         ];
     }
 
-    /// <summary>Returns null while the coordinator group has no majority. A restarted node then has the plan of its snapshot.</summary>
-    private static JsonNode? CurrentPlanOf(JsonNode region) =>
-        region.Items("shards").Exists(static shard => shard.Number("number") == 0 && shard.Text("health") == "unavailable")
+    /// <summary>
+    /// Returns null while the coordinator group has no majority, because a restarted node then has the plan of its snapshot. Also returns
+    /// null at a standby, whose plan describes what the other site is doing.
+    /// </summary>
+    private static JsonNode? CurrentPlanOf(JsonNode region) => GroupHealth.SiteNoteOf(region) is not null
+        || region.Items("shards").Exists(static shard => shard.Number("number") == 0 && shard.Text("health") == "unavailable")
             ? null
             : region["plan"];
 

@@ -70,7 +70,6 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal("503 standby", await _sites.Probe(West));
 
         var promoted = await (AtWest with { Typed = "yes\nyes\n" }).Run("site promote");
-        output.WriteLine(promoted.Out + promoted.Error);
         promoted.Expect(ExitCode.Success, "Site west is the primary. Commands that were acknowledged after");
         (await AtWest.Run("status --wait --timeout 60")).Expect(ExitCode.Success, "timers and effects are suspended");
         await AtWest.Json("site resume --yes");
@@ -98,7 +97,9 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         await _sites.StartThirdSite();
         await _sites.Start(East);
         await _sites.Start(West);
-        await AtWest.Json("site status --wait --timeout 60");
+        await AtEast.Json("status --wait --timeout 60");
+        await Add(East, 1);
+        await CheckStandby(West, [1]);
         await _sites.Stop(East);
 
         var promoted = await AtWest.Run("site promote --yes");
@@ -106,7 +107,8 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         output.WriteLine(promoted.Out + promoted.Error);
         promoted.Expect(ExitCode.Success, "for its lease to end");
         await AtWest.Json("status --wait --timeout 60");
-        await Add(West, 1);
+        await Add(West, 2);
+        Assert.Equal([1, 2], await _sites.Accounts(West));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

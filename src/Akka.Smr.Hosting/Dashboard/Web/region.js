@@ -194,8 +194,8 @@ function regionSection({ region: name }) {
       figures.forEach(([, figure], i) => setText(figure, values[i]));
       dot.className = `dot ${region.health}`;
       paused.hidden = !region.plan.held;
-      suspended.hidden = !region.plan.suspended;
-      recovering.hidden = !region.plan.recovering;
+      suspended.hidden = !region.plan.suspended || Boolean(region.site?.detail);
+      recovering.hidden = !region.plan.recovering || Boolean(region.site?.detail);
       frozen.hidden = !region.shards.some(handlerWarningOf);
       map.update(region);
       problems.update(region.failure ? [{ shards: [], text: region.failure, mood: "unavailable" }] : problemsOf(region));
