@@ -11,12 +11,12 @@ namespace Akka.Smr.Hosting.Tests;
 /// <summary>Tests <c>WithSite</c>, and the HTTP API and the dashboard at a standby. East has the node n1, and west has n2.</summary>
 public sealed class SiteTests : IAsyncLifetime
 {
-    private readonly TestHosts _hosts = new(2);
+    private TestHosts Hosts { get; } = new(2);
 
     [Fact]
     public async Task Site_without_a_name_a_store_or_a_valid_lag_is_reported_with_the_option_to_set()
     {
-        await Fails("Set options.Name", () => _hosts.Start(0, static akka => akka.WithSite()));
+        await Fails("Set options.Name", () => Hosts.Start(0, static akka => akka.WithSite()));
         await Fails("options.DataFolder", () => Start(0, static options => options.DataFolder = null));
         await Fails("MaxLag must be positive", () => Start(0, static options => options.MaxLag = TimeSpan.Zero));
         await Fails("akka.smr.site.name", () => Start(0, static options => options.Name = "north"));
@@ -75,15 +75,15 @@ public sealed class SiteTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _hosts.DisposeAsync().AsTask();
+    public Task DisposeAsync() => Hosts.DisposeAsync().AsTask();
 
-    private Task<IHost> Start(int node, Action<SiteOptions>? configure = null) => _hosts.Start(node, akka => akka
+    private Task<IHost> Start(int node, Action<SiteOptions>? configure = null) => Hosts.Start(node, akka => akka
         .WithSite(options =>
         {
-            (options.Name, options.InitialPrimary, options.DataFolder) = (node == 0 ? "east" : "west", "east", _hosts.FolderOf(node));
-            (options.Nodes["east"], options.Nodes["west"]) = ([_hosts.Members[0]], [_hosts.Members[1]]);
+            (options.Name, options.InitialPrimary, options.DataFolder) = (node == 0 ? "east" : "west", "east", Hosts.FolderOf(node));
+            (options.Nodes["east"], options.Nodes["west"]) = ([Hosts.Members[0]], [Hosts.Members[1]]);
             configure?.Invoke(options);
         })
         .WithReplicatedActor<Account>(
-            "accounts", options => (options.Members, options.DataFolder) = ([_hosts.Members[node]], _hosts.FolderOf(node))));
+            "accounts", options => (options.Members, options.DataFolder) = ([Hosts.Members[node]], Hosts.FolderOf(node))));
 }

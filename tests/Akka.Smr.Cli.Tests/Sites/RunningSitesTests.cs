@@ -12,27 +12,27 @@ namespace Akka.Smr.Cli.Tests.Sites;
 [Trait("Category", "Slow")]
 public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    private readonly DepotSites _sites = new();
+    private DepotSites Both { get; } = new();
 
-    private Tool AtEast => _sites.Through(East);
+    private Tool AtEast => Both.Through(East);
 
-    private Tool AtWest => _sites.Through(West);
+    private Tool AtWest => Both.Through(West);
 
     [Fact]
     public async Task Runbooks_add_a_standby_to_a_running_system_and_switch_over_to_it()
     {
-        await _sites.Start(East, hasSite: false);
+        await Both.Start(East, hasSite: false);
         await AtEast.Json("status --wait --timeout 60");
         await Add(East, 1);
         (await AtEast.Run("site status")).Expect(ExitCode.Refused, "belongs to no site");
-        Assert.Equal("200 none", await _sites.Probe(East));
+        Assert.Equal("200 none", await Both.Probe(East));
 
         var adding = Runbook("Add a standby to a running system");
-        await _sites.Stop(East);
-        await _sites.Start(East);
+        await Both.Stop(East);
+        await Both.Start(East);
         await adding.Done("smr status --wait --url $EAST");
         await Add(East, 2);
-        await _sites.Start(West);
+        await Both.Start(West);
         await adding.Done("smr site status --wait --url $WEST");
         await adding.Done("smr status --url $WEST");
         adding.AssertComplete();
@@ -46,43 +46,43 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         await Add(West, 3);
         await switching.Done("smr site status --wait --url $WEST");
         switching.AssertComplete();
-        Assert.Equal([1, 2, 3], await _sites.Accounts(West));
-        Assert.Equal("200 primary", await _sites.Probe(West));
+        Assert.Equal([1, 2, 3], await Both.Accounts(West));
+        Assert.Equal("200 primary", await Both.Probe(West));
         await CheckStandby(East, [1, 2, 3]);
     }
 
     [Fact]
     public async Task Standby_stays_ready_without_its_primary_and_the_old_primary_halts_after_a_promotion()
     {
-        await _sites.Start(East);
-        await _sites.Start(West);
+        await Both.Start(East);
+        await Both.Start(West);
         await AtEast.Json("status --wait --timeout 60");
         await Add(East, 1);
         await AtWest.Json("site status --wait --timeout 60");
         await CheckStandby(West, [1]);
         (await AtEast.Run("site promote --other-site-is-stopped --yes")).Expect(ExitCode.Refused, "primary");
 
-        await _sites.Stop(East);
+        await Both.Stop(East);
         (await AtWest.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are unavailable").Expect(ExitCode.Unhealthy, "promote");
-        await _sites.AwaitHealth(West, "site", HealthStatus.Degraded, "No node of the primary site, east, answers");
-        await _sites.AwaitHealth(West, "ready", HealthStatus.Healthy);
+        await Both.AwaitHealth(West, "site", HealthStatus.Degraded, "No node of the primary site, east, answers");
+        await Both.AwaitHealth(West, "ready", HealthStatus.Healthy);
         (await AtWest.Run("site promote --yes")).Expect(ExitCode.NotConfirmed, "--other-site-is-stopped");
-        Assert.Equal("503 standby", await _sites.Probe(West));
+        Assert.Equal("503 standby", await Both.Probe(West));
 
         var promoted = await (AtWest with { Typed = "yes\nyes\n" }).Run("site promote");
         promoted.Expect(ExitCode.Success, "Site west is the primary. Commands that were acknowledged after");
         (await AtWest.Run("status --wait --timeout 60")).Expect(ExitCode.Success, "timers and effects are suspended");
         await AtWest.Json("site resume --yes");
         await Add(West, 2);
-        Assert.Equal([1, 2], await _sites.Accounts(West));
+        Assert.Equal([1, 2], await Both.Accounts(West));
 
         // The folder has the site's record besides the replicas.
-        (await AtEast.Run("verify", _sites.FolderOf(East))).Expect(ExitCode.Success, "The folder is intact.");
-        (await AtEast.Run("inspect", _sites.FolderOf(East))).Expect(ExitCode.Success, "accounts");
+        (await AtEast.Run("verify", Both.FolderOf(East))).Expect(ExitCode.Success, "The folder is intact.");
+        (await AtEast.Run("inspect", Both.FolderOf(East))).Expect(ExitCode.Success, "accounts");
 
-        await _sites.Start(East);
-        await Polling.Until("east halts", () => _sites.Probe(East), static answer => answer == "503 halted");
-        await _sites.AwaitHealth(East, "ready", HealthStatus.Unhealthy, "smr site rejoin");
+        await Both.Start(East);
+        await Polling.Until("east halts", () => Both.Probe(East), static answer => answer == "503 halted");
+        await Both.AwaitHealth(East, "ready", HealthStatus.Unhealthy, "smr site rejoin");
         (await AtEast.Run("status")).Expect(ExitCode.Unhealthy, "Site east is halted");
         (await AtWest.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are degraded");
         (await AtEast.Run("site rejoin")).Expect(ExitCode.NotConfirmed, "only east has are discarded");
@@ -94,13 +94,13 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
     [Fact]
     public async Task With_a_lease_at_a_third_site_a_promotion_needs_no_claim_that_the_other_site_is_stopped()
     {
-        await _sites.StartThirdSite();
-        await _sites.Start(East);
-        await _sites.Start(West);
+        await Both.StartThirdSite();
+        await Both.Start(East);
+        await Both.Start(West);
         await AtEast.Json("status --wait --timeout 60");
         await Add(East, 1);
         await CheckStandby(West, [1]);
-        await _sites.Stop(East);
+        await Both.Stop(East);
 
         var promoted = await AtWest.Run("site promote --yes");
 
@@ -108,34 +108,34 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         promoted.Expect(ExitCode.Success, "for its lease to end");
         await AtWest.Json("status --wait --timeout 60");
         await Add(West, 2);
-        Assert.Equal([1, 2], await _sites.Accounts(West));
+        Assert.Equal([1, 2], await Both.Accounts(West));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
+    public Task DisposeAsync() => Both.DisposeAsync().AsTask();
 
-    private Runbook Runbook(string heading) => new(heading, new Tool(), _sites.Folder, output, "site-runbooks.md")
+    private Runbook Runbook(string heading) => new(heading, new Tool(), Both.Folder, output, "site-runbooks.md")
     {
         Variables = { ["$EAST"] = AtEast.Url!, ["$WEST"] = AtWest.Url! },
     };
 
     private async Task Add(string site, int number)
     {
-        Assert.Equal(HttpStatusCode.OK, await _sites.Send(site, $"accounts/add/{number}"));
-        Assert.Equal(HttpStatusCode.OK, await _sites.Send(site, $"orders/o-1/add/{number}"));
+        Assert.Equal(HttpStatusCode.OK, await Both.Send(site, $"accounts/add/{number}"));
+        Assert.Equal(HttpStatusCode.OK, await Both.Send(site, $"orders/o-1/add/{number}"));
     }
 
     private async Task CheckStandby(string site, int[] numbers)
     {
-        var tool = _sites.Through(site);
+        var tool = Both.Through(site);
         var status = (await tool.Run("status --wait --timeout 60")).Expect(ExitCode.Success, $"Site {site} is the standby");
         output.WriteLine(status.Out + (await tool.Run("status orders")).Out + (await tool.Run("site status")).Out);
         Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status accounts")).Items("members")).Text("name"));
         Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status orders")).Items("nodes")).Text("name"));
         foreach (var tag in new[] { "live", "ready", "site" })
-            await _sites.AwaitHealth(site, tag, HealthStatus.Healthy);
-        Assert.Equal("503 standby", await _sites.Probe(site));
+            await Both.AwaitHealth(site, tag, HealthStatus.Healthy);
+        Assert.Equal("503 standby", await Both.Probe(site));
 
         await Polling.Until(
             "the standby has the order",
@@ -146,6 +146,6 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         await tool.Json("region plan orders");
         (await tool.Run("region split orders 1")).Expect(ExitCode.Refused, "primary");
         (await tool.Run("transfer accounts")).Expect(ExitCode.Refused, "primary");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await _sites.Send(site, "accounts/add/9"));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await Both.Send(site, "accounts/add/9"));
     }
 }
