@@ -103,7 +103,8 @@ internal sealed class SitePicture
         var best = replicas.MaxBy(static replica => (!replica.IsWitness, replica.Group.Epoch, replica.Applied, replica.Stored))!;
 
         // A standby that has restarted without its primary knows only the time of its cut, on the primary's clock.
-        var sinceCut = cut?.Find(group.Key) is null ? default(TimeSpan?) : _now > cut.At ? _now - cut.At : TimeSpan.Zero;
+        var isAtCut = cut?.Find(group.Key) is { } position && best.Group == position.Group && best.Applied >= position.Index;
+        var sinceCut = !isAtCut ? default(TimeSpan?) : _now > cut!.At ? _now - cut.At : TimeSpan.Zero;
         return new StandbyGroupStatus
         {
             Group = group.Key,

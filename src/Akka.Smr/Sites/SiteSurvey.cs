@@ -19,13 +19,15 @@ internal sealed record SiteSurveyRequest(SiteRequest Message, IReadOnlyList<stri
 internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings) : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
-    private readonly Dictionary<string, SiteReport> _reports = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
     private enum Signal
     {
         Send,
         Deadline,
     }
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static Props Props(SiteSurveyRequest request, SiteSettings settings) =>
         Actor.Props.Create(() => new SiteSurvey(request, settings));
@@ -47,7 +49,7 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
     protected override void OnReceive(object message)
     {
         if (message is SiteReport report && request.Addresses.Contains(report.Address))
-            _reports.TryAdd(report.Address, report);
+            _reports.TryAdd(report.Address, (report, Now));
         if (message is Signal.Send)
         {
             foreach (var address in request.Addresses.Where(address => !_reports.ContainsKey(address)))
@@ -58,6 +60,13 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
         if (message is not Signal.Deadline && !request.Addresses.All(_reports.ContainsKey))
             return;
         Context.Stop(Self);
-        request.Caller.Answer(Results.Done(request.Addresses.Select(_reports.GetValueOrDefault).OfType<SiteReport>().ToList(), default));
+        request.Caller.Answer(Results.Done(request.Addresses.Where(_reports.ContainsKey).Select(Aged).ToList(), default));
+    }
+
+    /// <summary>Adds the time for which the survey has waited for other nodes to the lags in a node's report.</summary>
+    private SiteReport Aged(string address)
+    {
+        var (report, at) = _reports[address];
+        return report with { Replicas = [.. report.Replicas.Select(replica => replica with { CurrentAt = replica.CurrentAt + Now - at })] };
     }
 }

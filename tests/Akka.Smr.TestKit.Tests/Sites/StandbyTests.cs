@@ -61,7 +61,10 @@ public sealed class StandbyTests
         sites.AwaitCaughtUp("e2");
 
         sites.Link.Partition();
+        var since = sites.World.Now;
         sites.Write("e1", 4, 3);
+        var lag = sites.Await(sites.Site("w2").Status()).Lag;
+        Assert.True(lag >= sites.World.Now - since, $"The lag of {lag} omits the wait for the primary's nodes.");
         var cutOff = sites.AwaitStatus("w2", static status => status.Lag > TimeSpan.FromSeconds(10));
         Assert.Contains(cutOff.Problems, static problem => problem.Contains("No node of the primary", StringComparison.Ordinal));
         Assert.Contains("No node of the standby", sites.Await(sites.Site("e1").Status()).Problems[0], StringComparison.Ordinal);
