@@ -15,6 +15,12 @@ public sealed class SiteOptions
     public string? InitialPrimary { get; set; }
 
     /// <summary>
+    /// Lets a primary with empty storage bootstrap its groups before it has reached the other site. Set it only for a first start or a
+    /// restore while that site does not exist: a site that has lost its data would otherwise become a second primary. The default is false.
+    /// </summary>
+    public bool? BootstrapAlone { get; set; }
+
+    /// <summary>
     /// The nodes of each of the two sites, by the site's name, in the format of a group's members:
     /// <c>"e1=akka.tcp://bank@10.0.0.1:4051"</c>. List every node that runs replicas. No name may appear in both sites.
     /// </summary>
@@ -50,6 +56,7 @@ public sealed class SiteOptions
         var section = new HoconSection("akka.smr.site");
         section.Add("name", Name);
         section.Add("initial-primary", InitialPrimary);
+        section.Add("bootstrap-alone", BootstrapAlone);
         foreach (var (site, nodes) in Nodes)
             section.Add($"nodes.{HoconSection.Quote(site)}", nodes);
         section.Add("local-groups", LocalGroups);

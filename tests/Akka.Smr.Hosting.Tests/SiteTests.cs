@@ -53,6 +53,15 @@ public sealed class SiteTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Primary_that_may_bootstrap_alone_becomes_ready_without_its_standby()
+    {
+        var east = await Start(0, static options => options.BootstrapAlone = true);
+
+        await Polling.Until("ready", () => east.Health("ready"), static health => health.Status == HealthStatus.Healthy);
+    }
+
     [BrowserFact]
     [Trait("Category", "Slow")]
     public async Task Dashboard_of_a_standby_is_healthy_without_a_leader_and_shows_the_loss_of_the_primary()
