@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
 using Akka.Streams.Dsl;
@@ -6,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.History.Tests;
 
 /// <summary>A region with a history on two sites, each with one node. Each site has the ports and the folder of its own harness.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The test runner calls DisposeAsync.")]
 public sealed class StandbyTests : IAsyncLifetime
 {
     private const string Secret = "Jane Roe, 12 Elm Street";
