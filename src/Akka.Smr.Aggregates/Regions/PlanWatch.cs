@@ -48,12 +48,15 @@ internal sealed class PlanWatch
     /// <summary>False while this site is not the primary, or the plan does not list its nodes yet. The node then only reads.</summary>
     public bool SendsHeartbeats { get; set; } = true;
 
+    /// <summary>True if a node that sends no heartbeats reads through the leader. Its own replica may have missed the promotion.</summary>
+    public bool IsAtPrimary { get; set; }
+
     /// <summary>Polls for a newer plan.</summary>
     public void Poll(RegionPlan plan)
     {
         if (!SendsHeartbeats)
         {
-            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Local);
+            var query = new SmrQuery(new GetPlan(plan.Version), IsAtPrimary ? ReadConsistency.Linearizable : ReadConsistency.Local);
             PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, PollDue.Instance));
             return;
         }

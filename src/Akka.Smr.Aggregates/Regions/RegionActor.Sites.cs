@@ -59,7 +59,7 @@ internal sealed partial class RegionActor
         _followsPlan = standby is null || (MayFollow(stored) && stored.Version > _standbyVersion && !standby.IsOfOtherSite(stored));
         _stored = stored;
         var entersService = IsInService && !_watch.SendsHeartbeats;
-        _watch.SendsHeartbeats = IsInService;
+        (_watch.SendsHeartbeats, _watch.IsAtPrimary) = (IsInService, _site.Role == SiteRole.Primary);
         var plan = _followsPlan ? stored : standby!.ApplyTo(stored);
 
         // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
@@ -81,9 +81,12 @@ internal sealed partial class RegionActor
         _metrics.Plan = plan;
     }
 
-    /// <summary>A site that is becoming the primary without a cut was the primary before, so its data is where its plan says.</summary>
-    private bool MayFollow(RegionPlan plan) => _site.Role is SiteRole.Primary or SiteRole.HandingOver
-        || (_site is { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null } && plan.IsFounded);
+    /// <summary>
+    /// A site that is becoming the primary without a cut was the primary before, so its data is where its plan says. A region is not
+    /// bootstrapped during a change of the primary, because that change would wait for shards that do not exist.
+    /// </summary>
+    private bool MayFollow(RegionPlan plan) => (plan.IsFounded || _site.Record.IsFinished)
+        && _site is { Role: SiteRole.Primary or SiteRole.HandingOver } or { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null };
 
     /// <summary>Returns true if this site would reject a request, so that it need not wait for its shard.</summary>
     private bool NeedsPrimary(RoutedRequest request) => _site.Role is SiteRole.Halted

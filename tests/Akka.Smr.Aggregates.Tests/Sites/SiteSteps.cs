@@ -25,7 +25,7 @@ internal static class SiteSteps
             object? reply = null;
             sites.Until(
                 $"{id} takes a command", () => $"{reply}",
-                () => (reply = sites.Ask(node, Orders, id, new SmrCommand(new Book(operation, 0), "test", operation))) is int);
+                () => (reply = sites.Ask(node, Orders, id, new SmrCommand(new Book(operation, 0), $"test {operation}", 1))) is int);
         }
     }
 

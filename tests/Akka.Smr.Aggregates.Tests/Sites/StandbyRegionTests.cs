@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -129,11 +130,27 @@ public sealed class StandbyRegionTests
     });
 
     [Fact]
+    public void Region_whose_plan_is_still_empty_at_the_cut_starts_after_the_promotion() => SimulatedWorld.Run(6, world =>
+    {
+        // Without its actor, the region sends no heartbeat.
+        var sites = new TwoSites(world, size: 1);
+        sites.StartSite(East);
+        world["e1"].System.ActorSelection($"/system/smr-region-{Orders}").Tell(PoisonPill.Instance);
+        sites.StartSite(West);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Empty(sites.PlanOf(East, Orders).Nodes);
+        sites.CrashSite(East);
+        sites.Promote(West);
+        BookAll(sites, "w1", 1);
+        sites.AssertEachSliceIsServedOnce(West);
+    });
+
+    [Fact]
     public void Region_that_has_not_started_at_the_primary_starts_after_the_promotion() => SimulatedWorld.Run(5, world =>
     {
         // The region waits for its fourth node.
         var sites = new TwoSites(world, size: 4);
-        sites.NodesOf(East).Take(3).Concat(sites.NodesOf(West)).ToList().ForEach(sites.Start);
+        sites.NodesOf(East).Take(3).Concat(sites.NodesOf(West)).ToList().ForEach(node => sites.Start(node));
         sites.Until("west has a plan", () => "", () => RegionExtension.Find(world["w1"].System, Orders)!.Plan.Groups.Count > 0);
         AssertNotPrimary(sites.Ask("w1", Orders, Ids[0], new Book(1, 0)));
         sites.CrashSite(East);

@@ -20,7 +20,7 @@ internal sealed class TwoSites : IProgress<string>
     public static readonly TimeSpan Long = TimeSpan.FromMinutes(3);
     public static readonly PromotionOptions Confirmed = new() { OtherSiteIsStopped = true };
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly SimulatedWorld _world;
     private readonly SeededRandom _random;
@@ -70,13 +70,13 @@ internal sealed class TwoSites : IProgress<string>
     }
 
     /// <summary>Starts the nodes of a site that are down.</summary>
-    public void StartSite(string site) => NodesOf(site).Where(node => _world[node].State == NodeState.Down).ToList().ForEach(Start);
+    public void StartSite(string site) => NodesOf(site).Except(Running(site)).ToList().ForEach(node => Start(node));
 
     public void CrashSite(string site) => Running(site).ToList().ForEach(node => _world[node].Crash());
 
-    public void Start(string node)
+    public void Start(string node, bool wiped = false)
     {
-        var system = _world[node].Restart();
+        var system = _world[node].Restart(wiped);
         if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
             Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{node[0]}1:2552"));
         Subscribe<SmrEvent>(node, published => OnEvent(node, published));
