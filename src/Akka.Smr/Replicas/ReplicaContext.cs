@@ -153,6 +153,7 @@ internal sealed class ReplicaContext
         Group = group,
         IsWitness = Settings.OwnEntry is { IsWitness: true },
         Expected = ReferenceEquals(SiteMembers, SiteSettings.Nodes) ? 0 : SiteMembers.Count(static member => !member.IsWitness),
+        HasFailed = Health.Fault == ReplicaFault.MachineFailed,
         MissingEvents = Health.MissingEvents,
     };
 

@@ -61,7 +61,7 @@ internal sealed class Promotion(SiteCalls calls)
         if (PlanOf(rules).Obstacle is { } obstacle)
             throw SiteCalls.Unavailable($"The site {Settings.Name} cannot be promoted now. {obstacle}");
         return rules.IsConsistent || rules.IsDone || options.AcceptInconsistentCut ? rules : throw SiteCalls.Refused(
-            $"{rules.Inconsistency} Start the nodes that are down, or restore a backup. To keep each group's own whole log instead, "
+            $"{rules.Inconsistency} Start any nodes that are down, or restore a backup. To keep each group's own whole log instead, "
             + $"promote with PromotionOptions.{nameof(PromotionOptions.AcceptInconsistentCut)}.");
     }
 

@@ -42,8 +42,12 @@ internal sealed class PromotionRules
         select (replicas.Key, owner);
 
     /// <summary>Explains why there is no consistent cut.</summary>
-    public string Inconsistency => _wanted.Cut is null
-        ? $"The site {_settings.Name} has no consistent cut, because it has not completed its first copy or is not a standby."
+    public string Inconsistency => _picture.Role == SiteRole.Halted
+        ? $"The site {_settings.Name} has no consistent cut, because it has halted and followed nothing since {_settings.OtherName} was "
+            + $"promoted. All commands that {_settings.OtherName} has acknowledged since then would be lost."
+        : _wanted.Cut is null
+        ? $"The site {_settings.Name} has no consistent cut, because it has not completed a copy of every group or is not a standby. "
+            + "SiteClient.Status names the groups."
         : HasCut ? $"These groups are newer than the cut of {_wanted.Cut.At:u}: {SitePicture.List(Newer)}."
         : $"No running replica has {SitePicture.List(_lacking.Select(static position => position.Name))} as of the cut of "
             + $"{_wanted.Cut.At:u}. Either its nodes are down, or it has replaced that state with a later snapshot.";
@@ -61,12 +65,27 @@ internal sealed class PromotionRules
 
             if (_picture.OwnMinority is { } minority)
                 return minority;
+            if (_picture is { Role: SiteRole.Halted, Record.IsFinished: true, OtherMinority: null })
+            {
+                return $"{_settings.OtherName} has replaced this site and is running, so this promotion would lose all its commands since "
+                    + $"then. To fail back, call SiteClient.Rejoin and then SwitchOver. If {_settings.OtherName} has lost its data, stop "
+                    + "it first.";
+            }
+
+            if (Groups.Select(static group => group.Name).FirstOrDefault(HasFailed) is { } failed)
+            {
+                return $"No replica of {failed} can apply its log. {FullReplicas(failed).First(HasData).Problem} Deploy the primary's "
+                    + "code to this site first.";
+            }
+
             var loading =
                 _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
                 .Select(static group => group.Key).ToList();
             if (!IsConsistent && loading.Count > 0)
                 return $"Replicas of {SitePicture.List(loading)} are still reading their storage. Inspect again in a moment.";
-            return Groups.Any() ? null : $"The site {_settings.Name} has no data. Start its groups and regions, or restore a backup.";
+            return Groups.Any() ? null
+                : $"The site {_settings.Name} has no data. Start its groups and regions if they are not running. If they have copied "
+                    + "nothing yet, bring the primary back or restore a backup.";
         }
     }
 
@@ -86,6 +105,9 @@ internal sealed class PromotionRules
     };
 
     private static bool HasData(ReplicaProgress replica) => replica.Group != default && (replica.Stored > 0 || !replica.IsCopying);
+
+    private bool HasFailed(string group) =>
+        FullReplicas(group).Where(HasData).ToList() is [_, ..] replicas && replicas.TrueForAll(static replica => replica.HasFailed);
 
     // The last case is a successor that an earlier call has founded.
     private bool Has(ReplicaProgress replica, CutPosition position) => replica.Has(position)
@@ -110,7 +132,7 @@ internal sealed class PromotionRules
             ? $"Commands that {_settings.OtherName} acknowledged after {_wanted.Cut!.At:yyyy-MM-dd HH:mm:ss.fff}Z, by its clock, may "
                 + "be lost."
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
-        if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name)
+        if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
         var promoted = Groups.Select(static group => group.Name).ToList();
         if (HasCut && !IsConsistent)

@@ -24,6 +24,14 @@ internal sealed class Rejoin(SiteCalls calls)
 
         // The cut also shows that all groups of the primary work, before the only other copy is given up.
         var cut = (await calls.AskPrimary(SiteCalls.CutRequest(picture.Record, null, []), picture).ConfigureAwait(false)).Taken!;
+        if (Unrelated(picture, cut) is [_, ..] unrelated)
+        {
+            throw SiteCalls.Refused(
+                $"{own} and {other} have each bootstrapped or restored their own {SitePicture.List(unrelated)}, so {own} cannot follow "
+                + $"with the data that it has. Nothing has changed. To keep the data of {other}, stop the nodes of {own}, wipe their "
+                + "storage, start them, and call again.");
+        }
+
         var record = picture.Record with
         {
             IsRejoined = true,
@@ -31,4 +39,15 @@ internal sealed class Rejoin(SiteCalls calls)
         };
         await calls.Update(new SiteRequest(1, SiteStep.Update, record), picture.Addresses).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the groups and regions of which this site has data, and none that has a common origin with the primary's.</summary>
+    private static List<string> Unrelated(SitePicture picture, SiteCut cut) =>
+    [
+        .. from position in cut.Groups
+           from replica in picture.ReplicasOf(position.Name)
+           where replica.Group != default
+           group replica.Group.Id == position.Group.Id by position.Owner into isRelated
+           where !isRelated.Contains(true)
+           select isRelated.Key,
+    ];
 }

@@ -92,7 +92,6 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     protected override void PostStop()
     {
         _timers.CancelAll();
-        Dispose();
         SiteMetrics.Remove(_site);
     }
 
@@ -153,6 +152,8 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
         if (Now - (_isNew ? _disputedAt ?? _startedAt : _startedAt) >= Settings.Timeout)
             ConfirmRole();
+        if (Now - _disputedAt >= Settings.Timeout)
+            (_disputedAt, _fault) = (null, null);
         SendHellos();
     }
 

@@ -54,6 +54,15 @@ internal sealed class SiteCalls(
             Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address))
         : throw Unavailable("This node does not know the role of its site yet. Call again in a moment, or see its log.");
 
+    /// <summary>Asks the running nodes again if others are down, because their first reports have aged during the wait for those.</summary>
+    public async Task<SitePicture> InspectAfresh()
+    {
+        var picture = await Inspect().ConfigureAwait(false);
+        return picture.Addresses.Count() == Settings.Nodes.Count + Settings.OtherNodes.Count
+            ? picture
+            : await Update(new SiteRequest(1, SiteStep.Update, picture.Record), picture.Addresses).ConfigureAwait(false);
+    }
+
     /// <summary>Sends a request to some nodes, and returns the picture of those that have answered.</summary>
     public async Task<SitePicture> Update(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay = default) =>
         new(Settings, request.Record, await Ask(request, addresses, delay).ConfigureAwait(false), System.Scheduler.Now);

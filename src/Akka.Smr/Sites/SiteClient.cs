@@ -28,7 +28,7 @@ public sealed class SiteClient
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SmrRejectedException">No site is configured, or this node does not know its role yet.</exception>
     public async Task<SiteStatus> Status(CancellationToken cancellationToken = default) =>
-        (await Calls(null, cancellationToken).Inspect().ConfigureAwait(false)).ToStatus();
+        (await Calls(null, cancellationToken).InspectAfresh().ConfigureAwait(false)).ToStatus();
 
     /// <summary>Describes what <see cref="Promote"/> would keep and may lose. It changes nothing.</summary>
     /// <inheritdoc cref="Status" />

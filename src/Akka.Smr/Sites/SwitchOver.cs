@@ -62,7 +62,7 @@ internal sealed class SwitchOver(SiteCalls calls)
 
     private string Interrupted =>
         $"Neither site takes commands now. Call SiteClient.SwitchOver again: at {Settings.Name} to go on, or at {Settings.OtherName} to go "
-        + "back. If one site is lost, call SiteClient.Promote at the other.";
+        + "back. Both need a majority of each site. If one site is lost, call SiteClient.Promote at the other.";
 
     private string? ObstacleIn(SitePicture picture) => picture.Role switch
     {
@@ -71,8 +71,21 @@ internal sealed class SwitchOver(SiteCalls calls)
         SiteRole.Promoting => "Its promotion has not finished. Call SiteClient.Promote again.",
         _ => picture.OwnMinority
             ?? (picture.OtherMinority is { } minority ? $"{minority} If that site is lost, call SiteClient.Promote instead." : null)
-            ?? _takeover.MissingRegion(picture.Replicas.Select(static group => (group.Key, group.First().Replica.Owner))),
+            ?? _takeover.MissingRegion(picture.Replicas.Select(static group => (group.Key, group.First().Replica.Owner)))
+            ?? MissingAtPrimary(picture),
     };
+
+    /// <summary>A group that the new standby does not run would stop its cuts.</summary>
+    private string? MissingAtPrimary(SitePicture picture)
+    {
+        var missing = OwnersOn(picture.Own).Except(OwnersOn(picture.Others)).ToList();
+        return picture.Role != SiteRole.Standby || missing.Count == 0 ? null
+            : $"{Settings.OtherName} does not run {SitePicture.List(missing)}, or has it in akka.smr.site.local-groups, so it could not "
+                + "follow this site afterwards. Run the same groups and regions at both sites, with the same local-groups.";
+
+        static IEnumerable<string> OwnersOn(IEnumerable<SiteReport> nodes) =>
+            nodes.SelectMany(static node => node.Replicas).Select(static replica => replica.Owner);
+    }
 
     /// <summary>Takes a cut, and waits until the standby has it.</summary>
     private async Task<(SitePicture Picture, SiteCut Cut)> CatchUp(SitePicture picture, string consequence)
@@ -112,8 +125,9 @@ internal sealed class SwitchOver(SiteCalls calls)
         var ready = replicas.Count(replica => replica is { IsCopying: false, MissingEvents: 0 } && replica.Group == position.Group
             && replica.Stored >= position.Index && (replica.Problem is null || !mustBeComplete));
         var needed = mustBeComplete ? expected : (expected / 2) + 1;
+        var nodes = SitePicture.List(picture.Replicas[position.Name].Select(static one => one.Node.Node).DefaultIfEmpty("no node"));
         return ready >= needed ? null
-            : $"{ready} of its replicas of {position.Name} have caught up, and {needed} must. "
+            : $"{ready} of its replicas of {position.Name} have caught up, and {needed} must. The group runs on {nodes}. "
                 + (replicas.Select(static replica => replica.Problem).FirstOrDefault(static problem => problem is not null)
                     ?? "Start the group on all its nodes, and wait until the lag is small.");
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -43,6 +44,10 @@ internal sealed record ReplicaProgress(string Name, string Owner)
 
     /// <summary>True while it needs a snapshot, and keeps its state instead because that is part of the last cut.</summary>
     public bool IsHolding { get; init; }
+
+    /// <summary>True if its state machine cannot apply the log.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFailed { get; init; }
 
     public long MissingEvents { get; init; }
 

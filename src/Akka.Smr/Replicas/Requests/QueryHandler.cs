@@ -66,11 +66,13 @@ internal sealed class QueryHandler
         public bool MayBeStale { get; init; }
     }
 
+    private bool IsOutsideOfSiteGroup => _incarnation.IsCopy || (_host.IsFollowed && _incarnation.OwnGroup == default);
+
     public void OnBatch(QueryBatch batch)
     {
-        if (_incarnation.IsWitness || (_dispatchedIndex == LogIndex.Zero && _incarnation.IsCopy))
+        if (_incarnation.IsWitness || (_dispatchedIndex == LogIndex.Zero && IsOutsideOfSiteGroup))
         {
-            // A witness has no state to query, and a new standby only the initial state.
+            // A witness has no state to query. A new standby, or one that has missed its site's promotion, has only the initial state.
             foreach (var request in batch.Requests)
                 _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.NotLeader);
             _incarnation.SendAnswers();
