@@ -27,6 +27,12 @@ public sealed partial class RaftReplica
     /// <summary>Returns the id of a retained entry, or of the entry before the first one; null for any other index.</summary>
     public EntryId? IdAt(LogIndex index) => _state.Log.TermAt(index) is { } term ? new EntryId(index, term) : null;
 
+    /// <summary>
+    /// Returns the cluster time of the entry that <see cref="IdAt"/> identifies, in ticks. Unlike the entry's hash, a snapshot keeps it.
+    /// </summary>
+    public long? ClusterTimeTicksAt(LogIndex index) =>
+        index == LogBase.Index ? _state.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
+
     private bool TryDispatchCopyInput(in Input input)
     {
         switch (input.Kind)

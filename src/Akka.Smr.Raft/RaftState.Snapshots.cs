@@ -56,7 +56,7 @@ internal sealed partial class RaftState
     private bool IsCompactionDeferred { get; set; }
 
     /// <summary>The cluster time of the last compacted entry.</summary>
-    private long ClusterTimeAtBase { get; set; }
+    public long ClusterTimeAtBase { get; private set; }
 
     /// <summary>The size of the retained entries that the snapshot covers.</summary>
     private long TrailingBytes { get; set; }

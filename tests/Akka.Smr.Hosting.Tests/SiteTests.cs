@@ -1,4 +1,5 @@
 using System.Net;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting.Tests.Dashboard;
@@ -60,6 +61,49 @@ public sealed class SiteTests : IAsyncLifetime
         var east = await Start(0, static options => options.BootstrapAlone = true);
 
         await Polling.Until("ready", () => east.Health("ready"), static health => health.Status == HealthStatus.Healthy);
+    }
+
+    /// <summary>Both histories have the same indexes and terms, and the standby's last entry is in the snapshot of its shutdown.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Standby_stops_following_a_primary_that_was_started_from_an_old_copy_of_its_folder()
+    {
+        var (east, west) = (await Start(0), await Start(1));
+        await Deposit(east, 1);
+        await east.StopAsync();
+        var image = Directory.GetFiles(Hosts.FolderOf(0), "*", SearchOption.AllDirectories).ToDictionary(static f => f, File.ReadAllBytes);
+
+        east = await Start(0);
+        for (var i = 0; i < 2; i++)
+        {
+            await Deposit(east, 1);
+            var last = (await Smr.Get(east.System()).Client("accounts").Status()).AppliedIndex;
+            await Polling.Until(
+                "copied", () => Smr.Get(west.System()).Site.Status(), status => status.Groups.Any(group => group.AppliedIndex >= last));
+        }
+
+        await west.StopAsync();
+        await east.StopAsync();
+
+        Directory.Delete(Hosts.FolderOf(0), recursive: true);
+        foreach (var (file, bytes) in image)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            await File.WriteAllBytesAsync(file, bytes);
+        }
+
+        await Deposit(await Start(0), 20);
+        west = await Start(1);
+
+        await Polling.Until("stopped", () => west.Health("site"), static health =>
+            health.Description?.Contains("has another entry at index", StringComparison.Ordinal) == true);
+
+        static async Task Deposit(IHost host, int times)
+        {
+            await host.UntilReady();
+            for (var i = 0; i < times; i++)
+                await host.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
+        }
     }
 
     [BrowserFact]

@@ -24,7 +24,8 @@ public sealed class RefusedOperationTests
         Assert.Contains("west has replaced this site and is running", refusal, StringComparison.Ordinal);
         Assert.Equal([1, 2], sites.Read("w2"));
         sites.Crash(West);
-        Assert.Contains("acknowledged since then would be lost", sites.Rejection(sites.Site("e1").Promote(Confirmed)), StringComparison.Ordinal);
+        Assert.Contains("acknowledged since then would be lost", sites.Rejection(sites.Site("e1").Promote(Confirmed)),
+            StringComparison.Ordinal);
     });
 
     [Fact]

@@ -30,7 +30,7 @@ internal static class SiteSamples
             {
                 Group = group, After = snapshot.Id, MaxBytes = 2, MinSnapshot = 0, Staging = snapshot.Transfer,
             },
-            new FetchEntries(2, default, false) { AfterHash = ulong.MaxValue },
+            new FetchEntries(2, default, false) { AfterTime = -1 },
             new FetchedEntries(0, FetchAnswer.Unavailable, default),
             new FetchedEntries(1, FetchAnswer.Snapshot, group)
             {

@@ -22,7 +22,7 @@ internal static class FetchCodec
             writer.Present(7, (ulong)index);
         if (request.Staging is { } staging)
             writer.Transfer(8, staging);
-        writer.Fixed64(9, request.AfterHash);
+        writer.Fixed64(9, (ulong)request.AfterTime);
         return writer.ToArray();
     }
 
@@ -41,7 +41,7 @@ internal static class FetchCodec
                 6 => request with { MaxBytes = reader.Small(int.MaxValue) },
                 7 => request with { MinSnapshot = reader.Count() },
                 8 => request with { Staging = reader.Transfer() },
-                9 => request with { AfterHash = reader.Fixed64() },
+                9 => request with { AfterTime = (long)reader.Fixed64() },
                 _ => request,
             };
         }

@@ -21,10 +21,8 @@ internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : IS
     /// <summary>The requester's last entry.</summary>
     public EntryId After { get; init; }
 
-    /// <summary>
-    /// The hash of that entry; zero if it is compacted. A primary that has lost entries may have reused its index and term.
-    /// </summary>
-    public ulong AfterHash { get; init; }
+    /// <summary>The cluster time of that entry, because a primary that has lost entries may have reused its index and term.</summary>
+    public long AfterTime { get; init; }
 
     /// <summary>The maximum size of the entries. With zero, the answer only describes the log.</summary>
     public int MaxBytes { get; init; }

@@ -129,8 +129,7 @@ internal sealed class FetchServer(
 
     private bool IsContradicted(FetchEntries request) =>
         request.After.Index <= Committed && incarnation.Core.IdAt(request.After.Index) is { } own
-        && (own != request.After || (request.AfterHash != 0 && StandbyFollower.HashAt(incarnation.Core, own.Index) is not 0 and var hash
-            && hash != request.AfterHash));
+        && (own != request.After || incarnation.Core.ClusterTimeTicksAt(own.Index) != request.AfterTime);
 
     /// <summary>Returns as many entries as an append may have, and at least one if there is any.</summary>
     private ReadOnlyMemory<Entry> Frame(LogIndex first, ref long room)

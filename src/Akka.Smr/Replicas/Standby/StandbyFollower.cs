@@ -60,9 +60,6 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     // A promotion decides on the logs as they are, so they stop changing.
     private bool MustFetch => IsCopy && _host.Site.Role != SiteRole.Promoting;
 
-    /// <summary>Returns the hash of an entry; zero if the log does not retain it.</summary>
-    public static ulong HashAt(RaftReplica core, LogIndex index) => core.Read(index, index, 1).Span is [var entry] ? entry.Hash : 0;
-
     /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
     public void OnSiteChanged()
     {
@@ -163,7 +160,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             {
                 Group = Core.Group,
                 After = after,
-                AfterHash = HashAt(Core, after.Index),
+                AfterTime = Core.ClusterTimeTicksAt(after.Index)!.Value,
                 MaxBytes = HasRoom ? _window : 0,
                 MinSnapshot = Core.Configuration is null ? 0 : Core.WantedSnapshot > LogIndex.Zero ? Core.WantedSnapshot.Value : null,
                 Staging = Core.Staging,
