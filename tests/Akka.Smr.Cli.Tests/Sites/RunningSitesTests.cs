@@ -139,10 +139,16 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
 
         await Polling.Until(
             "the standby has the order",
-            () => tool.Json("aggregate orders o-1"),
-            order => order.Number("sequence") == numbers.Length);
+            () => tool.Run("aggregate orders o-1 --json"),
+            order => order.Json.Number("sequence") == numbers.Length);
         foreach (var name in new[] { "accounts", "orders" })
-            Assert.Equal(numbers.Length, (await tool.Run($"events {name} --json")).Expect(ExitCode.Success).Lines.Length);
+        {
+            await Polling.Until(
+                $"the standby has the events of {name}",
+                () => tool.Run($"events {name} --json"),
+                events => events.Code == ExitCode.Success && events.Lines.Length == numbers.Length);
+        }
+
         await tool.Json("region plan orders");
         (await tool.Run("region split orders 1")).Expect(ExitCode.Refused, "primary");
         (await tool.Run("transfer accounts")).Expect(ExitCode.Refused, "primary");
