@@ -32,8 +32,8 @@ internal sealed class SiteGate(ActorSystem system, string owner)
             SiteRole.Halted => $"The site {own} has halted, because {primary} was promoted. Send the request to {primary}.",
             SiteRole.HandingOver => $"The site {own} is switching over to {primary}. Send the request to {primary}.",
             SiteRole.Promoting => $"The site {own} is being promoted. Send the request again when that has completed.",
-            _ => $"The site {own} is the standby. It serves only event streams, and queries with ReadConsistency.Local or "
-                + $"ReadBound.AtLeast. Send other requests to the primary, {primary}.",
+            _ => $"The site {own} is the standby. It serves only event streams, and queries with ReadConsistency.Local or, outside "
+                + $"regions, ReadBound.AtLeast. Send other requests to the primary, {primary}.",
         };
     }
 }
