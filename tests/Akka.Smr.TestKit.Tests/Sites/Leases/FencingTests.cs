@@ -87,7 +87,12 @@ public sealed class FencingTests
     [Fact]
     public void Reply_that_waits_in_a_paused_process_during_the_promotion_becomes_an_unknown_outcome() => SimulatedWorld.Run(1, world =>
     {
-        var ledger = new LeasedLedger(world, thirdSiteNodes: 1);
+        // Neither the request nor the connection times out during the pause.
+        var ledger = new LeasedLedger(world, thirdSiteNodes: 1, static _ => """
+            akka.smr.site.lease.duration = 3 s
+            akka.smr.groups.ledger.request-timeout = 30 s
+            akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 25 s
+            """);
         var sites = ledger.Sites;
         var leader = sites.Await(ledger.Client("e1").Status()).Leader!;
         var caller = East.First(node => node != leader);
