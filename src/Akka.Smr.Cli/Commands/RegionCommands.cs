@@ -31,7 +31,9 @@ internal static class RegionCommands
         plan.Items("handovers")
             .Select(static each => $"{each.Number("slices")} slices are moving from shard {each.Number("from")} to {each.Number("to")}.")
             .Concat(plan.Is("held") ? ["Rebalancing is paused."] : [])
-            .Concat(plan.Is("recovering") ? ["A recovery has not finished. If it was interrupted, repeat smr recover."] : [])
+            .Concat(plan.Is("recovering")
+                ? ["A recovery has not finished. If it was interrupted, repeat smr recover, or the smr site command that began it."]
+                : [])
             .Concat(plan.Is("suspended") ? ["Timers and effects are suspended until smr resume."] : []));
 
     private static Option<bool> Wait() => Parameters.Flag("--wait", "Wait until the change is complete.");
