@@ -72,7 +72,7 @@ internal sealed partial class GroupProxy
     {
         var isQuery = request.Kind == RequestKind.Query;
         if (reply.Kind is not (ReplyKind.Done or ReplyKind.Failed or ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten)
-            || (isQuery && (request.Consistency == ReadConsistency.Local || request.Bound is { Age: null })))
+            || (isQuery && request.MayBeStale))
         {
             return false;
         }

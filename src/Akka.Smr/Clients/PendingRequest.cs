@@ -109,6 +109,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>True if an attempt has failed because the site's lease was missing.</summary>
     public bool LacksSiteLease { get; set; }
 
+    /// <summary>For a query: true if it promises nothing about the age of the state, so that it needs no primary site or lease.</summary>
+    public bool MayBeStale => Consistency == ReadConsistency.Local || Bound is { Age: null };
+
     /// <summary>The retry delay that the last refusal suggested.</summary>
     public TimeSpan RetryAfter { get; set; }
 

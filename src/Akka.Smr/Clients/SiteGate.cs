@@ -13,9 +13,8 @@ internal sealed class SiteGate(ActorSystem system, string owner)
     {
         if (_site?.View is not { Role: SiteRole.Standby or SiteRole.Promoting or SiteRole.HandingOver or SiteRole.Halted } view)
             return null;
-        var isLocal = request.Consistency == ReadConsistency.Local || request.Bound is { Age: null };
         if (view.Role != SiteRole.Halted
-            && (kind == MessageKind.None || (kind == MessageKind.Query && (isLocal || view.Role == SiteRole.HandingOver))))
+            && (kind == MessageKind.None || (kind == MessageKind.Query && (request.MayBeStale || view.Role == SiteRole.HandingOver))))
             return null;
         return Describe(view);
     }
