@@ -30,7 +30,7 @@ public sealed class SiteOptions
     public string[]? LocalGroups { get; set; }
 
     /// <summary>
-    /// The folder in which this node stores the role of its site, normally the one that its groups use. Null uses the snapshot store
+    /// The folder in which this node stores the role of its site, normally its groups' data folder. Null uses the snapshot store
     /// named in HOCON.
     /// </summary>
     public string? DataFolder { get; set; }

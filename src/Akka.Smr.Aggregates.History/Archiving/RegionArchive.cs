@@ -101,6 +101,7 @@ internal sealed class RegionArchive(Smr smr, string region)
                 when (rejected.Reason is SmrRejection.Unavailable or SmrRejection.NoLeader or SmrRejection.Overloaded
                     && !smr.System.WhenTerminated.IsCompleted && (limit is null || Stopwatch.GetElapsedTime(started) < limit))
             {
+                // The backoff before a retry: nothing signals that the journal has a leader again.
                 await Task.Delay(MaxPollInterval, cancellation).ConfigureAwait(false);
             }
         }

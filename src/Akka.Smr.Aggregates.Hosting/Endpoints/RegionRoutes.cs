@@ -119,7 +119,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     /// </summary>
     private async Task<RegionPlan?> KnownPlan(string name, RegionInspector inspector, CancellationToken aborted)
     {
-        // The stored plan lists the nodes of the other site. The one that this node follows lists those of its own.
+        // The stored plan lists the nodes of the other site. This node's translated plan lists the nodes of its own site.
         if (SiteOf(name) is { HasNoMembers: true })
             return RegionExtension.Find(responder.Node.System, name)?.Plan;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);

@@ -102,7 +102,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.FutureRevision)
             {
-                // At a standby, another replica than the one that reported the change has answered.
+                // At a standby, the answer has come from a replica that has not applied the reported change yet.
                 await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
                 i--;
             }

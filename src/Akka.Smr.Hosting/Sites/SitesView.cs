@@ -43,7 +43,7 @@ internal sealed record SitesView(
     {
         if (!status.Nodes.Any(node => node.Site == status.Primary && node.Role is not null))
         {
-            yield return $"No node of the primary site, {status.Primary}, answers. Check the link. If that site is lost for good, "
+            yield return $"No node of the primary site, {status.Primary}, answers. Check the link. If that site is lost permanently, "
                 + "promote this one with smr site promote.";
         }
 

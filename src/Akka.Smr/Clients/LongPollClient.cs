@@ -7,7 +7,7 @@ namespace Akka.Smr.Clients;
 
 /// <summary>
 /// Runs the long polls of all callers on this node. A replica answers a long poll as soon as it has something to report. Any replica can
-/// serve it: this node's is tried first, or else one in this zone, or else the one that answered last. A replica is skipped if it times
+/// serve it: the local replica is tried first, or else a replica in this zone, or else the last to answer. A replica is skipped if it times
 /// out, is disconnected, runs a version without the request, or cannot serve it. Callers therefore survive the failure of any replica.
 /// </summary>
 internal sealed class LongPollClient(GroupSettings settings) : UntypedActor

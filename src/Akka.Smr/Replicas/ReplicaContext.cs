@@ -49,7 +49,7 @@ internal sealed class ReplicaContext
 
     public SiteSettings SiteSettings => _sites.Settings;
 
-    /// <summary>True if the site may bootstrap this group. A shard is bootstrapped only if its region's plan says so.</summary>
+    /// <summary>True if the site may bootstrap this group. A shard is bootstrapped only if its region's plan lists it.</summary>
     public bool MayBootstrap => Site.Role == SiteRole.None
         || (Site.Role == SiteRole.Primary && (Site.Record is { Term: > 0 } or { IsAgreed: true } || SiteSettings.BootstrapAlone
             || Settings.IsShard));

@@ -215,7 +215,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                 return HasRoom;
             case FetchAnswer.Contradicted when !_offersWholeLog:
                 OnConflict(
-                    $"The primary has another entry at index {Core.CopiedIndex} than the one that it had committed there, so its storage "
+                    $"The primary has another entry at index {Core.CopiedIndex} than it had committed there before, so its storage "
                     + "has gone back to an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at once.");
                 return false;
             case FetchAnswer.Unconfirmed or FetchAnswer.Contradicted:
