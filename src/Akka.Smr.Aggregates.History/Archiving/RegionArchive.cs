@@ -72,7 +72,7 @@ internal sealed class RegionArchive(Smr smr, string region)
     {
         foreach (var archived in events)
             await Journal.Blobs.StageIfLarge(archived.Row, archived.Row.Payload).ConfigureAwait(false);
-        var append = new AppendArchived { Source = region, Revision = state.Revision, Positions = { changed }, Events = { events } };
+        var append = state.Append(region, changed, events);
         return await Journal.Execute(append).WaitAsync(cancellation).ConfigureAwait(false) is true ? state.Next(changed) : null;
     }
 

@@ -72,6 +72,7 @@ internal sealed class EventReader(JournalClient client, bool whileClosed = false
     }
 
     /// <summary>Returns the request for the rest of a range.</summary>
-    public static ReadPage Following(ReadPage range, Page page) =>
-        range.Backwards ? new ReadPage(range) { Until = page.Position } : new ReadPage(range) { After = page.Position };
+    public static ReadPage Following(ReadPage range, Page page) => range.Backwards
+        ? new ReadPage(range) { Until = page.Position, Known = page.Mark }
+        : new ReadPage(range) { After = page.Position, Known = page.Mark };
 }

@@ -31,7 +31,7 @@ internal sealed class JournalClient
         _scheduler = DedicatedThreadScheduler.Of(system);
         PageBytes = Math.Min(messageBytes - ReplyOverheadBytes, MaxPageBytes);
         Blobs = new BlobClient(this);
-        Changes = new IndexWatch(group);
+        Changes = new ChangeWatch(this);
         _site = SiteContext.Of(system);
         Writers = new Writers(() => _site.ViewFor(group.Group).Record.Term);
     }
@@ -47,7 +47,7 @@ internal sealed class JournalClient
 
     public BlobClient Blobs { get; }
 
-    public IndexWatch Changes { get; }
+    public ChangeWatch Changes { get; }
 
     /// <summary>The persistent actors of this node that use the journal.</summary>
     public Writers Writers { get; }
@@ -72,6 +72,22 @@ internal sealed class JournalClient
                 return ValueOf(result);
             await Delay(OverloadDelay).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Executes a snapshot or a deletion unless the journal has lost what its actor knows. The state machine checks that atomically, but
+    /// only in version 2. A new journal, and one that is restored from a backup of version 1, serves commands before it has switched.
+    /// </summary>
+    public async Task<object?> ExecuteUnlessLost(IMessage command, string persistenceId, Fence? known)
+    {
+        if (known is { Seen: > 0 })
+        {
+            var (stream, _) = await Query<StreamRow>(new GetStream { PersistenceId = persistenceId, Known = known }).ConfigureAwait(false);
+            if (stream.IsLost || stream.Highest < known.Seen)
+                return new Fenced { Highest = stream.Highest, Reason = FenceReason.Lost };
+        }
+
+        return await Execute(command).ConfigureAwait(false);
     }
 
     /// <summary>Runs a query on any state that has applied the given log index, or linearizably if the index is zero.</summary>

@@ -8,7 +8,7 @@ namespace Akka.Smr.Persistence.Clients;
 internal sealed class SnapshotClient(JournalClient client, bool whileClosed = false)
 {
     /// <summary>Saves a snapshot of any size atomically. It replaces one with the same number.</summary>
-    public async Task Save(string persistenceId, long sequenceNr, SnapshotRow row, Fence? fence = null)
+    public async Task Save(string persistenceId, long sequenceNr, SnapshotRow row, Fence? fence = null, Fence? known = null)
     {
         await client.Blobs.StageIfLarge(row, row.Payload).ConfigureAwait(false);
         var put = new PutSnapshot
@@ -17,10 +17,11 @@ internal sealed class SnapshotClient(JournalClient client, bool whileClosed = fa
             SequenceNr = sequenceNr,
             Row = row,
             Fence = fence,
+            Known = known,
             WhileClosed = whileClosed,
         };
-        if (await client.Execute(put).ConfigureAwait(false) is Fenced fenced)
-            throw new WriterFencedException(persistenceId, sequenceNr, fenced.Highest);
+        if (await client.ExecuteUnlessLost(put, persistenceId, known).ConfigureAwait(false) is Fenced fenced)
+            throw WriterFencedException.Of(fenced, "save snapshot", sequenceNr, persistenceId);
     }
 
     /// <summary>Returns the snapshot with the highest number in a range, with its bytes; null if there is none.</summary>
@@ -42,12 +43,17 @@ internal sealed class SnapshotClient(JournalClient client, bool whileClosed = fa
     }
 
     /// <summary>Deletes the snapshots of a range, the oldest first.</summary>
-    public async Task Delete(SnapshotRange range)
+    public async Task Delete(SnapshotRange range, Fence? known = null)
     {
-        while (await client.Execute(new RemoveSnapshots { Range = range, WhileClosed = whileClosed }).ConfigureAwait(false)
-            is Remaining remaining)
+        for (var rest = range; ;)
         {
-            range = remaining.Range;
+            var remove = new RemoveSnapshots { Range = rest, WhileClosed = whileClosed, Known = known };
+            var reply = await client.ExecuteUnlessLost(remove, range.PersistenceId, known).ConfigureAwait(false);
+            if (reply is Fenced fenced)
+                throw WriterFencedException.Of(fenced, "delete the snapshots up to", range.MaxSequenceNr, range.PersistenceId);
+            if (reply is not Remaining remaining)
+                return;
+            rest = remaining.Range;
         }
     }
 }

@@ -4,6 +4,12 @@ using Akka.Smr.Persistence.Protos;
 
 namespace Akka.Smr.Persistence.Clients;
 
+/// <summary>The snapshot with which an actor has begun its recovery.</summary>
+/// <param name="Range">The range that was searched.</param>
+/// <param name="SequenceNr">The snapshot's number; zero if there was none.</param>
+/// <param name="Mark">The history in which the snapshot was found.</param>
+internal sealed record LoadedSnapshot(SnapshotRange Range, long SequenceNr, Mark? Mark);
+
 /// <summary>
 /// Remembers how much of its history each persistent actor of this node knows. Akka.Persistence's messages do not say so, and a sequence
 /// number is no substitute: a rejected event uses up a number. An entry lives as long as the actor's reference. Thread-safe.
@@ -12,14 +18,25 @@ namespace Akka.Smr.Persistence.Clients;
 internal sealed class Writers(Func<long> siteTerm)
 {
     private readonly ConditionalWeakTable<IActorRef, Knowledge> _actors = [];
+    private readonly ConditionalWeakTable<IActorRef, LoadedSnapshot> _loaded = [];
 
-    /// <summary>Records the highest number that an actor's recovery saw.</summary>
-    public void Recovered(IActorRef actor, string persistenceId, long highest) =>
-        _actors.AddOrUpdate(actor, new Knowledge(persistenceId, highest, LastWriter: null, RejectedWriter: null) { SiteTerm = siteTerm() });
+    /// <summary>Records the snapshot that an actor has loaded.</summary>
+    public void Loaded(IActorRef actor, LoadedSnapshot snapshot) => _loaded.AddOrUpdate(actor, snapshot);
 
-    /// <summary>Records the highest number that an actor has stored.</summary>
-    public void Wrote(IActorRef actor, string persistenceId, string writer, long highest) =>
-        _actors.AddOrUpdate(actor, new Knowledge(persistenceId, highest, writer, RejectedWriter: null));
+    /// <summary>Returns and forgets the snapshot that an actor has loaded; null if it has not asked this journal for one.</summary>
+    public LoadedSnapshot? TakeLoaded(IActorRef actor, string persistenceId) =>
+        _loaded.TryGetValue(actor, out var loaded) && _loaded.Remove(actor) && loaded.Range.PersistenceId == persistenceId ? loaded : null;
+
+    /// <summary>Records the state that an actor's recovery saw.</summary>
+    public void Recovered(IActorRef actor, string persistenceId, Answer<StreamRow> stream) => _actors.AddOrUpdate(
+        actor, new Knowledge(persistenceId) { Seen = stream.Value.Highest, Mark = stream.Value.Mark, SiteTerm = siteTerm() });
+
+    /// <summary>Records the highest number that an actor has stored, and the mark of that write if the journal has reported one.</summary>
+    public void Wrote(IActorRef actor, string persistenceId, string writer, long highest, Mark? mark)
+    {
+        var known = Of(actor, persistenceId) ?? new Knowledge(persistenceId);
+        _actors.AddOrUpdate(actor, known with { Seen = highest, Mark = mark, LastWriter = writer, RejectedWriter = null });
+    }
 
     /// <summary>Records that an actor's sequence number has advanced without a stored event.</summary>
     public void Rejected(IActorRef actor, string persistenceId, string writer)
@@ -30,12 +47,23 @@ internal sealed class Writers(Func<long> siteTerm)
 
     /// <summary>Returns the fence of an actor's next write.</summary>
     /// <remarks>
-    /// If the other site has been the primary since the recovery, the recovered events may have been lost and replaced by as many others.
-    /// The fence then claims that the actor wrote the last event, so the journal refuses the write unless that is so.
+    /// Version 1 of the state machine, which runs until all members are upgraded, ignores the mark. If the other site has been the primary
+    /// since the recovery, the fence therefore claims that the actor wrote the last event, and version 1 refuses it unless that is so.
     /// </remarks>
     public Fence FenceOf(IActorRef actor, string persistenceId, string writer) => Of(actor, persistenceId) is { } known
-        ? new Fence { Writer = writer, Seen = known.Seen, Continues = known.LastWriter == writer || MayBeLost(known) }
+        ? new Fence { Writer = writer, Seen = known.Seen, Continues = known.LastWriter == writer || MayBeLost(known), Mark = known.Mark }
         : new Fence { Writer = writer };
+
+    /// <summary>Returns what an actor knows, for a snapshot or a deletion; null if it has neither recovered nor written this id.</summary>
+    public Fence? KnownBy(IActorRef actor, string persistenceId) => Of(actor, persistenceId) is { } known
+        ? new Fence
+        {
+            Writer = known.LastWriter ?? "",
+            Seen = known.Seen,
+            Continues = known.LastWriter is not null,
+            Mark = known.Mark,
+        }
+        : null;
 
     /// <summary>
     /// Returns the fence of a snapshot that covers the numbers of rejected events, or null for any other snapshot. Without it another
@@ -51,8 +79,16 @@ internal sealed class Writers(Func<long> siteTerm)
     private Knowledge? Of(IActorRef actor, string persistenceId) =>
         _actors.TryGetValue(actor, out var known) && known.PersistenceId == persistenceId ? known : null;
 
-    private sealed record Knowledge(string PersistenceId, long Seen, string? LastWriter, string? RejectedWriter)
+    private sealed record Knowledge(string PersistenceId)
     {
+        public long Seen { get; init; }
+
+        public Mark? Mark { get; init; }
+
+        public string? LastWriter { get; init; }
+
+        public string? RejectedWriter { get; init; }
+
         public long SiteTerm { get; init; }
     }
 }

@@ -97,7 +97,7 @@ internal sealed class JournalWrite
             return start + 1;
         }
 
-        var append = new Append { PersistenceId = first.PersistenceId, Events = { first.Rows } };
+        var append = new Append { PersistenceId = first.PersistenceId, Events = { first.Rows }, WantsMark = true };
         var (next, bytes) = (start + 1, first.Bytes);
         for (; next < _writes.Count && _writes[next].Continues(first) && (bytes += _writes[next].Bytes) <= Limits.MetadataBytes; next++)
             append.Events.AddRange(_writes[next].Rows);
@@ -105,9 +105,10 @@ internal sealed class JournalWrite
             await _client.Blobs.StageIfLarge(append.Events[i], append.Events[i].Payload).ConfigureAwait(false);
 
         append.Fence = _client.Writers.FenceOf(actor, first.PersistenceId, first.Writer);
-        if (await _client.Execute(append).ConfigureAwait(false) is Fenced fenced)
-            throw new WriterFencedException(first.PersistenceId, append.Events[0].SequenceNr, fenced.Highest);
-        _client.Writers.Wrote(actor, first.PersistenceId, first.Writer, append.Events[^1].SequenceNr);
+        var reply = await _client.Execute(append).ConfigureAwait(false);
+        if (reply is Fenced fenced)
+            throw WriterFencedException.Of(fenced, "write number", append.Events[0].SequenceNr, first.PersistenceId);
+        _client.Writers.Wrote(actor, first.PersistenceId, first.Writer, append.Events[^1].SequenceNr, reply as Mark);
         return next;
     }
 

@@ -74,9 +74,9 @@ internal sealed class SmrJournal : WriteJournalBase
     {
         try
         {
-            var stream = await _reader.Stream(Payloads.Storable(request.PersistenceId, "persistence id")).ConfigureAwait(false);
+            var stream = await Begin(request).ConfigureAwait(false);
             await Replay(request, stream, target).ConfigureAwait(false);
-            _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream.Value.Highest);
+            _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream);
             target.Tell(new RecoverySuccess(stream.Value.Highest), _self);
             Publish(request);
         }
@@ -86,6 +86,22 @@ internal sealed class SmrJournal : WriteJournalBase
         }
     }
 
+    /// <summary>Reads the state of the id, and checks that its events continue the snapshot that the actor has loaded.</summary>
+    private async Task<Answer<StreamRow>> Begin(ReplayMessages request)
+    {
+        var id = Payloads.Storable(request.PersistenceId, "persistence id");
+        var loaded = _client.Writers.TakeLoaded(request.PersistentActor, id);
+        var query = new GetStream { PersistenceId = id, Known = loaded?.Mark is { } mark ? new Fence { Mark = mark } : null };
+        var stream = await _client.Query<StreamRow>(query).ConfigureAwait(false);
+        if (stream.Value.IsLost)
+        {
+            var lost = new Fenced { Highest = stream.Value.Highest, Reason = FenceReason.Lost };
+            throw WriterFencedException.Of(lost, "recover from snapshot", loaded!.SequenceNr, id);
+        }
+
+        return stream;
+    }
+
     private async Task Replay(ReplayMessages request, Answer<StreamRow> stream, IActorRef target)
     {
         var replayedTo = Math.Max(Math.Max(request.FromSequenceNr, 1) - 1, stream.Value.DeletedTo);
@@ -93,7 +109,7 @@ internal sealed class SmrJournal : WriteJournalBase
         if (left <= 0 || replayedTo >= until)
             return;
         var range = _reader.Range(Listing.Stream, request.PersistenceId, replayedTo, until);
-        range.MaxRows = (int)Math.Min(range.MaxRows, left);
+        (range.MaxRows, range.Known) = ((int)Math.Min(range.MaxRows, left), stream.Value.Mark);
         await foreach (var page in _reader.Pages(range, stream.Index).ConfigureAwait(false))
         {
             if (page.Value.DeletedTo > replayedTo)
@@ -133,7 +149,10 @@ internal sealed class SmrJournal : WriteJournalBase
         try
         {
             var id = Payloads.Storable(request.PersistenceId, "persistence id");
-            await _client.Execute(new DeleteEvents { PersistenceId = id, ToSequenceNr = request.ToSequenceNr }).ConfigureAwait(false);
+            var known = _client.Writers.KnownBy(request.PersistentActor, id);
+            var delete = new DeleteEvents { PersistenceId = id, ToSequenceNr = request.ToSequenceNr, Known = known };
+            if (await _client.ExecuteUnlessLost(delete, id, known).ConfigureAwait(false) is Fenced fenced)
+                throw WriterFencedException.Of(fenced, "delete the events up to", request.ToSequenceNr, id);
             request.PersistentActor.Tell(new DeleteMessagesSuccess(request.ToSequenceNr), _self);
             Publish(request);
         }

@@ -31,10 +31,12 @@ internal sealed class SmrSnapshotStore : ActorBase
         switch (message)
         {
             case LoadSnapshot request when request.Criteria.Equals(SnapshotSelectionCriteria.None):
+                _client.Writers.TakeLoaded(Sender, request.PersistenceId);
                 Sender.Tell(new LoadSnapshotResult(null, request.ToSequenceNr));
                 return true;
             case LoadSnapshot request:
-                Run(request.PersistenceId, () => Load(request), static failure => new LoadSnapshotFailed(failure));
+                var actor = Sender;
+                Run(request.PersistenceId, () => Load(request, actor), static failure => new LoadSnapshotFailed(failure));
                 return true;
             case SaveSnapshot request:
                 Save(request);
@@ -42,13 +44,11 @@ internal sealed class SmrSnapshotStore : ActorBase
             case DeleteSnapshot { Metadata: var metadata } request:
                 var until = metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp;
                 var one = RangeOf(metadata.PersistenceId, new SnapshotSelectionCriteria(metadata.SequenceNr, until, metadata.SequenceNr));
-                Run(one.PersistenceId, () => Delete(one, request, new DeleteSnapshotSuccess(metadata)),
-                    failure => new DeleteSnapshotFailure(metadata, failure));
+                Delete(one, request, new DeleteSnapshotSuccess(metadata), failure => new DeleteSnapshotFailure(metadata, failure));
                 return true;
             case DeleteSnapshots { Criteria: var criteria } request:
                 var range = RangeOf(request.PersistenceId, criteria);
-                Run(range.PersistenceId, () => Delete(range, request, new DeleteSnapshotsSuccess(criteria)),
-                    failure => new DeleteSnapshotsFailure(criteria, failure));
+                Delete(range, request, new DeleteSnapshotsSuccess(criteria), failure => new DeleteSnapshotsFailure(criteria, failure));
                 return true;
             case CheckSnapshotStoreHealth request:
                 _ = PluginHealth.Check(_client, request.CancellationToken)
@@ -86,11 +86,13 @@ internal sealed class SmrSnapshotStore : ActorBase
         });
     }
 
-    private async Task<object> Load(LoadSnapshot request)
+    private async Task<object> Load(LoadSnapshot request, IActorRef actor)
     {
         var range = RangeOf(request.PersistenceId, request.Criteria);
         range.MaxSequenceNr = Math.Min(range.MaxSequenceNr, request.ToSequenceNr);
-        if (await _snapshots.Load(range).ConfigureAwait(false) is not { } found)
+        var found = await _snapshots.Load(range).ConfigureAwait(false);
+        _client.Writers.Loaded(actor, new LoadedSnapshot(range, found?.SequenceNr ?? 0, found?.Mark));
+        if (found is null)
             return new LoadSnapshotResult(null, request.ToSequenceNr);
         var metadata = new SnapshotMetadata(request.PersistenceId, found.SequenceNr, new DateTime(found.Row.Timestamp, DateTimeKind.Utc));
         var snapshot = new SelectedSnapshot(metadata, Payloads.Read(_client.System, found.Row.Payload));
@@ -112,21 +114,29 @@ internal sealed class SmrSnapshotStore : ActorBase
             return;
         }
 
+        // Taken now, because the actor may have restarted and recovered again when the request's turn comes.
+        var known = _client.Writers.KnownBy(actor, id);
         Run(id, Store, failure => new SaveSnapshotFailure(request.Metadata, failure));
 
         async Task<object> Store()
         {
             var row = new SnapshotRow { Timestamp = time.Ticks, Payload = payload };
-            await _snapshots.Save(id, number, row, _client.Writers.FenceOfSnapshot(actor, id, number)).ConfigureAwait(false);
+            await _snapshots.Save(id, number, row, _client.Writers.FenceOfSnapshot(actor, id, number), known).ConfigureAwait(false);
             return new SaveSnapshotSuccess(new SnapshotMetadata(id, number, time));
         }
     }
 
-    private async Task<object> Delete(SnapshotRange range, object request, object success)
+    private void Delete(SnapshotRange range, object request, object success, Func<Exception, object> replyToFailure)
     {
-        await _snapshots.Delete(range).ConfigureAwait(false);
-        if (_publishes)
-            _client.System.EventStream.Publish(request);
-        return success;
+        var known = _client.Writers.KnownBy(Sender, range.PersistenceId);
+        Run(range.PersistenceId, Remove, replyToFailure);
+
+        async Task<object> Remove()
+        {
+            await _snapshots.Delete(range, known).ConfigureAwait(false);
+            if (_publishes)
+                _client.System.EventStream.Publish(request);
+            return success;
+        }
     }
 }

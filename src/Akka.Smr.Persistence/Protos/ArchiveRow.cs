@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Google.Protobuf;
+
 namespace Akka.Smr.Persistence.Protos;
 
 /// <content>The rules that the journal and an archiver share.</content>
@@ -6,6 +10,14 @@ internal sealed partial class ArchiveRow
     /// <summary>Returns the position in a feed. Its offset is zero if nothing of the feed is archived.</summary>
     public ArchivePosition PositionIn(int feed) =>
         Positions.FirstOrDefault(position => position.Feed == feed) ?? new ArchivePosition { Feed = feed };
+
+    /// <summary>Returns a hash of the positions.</summary>
+    public ulong Fingerprint() =>
+        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(new ArchiveRow { Positions = { Positions } }.ToByteArray()));
+
+    /// <summary>Returns the command that stores events after these positions, and has no effect after any others.</summary>
+    public AppendArchived Append(string source, IEnumerable<ArchivePosition> changed, IEnumerable<ArchivedEvent> events) =>
+        new() { Source = source, Revision = Revision, Fingerprint = Fingerprint(), Positions = { changed }, Events = { events } };
 
     /// <summary>Returns the next revision, in which these positions replace those of their feeds.</summary>
     public ArchiveRow Next(IEnumerable<ArchivePosition> changed) => new()

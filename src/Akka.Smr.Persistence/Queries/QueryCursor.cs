@@ -16,7 +16,8 @@ internal sealed record QueryRange(Listing Listing, string Name = "", long After 
 /// <summary>
 /// Reads the pages of one running query. It starts with a linearizable read, so it sees every write that was acknowledged before. Pages
 /// then come from any replica that has reached the state of the previous page. Offsets follow the commit order, so no row appears before
-/// the cursor's position. At a standby the query starts from the copy.
+/// the cursor's position. Each read names the mark of the previous page, and fails if that was lost. At a standby the query starts from the
+/// copy.
 /// </summary>
 internal sealed class QueryCursor(JournalClient client, QueryRange query, bool isLive)
 {
@@ -37,6 +38,9 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
     private long _readAt;
     private bool _isCaughtUp;
     private Task _pause = Task.CompletedTask;
+
+    // Null for a current query.
+    private ChangeSubscription? _changes;
 
     /// <summary>Returns the events of the query in batches.</summary>
     public async IAsyncEnumerable<List<StoredEvent>> Events([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -68,6 +72,9 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
 
     private async IAsyncEnumerable<Answer<Page>> Pages([EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // A stream that is cancelled need not dispose its enumerator.
+        using var changes = _changes = isLive ? client.Changes.Subscribe(new Topic(query.Listing, query.Name)) : null;
+        using var cancelled = cancellationToken.Register(() => changes?.Dispose());
         while (_next is null || !(_next.After >= _next.Until || (_isCaughtUp && !isLive)))
         {
             var page = await Retrying(() => NextPage(cancellationToken), cancellationToken).ConfigureAwait(false);
@@ -81,22 +88,23 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
 
     private async Task<Answer<Page>> NextPage(CancellationToken cancellationToken)
     {
-        if (_index == 0)
-        {
-            await Start(cancellationToken).ConfigureAwait(false);
-        }
-        else if (_isCaughtUp)
+        if (_index > 0 && _isCaughtUp)
         {
             await _pause.ConfigureAwait(false);
-            _index = await client.Changes.IndexAfter(_index, cancellationToken).ConfigureAwait(false);
+            var changedAt = await _changes!.Next(cancellationToken).ConfigureAwait(false);
+            _index = changedAt == 0 ? 0 : Math.Max(_index, changedAt);
         }
 
-        // Lost sequence numbers are issued again. This read fails if the state of the last page was lost.
-        if (query.Listing == Listing.Stream && _readAt > 0 && _index - _readAt > MinRecoveryJump)
+        if (_index == 0)
+            await Start(cancellationToken).ConfigureAwait(false);
+        var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
+
+        // Members of release 1.1.0 have no marks, and lost sequence numbers are issued again. This read fails if the last page was lost.
+        var isChecked = _next!.Known is not null && page.Value.Mark is not null;
+        if (!isChecked && query.Listing == Listing.Stream && _readAt > 0 && page.Index - _readAt > MinRecoveryJump)
             await client.Query<HeadRow>(new GetHead(), _readAt, cancellationToken).ConfigureAwait(false);
 
-        var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
-        (_next, _index, _isCaughtUp) = (EventReader.Following(_next!, page.Value), page.Index, page.Value.AtEnd);
+        (_next, _index, _isCaughtUp) = (EventReader.Following(_next, page.Value), page.Index, page.Value.AtEnd);
         _readAt = page.Index;
         if (_isCaughtUp && isLive)
             _pause = client.Delay(client.Settings.RefreshInterval);
@@ -111,18 +119,16 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
         {
             var after = query.Last > 0 ? await BeforeLast(end, index, cancellationToken).ConfigureAwait(false) : query.After;
             _next = _reader.Range(query.Listing, query.Name, after, isLive ? query.Until : Math.Min(query.Until, end));
-            if (after > end && query.Listing != Listing.Stream && !client.IsCopy)
-            {
-                client.System.Log.Warning(
-                    "A query starts after offset {0}, but the journal \"{1}\" ends at {2}, so the query skips the events up to its offset. "
-                    + "The offset may be from another journal, or from before a restore.", after, client.Group.Group, end);
-            }
         }
-        else if (_next.After > Math.Max(end, query.After))
+
+        // A query may wait for a sequence number, and a copy may lag behind the site that has issued an offset.
+        if (_next.After > (query.Listing == Listing.Stream || client.IsCopy ? Math.Max(end, query.After) : end))
         {
-            throw new InvalidOperationException(
-                $"The query has read up to position {_next.After}, but the journal \"{client.Group.Group}\" now ends at {end}. "
-                + "The journal was restored to an earlier state. Rebuild what was derived from the lost events.");
+            var position = query.Listing == Listing.Stream ? $"number {_next.After} of \"{query.Name}\"" : $"offset {_next.After}";
+            throw new SmrCommandFailedException(
+                $"Cannot read after {position}: the last one in the journal \"{client.Group.Group}\" is {end}. The position is from "
+                + "another journal, or its events were lost when the journal was restored or bootstrapped again. Rebuild what was derived "
+                + "from them.", index);
         }
 
         _index = index;

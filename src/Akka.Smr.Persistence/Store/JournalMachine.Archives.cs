@@ -19,7 +19,7 @@ internal sealed partial class JournalMachine
     private object AppendArchived(AppendArchived append)
     {
         var (archive, head) = (ArchiveOf(append.Source), Head);
-        if (archive.Revision != append.Revision)
+        if (archive.Revision != append.Revision || (HasMarks && append.HasFingerprint && append.Fingerprint != archive.Fingerprint()))
             return false;
         foreach (var archived in append.Events)
         {
@@ -30,7 +30,7 @@ internal sealed partial class JournalMachine
                 DeleteTo(id, long.MaxValue);
             var stream = StreamOf(id);
             (stream.Highest, stream.Writer) = (Math.Max(stream.Highest + 1, archived.Row.SequenceNr), ArchiveKey(append.Source));
-            PutEvent(++head.LastOffset, new EventRow(archived.Row) { SequenceNr = stream.Highest }, stream);
+            PutEvent(NextOffset(head), new EventRow(archived.Row) { SequenceNr = stream.Highest }, stream);
             SetStream(id, stream);
         }
 

@@ -23,6 +23,8 @@ internal sealed partial class JournalMachine
         if (mark <= stream.DeletedTo)
             return null;
         stream.DeletedTo = mark;
+        if (HasMarks)
+            stream.LastOffset = LastOffsetOf(persistenceId, stream);
         UnlistIfEmpty(persistenceId, stream);
         SetStream(persistenceId, stream);
         if (RemoveEvents(persistenceId, mark, SweepRows) == SweepRows)

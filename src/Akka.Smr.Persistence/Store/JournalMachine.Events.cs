@@ -22,6 +22,21 @@ internal sealed partial class JournalMachine
     private static bool IsLastWriter(StreamRow stream, Fence fence) =>
         fence.Writer == stream.Writer && (fence.Writer.Length > 0 || (fence.Continues && stream.Highest == fence.Seen));
 
+    /// <summary>Returns the reply that refuses a stale writer, and null for one that may write this number.</summary>
+    private Fenced? Check(HeadRow head, StreamRow stream, Fence fence, long sequenceNr)
+    {
+        if (HasMarks && fence.Mark is { } mark)
+        {
+            if (!Holds(head, mark))
+                return new Fenced { Highest = stream.Highest, Reason = FenceReason.Lost };
+
+            // The mark proves that the stored events up to the number are the ones that the writer knows.
+            fence = new Fence { Writer = fence.Writer, Seen = fence.Seen };
+        }
+
+        return MayWrite(stream, fence, sequenceNr) ? null : new Fenced { Highest = stream.Highest };
+    }
+
     /// <summary>Returns the state of a persistence id. All its fields are zero if the id is unknown.</summary>
     private StreamRow StreamOf(string persistenceId) => StreamRow.Parser.ParseFrom(_streams.Get(persistenceId) ?? []);
 
@@ -32,8 +47,8 @@ internal sealed partial class JournalMachine
         var (head, stream) = (Head, StreamOf(append.PersistenceId));
         if (head.ClosedReason.Length > 0)
             return Refusal();
-        if (!MayWrite(stream, append.Fence, append.Events[0].SequenceNr))
-            return new Fenced { Highest = stream.Highest };
+        if (Check(head, stream, append.Fence, append.Events[0].SequenceNr) is { } fenced)
+            return fenced;
 
         foreach (var written in append.Events)
         {
@@ -47,14 +62,14 @@ internal sealed partial class JournalMachine
                 Writer = append.Fence.Writer,
                 Timestamp = Apply.UtcNow.UtcTicks,
             };
-            PutEvent(++head.LastOffset, row, stream);
+            PutEvent(NextOffset(head), row, stream);
             stream.Highest = row.SequenceNr;
         }
 
         stream.Writer = append.Fence.Writer;
         SetStream(append.PersistenceId, stream);
         Head = head;
-        return null;
+        return HasMarks && append.WantsMark ? MarkAt(head, head.LastOffset) : null;
     }
 
     /// <summary>
@@ -67,6 +82,8 @@ internal sealed partial class JournalMachine
         _numbers[(row.PersistenceId, row.SequenceNr)] = Numbers.ToRow(offset);
         foreach (var tag in row.Tags)
             _tags[(tag, offset)] = [];
+        if (HasMarks)
+            stream.LastOffset = Math.Max(stream.LastOffset, offset);
         if (stream.ListedAt != 0)
             return;
         stream.ListedAt = offset;

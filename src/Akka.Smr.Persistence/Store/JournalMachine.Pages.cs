@@ -12,10 +12,16 @@ internal sealed partial class JournalMachine
     private const int FirstScanRows = 16;
     private const int MaxScanRows = 256;
 
+    private static ByteString NamesOf(byte[] bytes)
+    {
+        var row = EventRow.Parser.ParseFrom(bytes);
+        return new EventRow { PersistenceId = row.PersistenceId, Tags = { row.Tags } }.ToByteString();
+    }
+
     private Page ReadPage(ReadPage query)
     {
-        var stream = query.Listing == Listing.Stream ? StreamOf(query.Name) : null;
-        var (after, until) = (Math.Max(query.After, stream?.DeletedTo ?? 0), Math.Min(query.Until, stream?.Highest ?? Head.LastOffset));
+        var (head, stream) = (Head, query.Listing == Listing.Stream ? StreamOf(query.Name) : null);
+        var (after, until) = (Math.Max(query.After, stream?.DeletedTo ?? 0), Math.Min(query.Until, stream?.Highest ?? head.LastOffset));
         var page = new Page { DeletedTo = stream?.DeletedTo ?? 0 };
         var hasHiddenRows = query.Listing is Listing.All or Listing.Tag && _deletions.Range(1).Count > 0;
         var (examined, bytes, isFull) = (0, 0, false);
@@ -35,7 +41,7 @@ internal sealed partial class JournalMachine
                 if (hasHiddenRows && IsDeleted(row))
                     continue;
                 page.Offsets.Add(offset);
-                page.Rows.Add(UnsafeByteOperations.UnsafeWrap(row));
+                page.Rows.Add(query.OnlyNames ? NamesOf(row) : UnsafeByteOperations.UnsafeWrap(row));
             }
 
             if (!isFull && rows.Count < limit)
@@ -43,6 +49,7 @@ internal sealed partial class JournalMachine
         }
 
         (page.Position, page.AtEnd) = (query.Backwards ? until : after, after >= until);
+        page.Mark = stream is null ? MarkAt(head, Math.Min(page.Position, head.LastOffset)) : MarkOf(query.Name, stream);
         return page;
     }
 

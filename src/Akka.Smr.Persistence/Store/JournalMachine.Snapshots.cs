@@ -19,8 +19,13 @@ internal sealed partial class JournalMachine
         if (put.Fence is { } fence && StreamOf(put.PersistenceId) is var stream
             && !(IsLastWriter(stream, fence) && stream.Highest >= put.SequenceNr))
         {
-            if (!MayWrite(stream, fence, put.SequenceNr))
-                return new Fenced { Highest = stream.Highest };
+            var head = Head;
+            if (Check(head, stream, fence, put.SequenceNr) is { } fenced)
+                return fenced;
+
+            // The claim takes an offset, so that an incarnation that has seen it is refused if it is lost.
+            if (HasMarks)
+                (stream.LastOffset, Head) = (NextOffset(head), head);
             SetStream(put.PersistenceId, new StreamRow(stream) { Highest = put.SequenceNr, Writer = fence.Writer });
         }
 
@@ -37,11 +42,11 @@ internal sealed partial class JournalMachine
     {
         // The first row nearly always matches, and each row may be large.
         var limit = range.MinTimestamp == 0 && range.MaxTimestamp == DateTime.MaxValue.Ticks ? 1 : SnapshotRows;
-        var rows = SnapshotsIn(range, limit, descending: true);
+        var (id, rows) = (range.PersistenceId, SnapshotsIn(range, limit, descending: true));
         foreach (var (number, row) in rows)
         {
             if (IsInTime(row, range))
-                return new FoundSnapshot { SequenceNr = number, Row = row };
+                return new FoundSnapshot { SequenceNr = number, Row = row, Mark = MarkOf(id, StreamOf(id)) };
         }
 
         return rows.Count < limit ? null : new Remaining { Range = new SnapshotRange(range) { MaxSequenceNr = rows[^1].Number - 1 } };

@@ -43,8 +43,11 @@ internal sealed partial class JournalMachine
 
     private object? FinishImport(FinishImport finish)
     {
+        var forkedAt = Import.ForkedAt;
         Import = new ImportRow { Finished = true };
         Head = new HeadRow { LastOffset = Math.Max(Head.LastOffset, finish.LastOffset) };
+        if (HasMarks && forkedAt != 0)
+            SkipOffsets(forkedAt);
         return null;
     }
 

@@ -11,6 +11,7 @@ namespace Akka.Smr.Persistence.Store;
 /// The journal as a replicated actor. It receives the messages of journal.proto. Payloads stay bytes, so a member needs none of the
 /// application's types.
 /// </summary>
+[StateMachineVersion(2, Since = 1)]
 internal sealed partial class JournalMachine : TableStateMachine
 {
     private const string HeadKey = "head";
@@ -70,17 +71,20 @@ internal sealed partial class JournalMachine : TableStateMachine
         _deletions = Table<string, byte[]>("deletions");
 
         Change<Append>(Append);
-        Change<DeleteEvents>(command => Refusal() ?? DeleteTo(command.PersistenceId, command.ToSequenceNr));
-        Change<PutSnapshot>(command => Refusal(command.WhileClosed) ?? PutSnapshot(command));
-        Change<RemoveSnapshots>(command => Refusal(command.WhileClosed) ?? (object?)RemoveSnapshots(command.Range));
+        Change<DeleteEvents>(
+            command => Refusal() ?? LossOf(command.PersistenceId, command.Known) ?? DeleteTo(command.PersistenceId, command.ToSequenceNr));
+        Change<PutSnapshot>(
+            command => Refusal(command.WhileClosed) ?? LossOf(command.PersistenceId, command.Known) ?? PutSnapshot(command));
+        Change<RemoveSnapshots>(command =>
+            Refusal(command.WhileClosed) ?? LossOf(command.Range.PersistenceId, command.Known) ?? RemoveSnapshots(command.Range));
         Command<StagePart>(StagePart);
         Command<RunStaged>(RunStaged);
         Command<Sweep>(_ => Sweep());
         Command<ExpireUploads>(_ => ExpireUploads());
 
         Query<GetHead>(query => Refusal(query.WhileClosed) ?? (object)Head);
-        Query<GetStream>(query => Refusal(query.WhileClosed) ?? (object)StreamOf(query.PersistenceId));
-        Query<ReadPage>(query => Refusal(query.WhileClosed) ?? LostOffset(query) ?? ReadPage(query));
+        Query<GetStream>(query => Refusal(query.WhileClosed) ?? (object)Describe(query));
+        Query<ReadPage>(query => Refusal(query.WhileClosed) ?? LostPosition(query) ?? ReadPage(query));
         Query<FindSnapshot>(query => Refusal(query.WhileClosed) ?? FindSnapshot(query.Range));
         Query<ReadPart>(ReadPart);
         DeclareTransfers();

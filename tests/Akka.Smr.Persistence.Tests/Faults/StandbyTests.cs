@@ -54,6 +54,7 @@ public sealed class StandbyTests
         sites.Await(overtaken.Persist("a1"));
         sites.Await(overtaken.SaveSnapshot("state"));
         sites.Await(idle.Persist("b1"));
+        idle = journal.Start("e2", "b");
         List<EventEnvelope>[] queries =
             [.. East[2..].Concat(West[2..]).Select(node => journal.Follow(node, static q => q.AllEvents(Offset.NoOffset())).Elements)];
 
@@ -102,6 +103,8 @@ public sealed class StandbyTests
         sites.Until(() => all.Completion.IsFaulted && byId.Completion.IsFaulted);
         sites.RunFor(3);
         sites.Await(sites.Site("e1").SwitchOver());
+        Assert.Throws<WriterFencedException>(() => sites.Await(reader.SaveSnapshot("stale")));
+        Assert.Throws<WriterFencedException>(() => sites.Await(writer.DeleteEvents(2)));
         Assert.Throws<WriterFencedException>(() => sites.Await(reader.Persist("stale")));
         Assert.Throws<WriterFencedException>(() => sites.Await(writer.Persist("stale")));
         Assert.Equal(["kept", "new"], journal.Start("e1", "a").Events);

@@ -100,6 +100,9 @@ internal sealed class Incarnation
                 case SaveSnapshotFailure failure:
                     _pending!.SetException(failure.Cause);
                     break;
+                case DeleteSnapshotsFailure failure:
+                    _pending!.SetException(failure.Cause);
+                    break;
                 case DeleteMessagesFailure failure:
                     _pending!.SetException(failure.Cause);
                     break;
