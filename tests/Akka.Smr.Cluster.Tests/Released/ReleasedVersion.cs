@@ -10,13 +10,18 @@ namespace Akka.Smr.Cluster.Tests.Released;
 /// </summary>
 internal sealed class ReleasedVersion : IDisposable
 {
+    private static readonly string[] ProductPrefixes = ["Akka.Smr.", "Akka.Persistence.Log.", "Akka.Remote.Sockets."];
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-released-");
 
     /// <param name="version">The commit that was released.</param>
-    public ReleasedVersion(string version)
+    /// <param name="isMarket">True for <c>tests/Market</c>, whose assembly has the same name as that of <c>tests/Shop</c>.</param>
+    public ReleasedVersion(string version, bool isMarket = false)
     {
         Unpack(version, "program.tgz", _folder.FullName);
-        foreach (var file in new DirectoryInfo(AppContext.BaseDirectory).EnumerateFileSystemInfos())
+        if (isMarket)
+            File.Move(Path.Combine(_folder.FullName, "market.dll"), Path.Combine(_folder.FullName, "released.dll"), overwrite: true);
+        foreach (var file in (isMarket ? ShopProcess.Market : ShopProcess.Current).Directory!.EnumerateFileSystemInfos())
         {
             var place = Path.Combine(_folder.FullName, file.Name);
             if (!File.Exists(place) && !IsProductAssembly(file.Name))
@@ -34,14 +39,14 @@ internal sealed class ReleasedVersion : IDisposable
         return program.LinkTarget is null ? program : throw new FileNotFoundException($"The version's program.tgz lacks {current.Name}.");
     }
 
-    /// <summary>Unpacks the data folders of three nodes, as written by a released version, into the given folder.</summary>
+    /// <summary>Unpacks the data folders, as written by a released version, into the given folder.</summary>
     public static void UnpackFolders(string version, string to) => Unpack(version, "folders.tgz", to);
 
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>Product assemblies use each other's internal types, so a released one must never load a current one.</summary>
     private static bool IsProductAssembly(string file) =>
-        file.StartsWith("Akka.Smr.", StringComparison.Ordinal) || file.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal);
+        Array.Exists(ProductPrefixes, prefix => file.StartsWith(prefix, StringComparison.Ordinal));
 
     private static void Unpack(string version, string archive, string to)
     {

@@ -26,6 +26,7 @@ public sealed class RollingUpgradeTests
     [Theory]
     [InlineData("625584f")]
     [InlineData("1fa5962")]
+    [InlineData("8417ec7c")]
     public async Task Rolling_upgrade_under_load_keeps_the_history_linearizable(string version)
     {
         using var released = new ReleasedVersion(version);
@@ -66,6 +67,7 @@ public sealed class RollingUpgradeTests
     [InlineData("625584f", "")]
     [InlineData("625584f", AsJson)]
     [InlineData("1fa5962", AsJson)]
+    [InlineData("8417ec7c", AsJson)]
     public async Task Mixed_version_group_supports_retries_leases_and_snapshot_transfer(string version, string configuration)
     {
         using var config = new TemporaryFile(configuration);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>One node of <c>tests/Shop</c>, which a test restarts with another version.</summary>
+/// <summary>One node of <c>tests/Shop</c> or <c>tests/Market</c>, which a test restarts with another version.</summary>
 internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsyncDisposable
 {
     private const string ReplyPrefix = "reply ";
@@ -12,6 +12,10 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
 
     /// <summary>The program as it was built with the tests.</summary>
     public static FileInfo Current { get; } = new(Path.Combine(AppContext.BaseDirectory, "released.dll"));
+
+    /// <summary>The current build of <c>tests/Market</c>, which is in its own output folder.</summary>
+    public static FileInfo Market { get; } =
+        new(Current.FullName.Replace(typeof(ShopProcess).Assembly.GetName().Name!, "Market", StringComparison.Ordinal));
 
     private StoreProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
 
