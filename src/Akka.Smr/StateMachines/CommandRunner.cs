@@ -169,8 +169,12 @@ internal sealed class CommandRunner(
     /// Returns the bytes that stand for an outcome's payload in digests and receipts. A checked command's reply in Akka's own JSON is
     /// hashed in the third format, in which adding a property or reordering an enum changes nothing.
     /// </summary>
-    public ReadOnlySpan<byte> HashedFormOf(ReadOnlySpan<byte> payload) =>
-        _reply is (var sent, { } hashed) && payload == sent.AsSpan() ? hashed : payload;
+    public ReadOnlyMemory<byte> HashedFormOf(ReadOnlyMemory<byte> payload) =>
+        _reply is (var sent, { } hashed) && payload.Span == sent.AsSpan() ? hashed : payload;
+
+    /// <summary>Returns the result of the last command, which has succeeded with this reply.</summary>
+    public CommandResult ResultOf(Entry entry, ReadOnlyMemory<byte> reply) =>
+        new(serialization, entry, HashedFormOf(reply), ScheduledWork.CopyChanges());
 
     /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
     public static Outcome TextOutcome(ReplyKind kind, EntryId at, string text) =>

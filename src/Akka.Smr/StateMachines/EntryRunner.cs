@@ -84,7 +84,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         // was first produced.
         var isReply = outcome.Kind == ReplyKind.Done && outcome.At == entry.Id;
         if (TakeUnbuilt() is not { } unbuilt)
-            Chain.Append(entry, outcome.Kind, isReply ? HashedFormOf(outcome.Payload.Span) : []);
+            Chain.Append(entry, outcome.Kind, isReply ? HashedFormOf(outcome.Payload).Span : []);
         else if (unbuilt.IsSmall)
             Chain.Append(entry, ReplyKind.Done, (outcome = unbuilt.Build(entry.Id)).Payload.Span);
         else
@@ -93,7 +93,10 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             Chain.AppendScheduledWork(entry, ScheduledWork.Changes.Span);
 
         // The last part of a backup has run the backup's commands, which its own receipts cover.
-        Results.Record(entry.Index, Chain.TakeResultHash(), ReplicatesDecisions || entry.Kind == EntryKind.RestorePart ? default : Body);
+        var command = ReplicatesDecisions || entry.Kind == EntryKind.RestorePart ? default : Body;
+        var isCompared = isReply && !command.IsEmpty && Results.ExpectsReceipts;
+        var result = isCompared ? versions.Current.Commands.ResultOf(entry, outcome.Payload) : (CommandResult?)null;
+        Results.Record(entry.Index, Chain.TakeResultHash(), command, result);
         Position = new Position(entry.Id, entry.ClusterTimeTicks, entry.UtcTicks);
         return outcome;
     }
@@ -212,7 +215,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         return unbuilt;
     }
 
-    private ReadOnlySpan<byte> HashedFormOf(ReadOnlySpan<byte> reply) =>
+    private ReadOnlyMemory<byte> HashedFormOf(ReadOnlyMemory<byte> reply) =>
         versions.CurrentOrNull is { } current ? current.Commands.HashedFormOf(reply) : reply;
 
     private static Outcome NoOp(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);

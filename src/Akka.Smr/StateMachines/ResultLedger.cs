@@ -15,7 +15,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     private readonly List<uint> _unreported = [];
     private LinkedList<Receipt> _upcoming = [];
 
-    private readonly record struct Result(LogIndex Index, uint Hash, ReadOnlyMemory<byte> Command);
+    private readonly record struct Result(LogIndex Index, uint Hash, ReadOnlyMemory<byte> Command, CommandResult? Bytes);
 
     /// <summary>False if this replica neither compares results nor waits for receipts.</summary>
     public bool IsEnabled { get; set; } = true;
@@ -69,7 +69,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     }
 
     /// <summary>Records the result of an entry. The command is empty if the entry ran none, or needs no receipt.</summary>
-    public void Record(LogIndex index, uint hash, ReadOnlyMemory<byte> command)
+    public void Record(LogIndex index, uint hash, ReadOnlyMemory<byte> command, CommandResult? bytes = null)
     {
         while (_upcoming.First?.Value.Last < index.Value)
             _upcoming.RemoveFirst();
@@ -80,7 +80,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
             return;
         }
 
-        var result = new Result(index, hash == 0 ? 1 : hash, command);
+        var result = new Result(index, NonZero(hash), command, bytes);
         if (_upcoming.First?.Value is { } receipt && Compare(result, receipt))
             ComparedCount++;
         _unconfirmed.Enqueue(result);
@@ -119,12 +119,15 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
         return hashes;
     }
 
+    // In a receipt, zero marks an entry that ran no command.
+    private static uint NonZero(uint hash) => hash == 0 ? 1 : hash;
+
     /// <summary>Returns true if the receipt covers the result, and throws if it differs.</summary>
     private bool Compare(in Result result, in Receipt receipt)
     {
         if (PendingAcceptance is not null || receipt.HashAt(result.Index.Value) is not { } recorded)
             return false;
-        if (recorded == result.Hash)
+        if (recorded == result.Hash || result.Bytes?.PossibleHashes(result.Command).Select(NonZero).Contains(recorded) == true)
             return true;
         throw new ResultMismatchException(
             $"The command {nameOf(result.Command)} has another result than the leader recorded: its success or failure, its reply, or its "

@@ -41,6 +41,10 @@ internal static class UserPayload
     [ThreadStatic]
     private static bool _isByName;
 
+    // Replaces this node's serializers inside EncodeAs, likewise.
+    [ThreadStatic]
+    private static RemotingSerializers? _variant;
+
     /// <summary>The encoding of null. Must not be modified.</summary>
     public static byte[] NullPayload { get; } = [Null];
 
@@ -56,6 +60,22 @@ internal static class UserPayload
         Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion format,
         bool limitDepth = true) =>
         message is null ? NullPayload : Encode(0, serialization, message, use, format, limitDepth);
+
+    /// <summary>Serializes an object as a node with or without remoting would.</summary>
+    public static byte[] EncodeAs(
+        RemotingSerializers variant, Akka.Serialization.Serialization serialization, object? message, PayloadUse use,
+        PayloadFormatVersion format)
+    {
+        _variant = variant;
+        try
+        {
+            return Encode(serialization, message, use, format);
+        }
+        finally
+        {
+            _variant = null;
+        }
+    }
 
     /// <summary>
     /// Serializes an object with its enum values as names, including those in an envelope. Use it for bytes that a single node chooses.
@@ -196,7 +216,7 @@ internal static class UserPayload
         _nestedPayloads++;
         try
         {
-            return serialization.Deserialize(body, id, manifest);
+            return RemotingSerializers.Deserialize(serialization, body, id, manifest);
         }
         finally
         {
@@ -250,7 +270,8 @@ internal static class UserPayload
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
         bool limitDepth)
     {
-        var serializer = serialization.FindSerializerFor(message);
+        var chosen = _variant?.For(message);
+        var serializer = chosen?.Serializer ?? serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
         if (isDefault && format != PayloadFormatVersion.First)
             return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, omitUnset: format == PayloadFormatVersion.Third);
@@ -266,7 +287,8 @@ internal static class UserPayload
 
         var whole = new byte[reservedBytes + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(reservedBytes);
-        WriteHead(bytes, format == PayloadFormatVersion.First ? OfSerializer : OfSerializerInSecondFormat, serializer.Identifier, manifest);
+        var formatByte = format == PayloadFormatVersion.First ? OfSerializer : OfSerializerInSecondFormat;
+        WriteHead(bytes, formatByte, chosen?.Id ?? serializer.Identifier, manifest);
         body.CopyTo(bytes[(HeaderBytes + manifestBytes)..]);
         return whole;
     }

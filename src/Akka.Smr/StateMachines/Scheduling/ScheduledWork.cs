@@ -27,6 +27,7 @@ internal sealed partial class ScheduledWork
     private readonly List<(PendingTimer? Before, PendingTimer? After)> _timerChanges = [];
     private readonly List<PendingEffect> _addedEffects = [];
     private readonly List<PendingTell> _addedTells = [];
+    private readonly List<Range> _changedPayloads = [];
     private ArrayBufferWriter<byte>? _changeBytes;
 
     // Changes since the last update was taken.
@@ -83,6 +84,8 @@ internal sealed partial class ScheduledWork
 
     /// <summary>The last command's changes, serialized for the digest; usually empty. The next command overwrites the buffer.</summary>
     public ReadOnlyMemory<byte> Changes { get; private set; }
+
+    public ChangeRecord CopyChanges() => Changes.IsEmpty ? default : new ChangeRecord(Changes.ToArray(), [.. _changedPayloads]);
 
     /// <summary>Suspends or resumes all timers and effects.</summary>
     public void SetSuspended(bool isSuspended) => (_isSuspended, _hasUpdate, _needsFullUpdate) = (isSuspended, true, true);
@@ -306,19 +309,34 @@ internal sealed partial class ScheduledWork
     {
         var changes = _changeBytes = _changeBytes is { Capacity: <= MaxRetainedBufferBytes } ? _changeBytes : new ArrayBufferWriter<byte>();
         changes.ResetWrittenCount();
+        _changedPayloads.Clear();
         foreach (var (before, after) in _timerChanges)
         {
-            if (after is not null)
-                ScheduledWorkCodec.Write(changes, after);
-            else
+            if (after is null)
+            {
                 ScheduledWorkCodec.Write(changes, global::System.Text.Encoding.UTF8.GetBytes(before!.Key));
+                continue;
+            }
+
+            ScheduledWorkCodec.Write(changes, after);
+            EndsWith(after.Command);
         }
 
         foreach (var effect in _addedEffects)
+        {
             ScheduledWorkCodec.Write(changes, effect);
+            EndsWith(effect.Message);
+        }
+
         foreach (var published in Feed.Published)
+        {
             ScheduledWorkCodec.Write(changes, published.Span);
+            EndsWith(published);
+        }
+
         return changes.WrittenMemory;
+
+        void EndsWith(ReadOnlyMemory<byte> payload) => _changedPayloads.Add((changes.WrittenCount - payload.Length)..changes.WrittenCount);
     }
 
     private void MustBeCommand(object message)

@@ -1,0 +1,56 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>
+/// The bytes of a successful command's result, kept until a receipt confirms them. The bytes of some types depend on whether a node has
+/// <see cref="RemotingSerializers"/>, so a result whose hash differs from the receipt may still be the same result.
+/// </summary>
+/// <param name="Serialization">This node's serializers.</param>
+/// <param name="Entry">The command's entry.</param>
+/// <param name="Reply">The reply, in the form that is hashed.</param>
+/// <param name="Changes">The command's timers, effects and events.</param>
+internal readonly record struct CommandResult(
+    Akka.Serialization.Serialization Serialization, Entry Entry, ReadOnlyMemory<byte> Reply, ChangeRecord Changes)
+{
+    /// <summary>Returns the hashes that this result has on each kind of node.</summary>
+    /// <param name="command">The serialized command, which determines the format of its result.</param>
+    public IEnumerable<uint> PossibleHashes(ReadOnlyMemory<byte> command)
+    {
+        var isChecked = Entry.Kind.IsChecked;
+        foreach (var variant in RemotingSerializers.VariantsOf(Serialization))
+        {
+            var reply = Convert(Serialization, variant, Reply, PayloadUse.Reply, UserPayload.ReplyFormatOf(command, isChecked));
+            if (isChecked && UserPayload.IsAkkaJson(reply.Span))
+                reply = Convert(Serialization, variant, Reply, PayloadUse.Reply, PayloadFormatVersion.Third);
+
+            var (chain, serialization, format) = (new DigestChain(), Serialization, UserPayload.OutputFormatOf(command, isChecked));
+            chain.Append(Entry, ReplyKind.Done, reply.Span);
+            if (Changes.With(payload => Convert(serialization, variant, payload, PayloadUse.Request, format)) is [_, ..] changes)
+                chain.AppendScheduledWork(Entry, changes);
+            yield return chain.TakeResultHash();
+        }
+    }
+
+    /// <summary>Returns a payload as a node of the variant would have written it.</summary>
+    private static ReadOnlyMemory<byte> Convert(
+        Akka.Serialization.Serialization serialization, RemotingSerializers variant, ReadOnlyMemory<byte> payload, PayloadUse use,
+        PayloadFormatVersion format)
+    {
+        try
+        {
+            // An object may not survive a round trip unchanged, so a payload that the variant does not affect keeps its bytes.
+            var value = UserPayload.Decode(serialization, payload);
+            var converted = UserPayload.EncodeAs(variant, serialization, value, use, format);
+            return converted.AsSpan().SequenceEqual(UserPayload.Encode(serialization, value, use, format)) ? payload : converted;
+        }
+        catch (Exception unreadable) when (!NonDeterministicFailure.InHandler(unreadable))
+        {
+            return payload;
+        }
+    }
+}
