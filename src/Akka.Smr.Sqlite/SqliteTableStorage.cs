@@ -11,14 +11,14 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
 
     private static readonly string[] Suffixes = ["", WriteAheadLog, "-shm", "-journal"];
 
-    public IReadOnlyList<string> List() => Directory.Exists(folder)
+    public IReadOnlyList<string> List() => Paths.Exists(folder)
         ? [.. Directory.EnumerateFiles(folder, $"*{Extension}").Select(static path => Path.GetFileNameWithoutExtension(path))
             .Order(StringComparer.Ordinal)]
         : [];
 
     public ITableFile Open(string name, long cacheBytes)
     {
-        var isNew = !File.Exists(PathOf(name));
+        var isNew = !Paths.IsFile(PathOf(name));
         if (isNew)
             CreateFolder(folder);
         var file = new SqliteTableFile(PathOf(name), cacheBytes);
@@ -38,7 +38,7 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
     public void Replace(string from, string to)
     {
         // Closing a file moves its write-ahead log into it, unless the disk fails.
-        if (new FileInfo(PathOf(from) + WriteAheadLog) is { Exists: true, Length: > 0 })
+        if (Paths.HasBytes(PathOf(from) + WriteAheadLog))
             throw new IOException($"{PathOf(from)} was not closed properly. Check the disk and its free space.");
         DeleteFiles(to);
         DurableFiles.FlushFolder(folder);
@@ -48,7 +48,7 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
 
     public void Delete(string name)
     {
-        if (!File.Exists(PathOf(name)))
+        if (!Paths.IsFile(PathOf(name)))
             return;
         DeleteFiles(name);
         DurableFiles.FlushFolder(folder);
@@ -56,7 +56,7 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
 
     private static void CreateFolder(string path)
     {
-        if (Directory.Exists(path) || Path.GetDirectoryName(path) is not { } parent)
+        if (Paths.IsFolder(path) || Path.GetDirectoryName(path) is not { } parent)
             return;
         CreateFolder(parent);
         Directory.CreateDirectory(path);

@@ -17,7 +17,7 @@ internal sealed class PhysicalDisk : IDisk
 
     public void CreateFolder(string path)
     {
-        if (Directory.Exists(path))
+        if (Paths.IsFolder(path))
             return;
         var parent = Path.GetDirectoryName(path);
         if (parent is not null)
@@ -58,11 +58,11 @@ internal sealed class PhysicalDisk : IDisk
     }
 
     public IReadOnlyList<string> Files(string folder) =>
-        Directory.Exists(folder) ? [.. Directory.EnumerateFiles(folder).Select(static path => Path.GetFileName(path))] : [];
+        Paths.Exists(folder) ? [.. Directory.EnumerateFiles(folder).Select(static path => Path.GetFileName(path))] : [];
 
-    public bool IsEmpty(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
+    public bool IsEmpty(string path) => !Paths.HasBytes(path);
 
-    public byte[]? Read(string path) => File.Exists(path) ? File.ReadAllBytes(path) : null;
+    public byte[]? Read(string path) => Paths.IsFile(path) ? File.ReadAllBytes(path) : null;
 
     public IDiskFile Open(string path, FileAccess access) => new PhysicalFile(path, FileMode.Open, access);
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Shared;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Persistence.Log.Storage;
@@ -87,7 +88,8 @@ internal sealed class LogFolders : IExtension
         var folder = new DirectoryInfo(Path.Combine(ResolveLinks(parent), Path.GetFileName(path)));
         try
         {
-            return folder.LinkTarget is not null && folder.ResolveLinkTarget(returnFinalTarget: true) is { Exists: true } target
+            return folder.LinkTarget is not null && folder.ResolveLinkTarget(returnFinalTarget: true) is { } target
+                && Paths.IsFolder(target.FullName)
                 ? ResolveLinks(Path.TrimEndingDirectorySeparator(target.FullName))
                 : folder.FullName;
         }

@@ -36,7 +36,9 @@ internal static class TlsSettings
 
         var path = tcp.Text($"{Certificate}.path");
         var password = tcp.Text($"{Certificate}.password") is { Length: > 0 } given ? given : null;
+#pragma warning disable RS0030 // A path that cannot be read fails the start in Load.
         return Directory.Exists(path)
+#pragma warning restore RS0030
             ? OfSource(TlsCertificateSource.FromFolder(path, password, FlagsOf(tcp)))
             : new DotNettySslSetup(Load(tcp, path, password), suppresses, isMutual, checksHost);
 
@@ -47,7 +49,9 @@ internal static class TlsSettings
     private static X509Certificate2 Load(SettingsReader tcp, string path, string? password)
     {
         const string Key = $"{Certificate}.path";
+#pragma warning disable RS0030 // A path that cannot be read fails the start too.
         if (!File.Exists(path))
+#pragma warning restore RS0030
             throw tcp.Invalid(Key, "is neither a file nor a folder. With enable-ssl, name a PKCS #12 file or a folder of certificates.");
         try
         {

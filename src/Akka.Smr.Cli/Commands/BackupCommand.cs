@@ -24,7 +24,7 @@ internal static class BackupCommand
             var route = target.Route("backup", ("without_events", call.Get(withoutEvents)), ("without_leader", call.Get(withoutLeader)));
             if (await target.FindRegion(call.Api) is { } region)
                 throw new CommandException(ExitCode.Usage, $"A single shard cannot be restored. Back up its region: smr backup {region}");
-            if (File.Exists(path))
+            if (Paths.IsFile(path))
                 await ConfirmReplacement(call, target, path);
             var backup = await Download(call, route, path);
             call.Printer.Result(backup, () =>
@@ -37,12 +37,12 @@ internal static class BackupCommand
 
     private static string CheckOutput(string output)
     {
-        if (output is "" or "-" || Directory.Exists(output))
+        if (output is "" or "-" || Paths.IsFolder(output))
             throw new CommandException(ExitCode.Usage, $"--output must name a file, but was [{output}].");
         var path = Path.GetFullPath(output);
-        if (!Directory.Exists(Path.GetDirectoryName(path)))
+        if (!Paths.IsFolder(Path.GetDirectoryName(path)))
             throw new CommandException(ExitCode.Refused, $"The folder of {path} does not exist. Create it, or choose another path.");
-        if (File.Exists(path) && !BackupFiles.IsBackup(path))
+        if (Paths.IsFile(path) && !BackupFiles.IsBackup(path))
             throw new CommandException(ExitCode.Refused, $"{path} exists and is not a backup. Choose another path, or delete the file.");
         return path;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Persistence.Log.Storage;
+using Akka.Shared;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Storage;
 using Akka.Smr.Raft.Log;
@@ -92,7 +93,7 @@ internal static class StorageCommands
         var path = Parameters.Name("path", "The data folder of a stopped node.");
         return verbs.Create("migrate-journal", "Convert the journal of a stopped node from SQLite to segments.", [path], async call =>
         {
-            if (!Directory.Exists(call.Get(path)))
+            if (!Paths.IsFolder(call.Get(path)))
                 throw new CommandException(ExitCode.Refused, $"{call.Get(path)} is not a folder. Pass a node's data folder.");
             var migrated = await JournalMigration.Run(call, Path.GetFullPath(call.Get(path)));
             call.Printer.Result(
@@ -105,11 +106,11 @@ internal static class StorageCommands
 
     private static bool IsFile(string path)
     {
-        if (!Path.Exists(path))
+        if (!Paths.Exists(path))
             throw new CommandException(ExitCode.Refused, $"{path} does not exist. Pass a node's data folder or a backup file.");
-        if (File.Exists(path) && Path.GetFileName(path) is "events.db" or "events.manifest")
+        if (Paths.IsFile(path) && Path.GetFileName(path) is "events.db" or "events.manifest")
             throw new CommandException(ExitCode.Usage, $"{path} is part of a journal. Pass the folder that contains it.");
-        return File.Exists(path);
+        return Paths.IsFile(path);
     }
 
     private static void Conclude(Invocation call, object document, IReadOnlyList<string> problems, Action forPeople)

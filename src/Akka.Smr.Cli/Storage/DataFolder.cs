@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
+using Akka.Shared;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
@@ -139,7 +140,7 @@ internal sealed class DataFolder : IDisposable
         var journal = System.IO.Path.Combine(Path, JournalName);
         _copy = Directory.CreateTempSubdirectory("smr-inspect-");
         var copy = System.IO.Path.Combine(_copy.FullName, JournalName);
-        foreach (var suffix in JournalSuffixes.Where(suffix => File.Exists(journal + suffix)))
+        foreach (var suffix in JournalSuffixes.Where(suffix => Paths.IsFile(journal + suffix)))
         {
             // Unlike File.Copy, this does not carry over the permissions of a read-only original.
             using var source = File.OpenRead(journal + suffix);
@@ -156,7 +157,7 @@ internal sealed class DataFolder : IDisposable
         var file = System.IO.Path.Combine(Path, "lock");
         try
         {
-            _lock = File.Exists(file) ? new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read) : null;
+            _lock = Paths.IsFile(file) ? new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read) : null;
         }
         catch (IOException)
         {

@@ -1,4 +1,5 @@
 using Akka.Persistence.Log.Snapshots;
+using Akka.Shared;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Snapshots;
@@ -24,7 +25,7 @@ internal sealed class FolderCheck(DataFolder folder)
     {
         var check = new FolderCheck(folder);
         var snapshots = Path.Combine(folder.Path, "snapshots");
-        var files = Directory.Exists(snapshots) ? Directory.GetFiles(snapshots, "*.snapshot", SearchOption.AllDirectories) : [];
+        var files = Paths.IsFolder(snapshots) ? Directory.GetFiles(snapshots, "*.snapshot", SearchOption.AllDirectories) : [];
         List<(string Subject, Action Run)> steps =
         [
             .. files.Order(StringComparer.Ordinal).Select(

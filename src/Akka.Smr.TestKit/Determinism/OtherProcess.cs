@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using Akka.Shared;
 
 namespace Akka.Smr.TestKit.Determinism;
 
@@ -83,7 +84,7 @@ internal sealed class OtherProcess : IDisposable
         foreach (var dependencies in known.Concat(Directory.EnumerateFiles(AppContext.BaseDirectory, "*.deps.json")))
         {
             var settings = Path.ChangeExtension(Path.ChangeExtension(dependencies, null), ".runtimeconfig.json");
-            if (File.Exists(settings))
+            if (Paths.IsFile(settings))
                 return (settings, dependencies);
         }
 

@@ -63,7 +63,7 @@ internal static class BackupWriter
 
     private static void ThrowIfOtherData(string file)
     {
-        if (File.Exists(file) && (IsOpenDatabase(file) || !BackupHeader.IsEmptyOrBackup(file)))
+        if (Paths.IsFile(file) && (IsOpenDatabase(file) || !BackupHeader.IsEmptyOrBackup(file)))
         {
             throw new IOException(
                 $"Cannot write the backup to \"{file}\": the file exists and is not a backup, so its data would be lost. "
@@ -74,7 +74,7 @@ internal static class BackupWriter
     // The files of an open SQLite database are recognized by their names. The write-ahead log may be empty, and closing a handle of the
     // database would release all POSIX locks that this process holds on it.
     private static bool IsOpenDatabase(string file) =>
-        File.Exists(file + WalSuffix) || (file.EndsWith(WalSuffix, StringComparison.Ordinal) && File.Exists(file[..^WalSuffix.Length]));
+        Paths.IsFile(file + WalSuffix) || (file.EndsWith(WalSuffix, StringComparison.Ordinal) && Paths.IsFile(file[..^WalSuffix.Length]));
 
     private static async Task<BackupInfo> WriteWithRetries(FileStream stream, Func<Stream, Task<BackupInfo>> write)
     {

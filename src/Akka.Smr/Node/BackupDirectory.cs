@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Shared;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
@@ -76,7 +77,7 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
     private List<(string File, DateTimeOffset Time)> List(string suffix)
     {
         var found = new List<(string File, DateTimeOffset Time)>();
-        foreach (var file in Directory.Exists(_path) ? Directory.GetFiles(_path, $"{name}-*{suffix}") : [])
+        foreach (var file in Paths.Exists(_path) ? Directory.GetFiles(_path, $"{name}-*{suffix}") : [])
         {
             var time = Path.GetFileName(file)[(name.Length + 1)..^suffix.Length];
             if (DateTimeOffset.TryParseExact(time, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at))

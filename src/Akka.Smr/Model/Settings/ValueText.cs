@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Akka.Shared;
 
 namespace Akka.Smr.Model.Settings;
 
@@ -44,7 +45,7 @@ internal static partial class ValueText
 
     /// <summary>Version 1.0 took "~" as a directory name. A path that exists under that reading may hold data, so it is kept.</summary>
     public static string ExpandHome(string path, string home) =>
-        path is "~" or ['~', '/' or '\\', ..] && home.Length > 0 && !Path.Exists(path)
+        path is "~" or ['~', '/' or '\\', ..] && home.Length > 0 && !Paths.Exists(path)
             ? Path.Join(home, path[1..].TrimStart('/', '\\'))
             : path;
 
