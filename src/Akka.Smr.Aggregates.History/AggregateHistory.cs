@@ -46,6 +46,7 @@ public sealed class AggregateHistory
     /// <summary>Waits until the history has the events up to these positions. A query that starts afterwards sees them.</summary>
     /// <param name="positions">For each shard, the offset of an event: for example, the <see cref="RegionEvent.Places"/> of one.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="SmrInvalidPositionException">The history has stopped; see <see cref="SkipLostEvents"/>.</exception>
     public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(positions);

@@ -121,7 +121,8 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
         {
             Log.Error(
                 "Region {0}: the history has stopped, because the journal \"{1}\" and a shard do not match, as after a restore of one of "
-                + "them. To continue with the events that exist, call AggregateHistory.SkipLostEvents. The cause: {2}",
+                + "them. Restore both from one backup of the region. To continue with the events that exist, call "
+                + "AggregateHistory.SkipLostEvents. The cause: {2}",
                 _settings.Name, _settings.History, failure.Message);
         }
         else

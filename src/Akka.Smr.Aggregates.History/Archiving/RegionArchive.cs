@@ -18,6 +18,7 @@ internal sealed class RegionArchive(Smr smr, string region)
 
     private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     private readonly RegionGroups _groups = RegionExtension.Of(smr.System).GroupsOf(region);
 
@@ -130,8 +131,23 @@ internal sealed class RegionArchive(Smr smr, string region)
                     + "of the region; name or restore the journal that has them, or call AggregateHistory.SkipLostEvents");
     }
 
-    public Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellation) =>
-        WaitUntil(state => positions.All(wanted => state.PositionIn(wanted.Key).Offset >= wanted.Value), cancellation);
+    /// <summary>Waits for positions. Throws if the archive has stopped, because they would then never be reached.</summary>
+    public async Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellation)
+    {
+        var checkedAt = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var isReached = false;
+            await WaitUntil(
+                state => (isReached = positions.All(wanted => state.PositionIn(wanted.Key).Offset >= wanted.Value))
+                    || Stopwatch.GetElapsedTime(checkedAt) >= CheckInterval,
+                cancellation).ConfigureAwait(false);
+            if (isReached)
+                return;
+            await CheckPositions(await Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);
+            checkedAt = Stopwatch.GetTimestamp();
+        }
+    }
 
     public async Task WaitUntil(Predicate<ArchiveRow> isReached, CancellationToken cancellation)
     {
@@ -164,6 +180,14 @@ internal sealed class RegionArchive(Smr smr, string region)
             return;
         }
 
+        // The journal may be newer than the region, and have events of a shard that a later split has created.
+        if (state.Positions.Where(one => one.Offset > 0 && !shards.ContainsKey(one.Feed)).ToList() is [_, ..] unknown)
+        {
+            var current = await Shards(cancellation).ConfigureAwait(false);
+            if (unknown.Find(one => !current.ContainsKey(one.Feed)) is { } gone)
+                throw Stopped(gone);
+        }
+
         var positions = shards.Keys.Select(state.PositionIn).ToList();
         var areValid = await Task.WhenAll(positions.Select(one => IsValid(shards[one.Feed], one, cancellation))).ConfigureAwait(false);
         if (areValid.All(static isValid => isValid))
@@ -172,10 +196,12 @@ internal sealed class RegionArchive(Smr smr, string region)
         // A feed may have been trimmed because the archive has advanced meanwhile.
         var later = await State(cancellation).ConfigureAwait(false);
         if (positions.Where((position, i) => !areValid[i] && position.Equals(later.PositionIn(position.Feed))).FirstOrDefault() is { } lost)
-            throw new SmrInvalidPositionException(
-                shards[lost.Feed].Group,
-                lost.Offset,
-                "the history has stopped there, because the region or its journal was restored or recreated; call "
-                    + "AggregateHistory.SkipLostEvents");
+            throw Stopped(lost);
     }
+
+    private SmrInvalidPositionException Stopped(ArchivePosition at) => new(
+        _groups.NameOf(at.Feed),
+        at.Offset,
+        "the history has stopped there, because the region or its journal was restored or recreated; restore both from one backup of the "
+            + "region, or call AggregateHistory.SkipLostEvents");
 }
