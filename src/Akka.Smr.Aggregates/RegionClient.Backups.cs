@@ -10,7 +10,8 @@ public sealed partial class RegionClient
     /// running. The backup is one consistent cut, also during a split or merge: it has every command that was acknowledged before the call,
     /// and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the cut is
     /// fixed; see <see cref="BackupSettings.MaxPause"/>. Restore the file with <see cref="RegionSettings.RestoreFrom"/>.
-    /// The file also holds every region with which this one has shared a transaction, in the same cut.
+    /// The file also holds, in the same cut, the journal of the region's history, the other regions of this node that use that journal, and
+    /// every region that has shared a transaction with one of them. Each is restored from this file under its own name.
     /// </summary>
     /// <param name="file">
     /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.

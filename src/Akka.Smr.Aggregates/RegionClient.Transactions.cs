@@ -16,7 +16,8 @@ public sealed partial class RegionClient
 
     /// <summary>
     /// Like <see cref="ResumeAfterRestore"/>, but goes on although the regions were restored to different moments, or although one of them
-    /// cannot be read. <b>Transactions between them may stay partly applied.</b> A warning names the shards and the time.
+    /// cannot be read. <b>Transactions between them may stay partly applied.</b> A warning names the shards and the time. It also
+    /// accepts a loss that a transaction has found after the resume.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<bool>> ResumeWithPartialTransactions(CancellationToken cancellationToken = default) =>

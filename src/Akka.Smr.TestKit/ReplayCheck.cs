@@ -30,15 +30,25 @@ public static class ReplayCheck
     /// <param name="backup">The path of a file that <see cref="SmrClient"/> has written.</param>
     /// <param name="config">The configuration of any serializers that are bound to the state machine's messages.</param>
     /// <inheritdoc cref="Of{TMachine}" path="/exception" />
-    public static ReplayReport Of(Props stateMachine, string backup, Config? config = null)
+    public static ReplayReport Of(Props stateMachine, string backup, Config? config = null) =>
+        OfGroupIn(stateMachine, backup, group: "", config);
+
+    /// <summary>Replays one group of a backup that holds several, such as that of a cluster.</summary>
+    /// <param name="stateMachine">Creates the state machine.</param>
+    /// <param name="backup">The path of the backup.</param>
+    /// <param name="group">The group's name.</param>
+    /// <param name="config">The configuration of any serializers that are bound to the state machine's messages.</param>
+    /// <inheritdoc cref="Of{TMachine}" path="/exception" />
+    public static ReplayReport OfGroupIn(Props stateMachine, string backup, string group, Config? config = null)
     {
         ArgumentNullException.ThrowIfNull(stateMachine);
+        ArgumentNullException.ThrowIfNull(group);
         ArgumentException.ThrowIfNullOrEmpty(backup);
         return BackupReplay.ReportIn(SimulatedWorld.Run(() =>
         {
             var world = new SimulatedWorld(0);
             var system = InMemoryStateMachine.StartSystem(world, (config ?? Config.Empty).WithFallback(BackupReplay.NodeSerializers));
-            var replay = system.ActorOf(BackupReplay.Props(stateMachine, backup));
+            var replay = system.ActorOf(BackupReplay.Props(stateMachine, backup, shard: group));
             return world.RunUntil(replay.Ask<object>("replay", Timeout.InfiniteTimeSpan), TimeSpan.FromSeconds(10));
         }));
     }

@@ -27,6 +27,8 @@ public sealed class CommandLineTests
     [InlineData("status", "Pass --url or set SMR_URL")]
     [InlineData("status --url localhost:8080", "is not an HTTP URL")]
     [InlineData("backup accounts", "--output")]
+    [InlineData("backup --output a.backup", "or --all")]
+    [InlineData("backup accounts --all --output a.backup", "or --all")]
     public async Task Invalid_command_line_exits_with_2_and_an_explanation(string line, string words)
     {
         var outcome = (await new Tool().Run($"{line} --json")).Expect(ExitCode.Usage, words);

@@ -196,6 +196,27 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
     }
 
     [Fact]
+    public async Task Backup_of_all_holds_the_groups_and_regions_and_names_what_was_left_out()
+    {
+        var file = Path.Combine(_cluster.Folder, "all.backup");
+
+        var all = await _smr.Json("backup --all --output", file);
+        var partial = await _smr.Run("backup --all --except accounts --yes --output", file);
+
+        Assert.Equal(["orders"], all.Texts("regions"));
+        Assert.Contains("accounts", all.Items("groups").Select(static group => group.Text("group")));
+        partial.Expect(ExitCode.Success, "Left out on request: accounts");
+        (await _smr.Run("backup orders --yes --output", file)).Expect(ExitCode.Refused, "is a backup of the cluster");
+    }
+
+    [Fact]
+    public async Task Retiring_a_region_needs_confirmation_and_not_the_region()
+    {
+        (await _smr.Run("region retire coupons")).Expect(ExitCode.NotConfirmed);
+        (await _smr.Run("region retire coupons --accept-open-transactions --yes")).Expect(ExitCode.Success, "Nothing was changed");
+    }
+
+    [Fact]
     public async Task Backup_is_verified_readable_offline_and_replaces_only_a_backup()
     {
         var file = Path.Combine(_cluster.Folder, "accounts.backup");

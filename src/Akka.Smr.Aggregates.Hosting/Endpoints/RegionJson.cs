@@ -8,6 +8,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
 [JsonSerializable(typeof(RegionAdminRequest))]
+[JsonSerializable(typeof(RetireRequest))]
+[JsonSerializable(typeof(RetiredView))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
 [JsonSerializable(typeof(RegionDecisions))]
@@ -18,6 +20,12 @@ internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>
 internal sealed record RegionAdminRequest(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
+
+/// <summary>The request body of <c>admin/retire</c>.</summary>
+internal sealed record RetireRequest(bool? AcceptOpenTransactions);
+
+/// <summary>The regions that have forgotten a retired one.</summary>
+internal sealed record RetiredView(IReadOnlyList<string> Changed);
 
 /// <summary>A summary of the plan for operators. It counts slices and replicas so that imbalances are visible.</summary>
 internal sealed record PlanView(

@@ -55,6 +55,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
         added.MapGet("/events", responder.HandleProtected(Events));
         added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
+        added.MapPost("/admin/retire", responder.HandleProtected(Retire));
         added.MapGet("/survivors", responder.HandleProtected(http =>
             RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
         added.MapPost("/admin/recover", responder.HandleProtected(http =>
@@ -95,6 +96,14 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var request = await Json.Read(http, RegionJson.Default.RegionAdminRequest).ConfigureAwait(false);
         return await Respond(change(Region(http), request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
+
+    /// <summary>The region need not run on this node, or anywhere.</summary>
+    private async Task<IResult> Retire(HttpContext http)
+    {
+        var request = await Json.Read(http, RegionJson.Default.RetireRequest).ConfigureAwait(false);
+        var retired = Smr.RetireRegion(nameOf(http), request.AcceptOpenTransactions == true, http.RequestAborted);
+        return await Respond(retired, static changed => new RetiredView(changed)).ConfigureAwait(false);
+    }
 
     private SiteSummary? SiteOf(string region) => SiteSummary.Of(responder.Node.System, region);
 

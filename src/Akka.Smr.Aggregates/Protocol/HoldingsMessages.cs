@@ -37,7 +37,16 @@ internal sealed record Holdings(
     /// <summary>See <see cref="SliceOwnership.Transactions"/>.</summary>
     [OmittedWhileEmpty]
     public Transactions.TransactionClock? Transactions { get; init; }
+
+    /// <summary>The node that has answered the query for a restored shard; otherwise null. It is never in a command's reply.</summary>
+    [OmittedWhileEmpty]
+    public ShardHost? Host { get; init; }
 }
+
+/// <summary>A node with a replica of a shard. It must have started every region with which the shard has shared a transaction.</summary>
+/// <param name="Address">The node's address.</param>
+/// <param name="Regions">The regions that were started on it.</param>
+internal sealed record ShardHost(string Address, IReadOnlyList<string> Regions);
 
 /// <summary>
 /// Ends a shard's part in a recovery. The shard discards its copies of other shards' slices, starts its missing slices empty, and returns

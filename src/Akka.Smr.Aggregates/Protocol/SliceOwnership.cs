@@ -52,6 +52,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     /// <summary>The clock of the shard's transactions; null until its first one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Transactions.TransactionClock? Transactions { get; init; }
+
+    /// <summary>Returns the part that is equal on all replicas. One of version 1.1.0 drops the restored stamps from a snapshot.</summary>
+    public SliceOwnership ForDigest() =>
+        Transactions is { Restored: not null } clock ? this with { Transactions = clock with { Restored = null } } : this;
 }
 
 /// <summary>The offsets that a slice carries over from its previous shards.</summary>

@@ -1,9 +1,11 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
+using Akka.Smr.Node;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -11,12 +13,23 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Backs up a region as if all its groups had crashed at the same moment. Handovers survive such a crash, so they need not be stopped: the
 /// restored region continues them. The plan at that moment is known because it has the same version before and after the cut.
 /// </summary>
-internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups groups)
+internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups groups) : IBackupRegion
 {
-    private const int CutAttempts = 5;
-
     // The shards may disagree about their slices until then, and a timer that fires in a shard that is out of service is lost.
     private const string Unfinished = "A recovery has not finished. Inspect the survivors and recover the region first.";
+
+    public string History => groups.Settings.History;
+
+    public async Task<BackupScope> Describe(CancellationToken cancellationToken)
+    {
+        var plan = await ReadPlan("back up", cancellationToken).ConfigureAwait(false);
+        return new BackupScope(RestoredPlan.Save(plan), ShardsOf(plan), async () =>
+        {
+            if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
+                throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
+            return (await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false)).Partners;
+        });
+    }
 
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
         BackupWriter.ToFile(coordinator.System, file, stream => Write(stream, options, cancellationToken));
@@ -33,7 +46,7 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
         try
         {
             plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false);
-            if (plan.IsSuspended)
+            if (plan.IsSuspended || (acceptsPartialTransactions && plan.RestoredFrom is not null))
                 await VerifyTransactions(plan, acceptsPartialTransactions, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected)
@@ -65,43 +78,8 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
             : new SmrResult<bool> { Outcome = probe.Outcome, Rejection = probe.Rejection, Unknown = probe.Unknown, Detail = probe.Detail };
     }
 
-    private async Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken)
-    {
-        List<RegionBackup> regions = [this];
-        for (var failures = 0; ;)
-        {
-            var plans = await Task.WhenAll(regions.Select(region => region.ReadPlan("back up", cancellationToken))).ConfigureAwait(false);
-            var shards = regions.Zip(plans).SelectMany(static one => one.First.ShardsOf(one.Second));
-            using var attempt = new BackupAttempt([.. shards], options, cancellationToken);
-            var partners = new List<string>();
-            try
-            {
-                await attempt.CutTogether().ConfigureAwait(false);
-                foreach (var (region, plan) in regions.Zip(plans))
-                {
-                    if ((await region.ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
-                        throw region.Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
-                    partners.AddRange(await region.ReadPartners(plan, cancellationToken).ConfigureAwait(false));
-                }
-            }
-            catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
-            {
-                continue;
-            }
-
-            // The cut is made again with the regions that share transactions with those in it.
-            if (partners.Except(regions.Select(static region => region.Region)).ToList() is [_, ..] missing)
-            {
-                regions.AddRange(missing.Select(PartnerOf));
-                continue;
-            }
-
-            var others =
-                regions.Zip(plans).Skip(1).ToDictionary(static one => one.First.Region, static one => RestoredPlan.Save(one.Second));
-            return await attempt.Write(destination, Region, RestoredPlan.Save(plans[0]), others.Count > 0 ? others : null)
-                .ConfigureAwait(false);
-        }
-    }
+    private Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>
+        new CombinedBackup(Smr.Get(coordinator.System), options, cancellationToken).OfRegion(Region, destination);
 
     private List<SmrClient> ShardsOf(RegionPlan plan) =>
         [.. RestoredPlan.ShardsOf(plan).Select(shard => groups.ClientOf(shard.Number, plan))];

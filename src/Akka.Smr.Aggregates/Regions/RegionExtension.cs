@@ -17,7 +17,11 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<Running>> _running = new(StringComparer.Ordinal);
+    private readonly Lazy<IActorRef> _auditor = new(() => AuditActor.Start(system));
     private Lazy<IActorRef>? _transactionDriver;
+
+    /// <summary>The node's <see cref="AuditActor"/>. It starts with the first region.</summary>
+    public IActorRef Auditor => _auditor.Value;
 
     public static RegionExtension Of(ActorSystem system) => system.WithExtension<RegionExtension, Provider>();
 
@@ -130,6 +134,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas, metrics, log);
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
         var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
+        smr.BackupRegions[settings.Name] = backup;
+        _ = Auditor;
         BackupScheduler.Start(system, $"smr-region-backups-{settings.Name}", settings.Group, backup.ToFile);
         if (groups.Standby is not null)
             SiteContext.Of(system).Participants[settings.Name] = new RegionParticipant(smr.Client(groups.NameOf(0)), groups);

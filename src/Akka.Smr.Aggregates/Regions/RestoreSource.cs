@@ -86,8 +86,8 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
             var archive = BackupArchive.Open(settings.RestoreFrom);
             if (archive.Manifest.PlanOf(settings.Name) is not { } plan)
             {
-                throw new InvalidDataException(archive.Manifest.Region is { } region
-                    ? $"It is a backup of the region \"{region}\", and can be restored only under that name."
+                throw new InvalidDataException(archive.Manifest.Region is not null
+                    ? $"It is a backup of {archive.Manifest.ListContents()}, and can be restored only under that name."
                     : "It is the backup of a single group. Take a region's backup with RegionClient.Backup.");
             }
 

@@ -25,6 +25,8 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             Signals = new DiskSignals(),
             Region = settings.Name,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
+            DescribeHost = static system =>
+                new ShardHost(((ExtendedActorSystem)system).Provider.DefaultAddress.ToString(), RegionExtension.Of(system).Names),
         };
         return new ShardActors(
             (number, plan) => ShardMachine.Props(aggregate, shared with

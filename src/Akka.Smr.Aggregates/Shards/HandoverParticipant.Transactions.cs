@@ -14,20 +14,34 @@ internal sealed partial class HandoverParticipant
     }
 
     /// <summary>
-    /// Keeps a restored shard out of transactions if it shares any with another region, which may have been restored to another moment.
-    /// The shards of one region are always restored to the same moment.
+    /// Keeps a restored shard out of all transactions if it shares any with another region, which may have been restored to another moment.
+    /// Any other shard stays out only of those with other regions. The shards of one region are always restored to the same moment.
     /// </summary>
     public void RequireVerification(Succession succession)
     {
-        if (!succession.IsRecovery && Clock.Dependencies.Keys.Any(group => TransactionClock.RegionOf(group) != options.Region))
-            Clock = Clock with { IsUnverified = true };
+        if (succession.IsRecovery)
+            return;
+        Clock = Clock with
+        {
+            IsUnverified = Clock.IsUnverified || Clock.Dependencies.Keys.Any(group => TransactionClock.RegionOf(group) != options.Region),
+            Restored = Clock.Restored?.AfterRestore(Clock.Stamp) ?? new RestoredStamps(Clock.Stamp),
+        };
     }
 
     public bool Confirm(ConfirmTransactions command)
     {
         if (Clock.IsUnverified || command.Stamp > Clock.Stamp)
             Clock = Clock.Advance(command.Stamp, fence: 0, []) with { IsUnverified = false };
+        if (Clock.Restored is { } restored)
+            Clock = Clock with { Restored = restored.AfterComparison(command.ComparedWith, command.Stamp) };
         return true;
+    }
+
+    /// <summary>Removes every record of the transactions with a region.</summary>
+    public void Forget(string region)
+    {
+        if (Clock.Dependencies.Keys.Where(group => TransactionClock.RegionOf(group) == region).ToList() is [_, ..] groups)
+            Clock = Clock with { Dependencies = Clock.Dependencies.RemoveRange(groups) };
     }
 
     /// <summary>Returns why the shard cannot take a batch that may have locks; null if it can.</summary>

@@ -35,7 +35,6 @@ internal sealed partial class ShardActor
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
         DeclareShardCommand<AssignSlices>(_slices.Assign);
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
-        _api.Declare(new Handler<GetHoldings>(_ => _slices.Describe(), isQuery: true));
         _api.DeclareSuccession(_slices.OnSuccession);
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
         _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));

@@ -23,7 +23,10 @@ internal sealed partial class ShardActor
         _api.Declare(new Handler<QueryDespiteLock>(
             query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
         DeclareShardCommand<TransactionMessage>(RunUndecided);
-        _api.Declare(new Handler<GetTransactions>(_ => ListTransactions(options.Number), isQuery: true));
+        _api.Declare(new Handler<GetTransactions>(query => ListTransactions(options.Number, query.SharedWith), isQuery: true));
+        _api.Declare(new Handler<GetHoldings>(
+            _ => _slices.Describe() with { Host = _slices.Clock.Restored is null ? null : options.DescribeHost(system) }, isQuery: true));
+        DeclareShardCommand<ForgetRegion>(forget => Forget(forget, options.Number));
         DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
         _api.DeclareSuccession(_slices.RequireVerification);
     }
@@ -50,15 +53,26 @@ internal sealed partial class ShardActor
     private WrongShard Locked(string id) => new(_slices.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
 
     /// <summary>The timers are the index of the aggregates with open transactions.</summary>
-    private IEnumerable<(string Id, bool IsOfLock)> TransactionTimers() => ReferenceEquals(_slices.Clock, TransactionClock.Zero)
+    private IEnumerable<(string Id, bool IsOfLock)> TransactionTimers() => _slices.Clock.Stamp == 0
         ? []
         : _api.Timers.Select(static timer => timer.Key).Where(static key => !char.IsAsciiDigit(key[0])).Select(
             static key => (key[(key.IndexOf(':') + 1)..], key.StartsWith(OpenTransactions.LockTimerPrefix, StringComparison.Ordinal)));
 
-    private ShardTransactions ListTransactions(int shard)
+    private bool Forget(ForgetRegion command, int shard)
+    {
+        if (!command.IgnoresOpen && ListTransactions(shard, command.Region).Oldest.Count > 0)
+            return false;
+        _slices.Forget(command.Region);
+        return true;
+    }
+
+    private ShardTransactions ListTransactions(int shard, string? sharedWith)
     {
         var parts = TransactionTimers()
-            .SelectMany(timer => _store.Find(timer.Id)?.Transactions?.Describe(timer.Id, timer.IsOfLock, shard) ?? []).ToList();
+            .SelectMany(timer => _store.Find(timer.Id)?.Transactions?.Describe(timer.Id, timer.IsOfLock, shard) ?? [])
+            .Where(part => sharedWith is null || part.Home?.Region == sharedWith
+                || part.Outcome?.Tickets.Any(ticket => ticket.Aggregate.Region == sharedWith) == true)
+            .ToList();
         var locks = parts.Count(static part => part.Home is not null);
         return new ShardTransactions([.. parts.OrderBy(static part => part.Stamp).Take(MaxListedTransactions)], locks, parts.Count - locks);
     }

@@ -138,7 +138,7 @@ internal sealed partial class ShardActor : StateMachineBase
             ShardParts.Digest(_store.InOrder(), codec, _definition, destination);
             DigestLayout(destination);
             foreach (var ownership in OwnershipParts)
-                destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership));
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest()));
         });
         if (_definition.Upgrade is { } upgrade)
             _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part =>

@@ -17,6 +17,9 @@ internal sealed record ShardOptions
     /// <summary>Returns true if another region was started on this node, at least as a proxy.</summary>
     public Func<Actor.ActorSystem, string, bool> IsRegionStarted { get; init; } = static (_, _) => true;
 
+    /// <summary>Describes this node; null for a shard outside a region.</summary>
+    public Func<Actor.ActorSystem, Protocol.ShardHost?> DescribeHost { get; init; } = static _ => null;
+
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 

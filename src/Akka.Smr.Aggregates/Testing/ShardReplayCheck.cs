@@ -36,18 +36,36 @@ public static class ShardReplayCheck
     {
         ArgumentNullException.ThrowIfNull(aggregate);
         ArgumentException.ThrowIfNullOrEmpty(backup);
+        var info = SmrBackups.Describe(backup);
+        return info.Region is { } region
+            ? OfRegionIn(aggregate, backup, region, config)
+            : throw new InvalidDataException(info.IsOfCluster
+                ? "The file is the backup of a cluster. Name one of its regions with ShardReplayCheck.OfRegionIn."
+                : "The file is the backup of a single group. Check it with ShardReplayCheck.Of.");
+    }
+
+    /// <summary>Replays every shard of one region in a backup that holds several, such as that of a cluster.</summary>
+    /// <param name="aggregate">Creates the aggregate.</param>
+    /// <param name="backup">The path of the backup.</param>
+    /// <param name="region">The region's name.</param>
+    /// <param name="config">The configuration of any serializers that are bound to the aggregate's messages or state.</param>
+    /// <inheritdoc cref="Of{TAggregate}" path="/exception" />
+    public static ReplayReport OfRegionIn(Props aggregate, string backup, string region, Config? config = null)
+    {
+        ArgumentNullException.ThrowIfNull(aggregate);
+        ArgumentException.ThrowIfNullOrEmpty(backup);
+        ArgumentException.ThrowIfNullOrEmpty(region);
         var manifest = BackupArchive.Open(ValueText.ExpandHome(backup)).Manifest;
-        var plan = manifest.Region is not null
-            ? PackedPlan.Read(manifest.Plan)
-            : throw new InvalidDataException("The file is the backup of a single group. Check it with ShardReplayCheck.Of.");
+        var plan = PackedPlan.Read(manifest.PlanOf(region)
+            ?? throw new InvalidDataException($"The file has no region \"{region}\". It holds {manifest.ListContents()}."));
         using var system = StartSystem(config);
         var total = new ReplayReport(0, 0, 0);
-        foreach (var (shard, group) in plan.Groups.Zip(manifest.Groups))
+        foreach (var shard in plan.Groups)
         {
             try
             {
                 var options = new ShardOptions { Number = shard.Number, InitialShards = plan.InitialShards };
-                var (compared, uncompared, decoded) = Replay(system, aggregate, backup, options, group.Name);
+                var (compared, uncompared, decoded) = Replay(system, aggregate, backup, options, $"{region}.{shard.Number}");
                 total = new(total.ComparedEntries + compared, total.UncomparedEntries + uncompared, total.DecodedStates + decoded);
             }
             catch (ReplayException failure) when (!failure.HasNothingToCheck)

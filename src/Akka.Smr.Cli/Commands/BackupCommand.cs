@@ -11,21 +11,30 @@ internal static class BackupCommand
     public static Command Define(Verbs verbs)
     {
         var name = Parameters.Target();
+        name.Arity = ArgumentArity.ZeroOrOne;
+        var all = Parameters.Flag("--all", "Back up all groups and regions in one cut, in place of a name.");
         var output = new Option<string>("--output", "-o") { Description = "The file on this machine.", HelpName = "file", Required = true };
+        var except = new Option<string[]>("--except") { Description = "Leave out a group or region. May be repeated.", HelpName = "name" };
         var withoutEvents = Parameters.Flag("--without-events", "Leave the published events out.");
         var withoutLeader = Parameters.Flag("--without-leader", "If a group has no leader, back up whatever the node's replica holds.");
-        const string Description = "Download a backup of a running group or region, and verify it.";
-        return verbs.Create("backup", Description, [name, output, withoutEvents, withoutLeader], async call =>
+        const string Description = "Download a backup of a running group, region or cluster, and verify it.";
+        return verbs.Create("backup", Description, [name, all, output, except, withoutEvents, withoutLeader], async call =>
         {
+            if (call.Get(all) == (call.Get(name) is not null))
+                throw new CommandException(ExitCode.Usage, "Give either the name of a group or region, or --all.");
             var path = CheckOutput(call.Get(output)!);
-            var target = await Target.Find(call.Api, call.Get(name));
-            if (target.IsRegion && call.Get(withoutLeader))
-                throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: a region's backup needs all leaders.");
-            var route = target.Route("backup", ("without_events", call.Get(withoutEvents)), ("without_leader", call.Get(withoutLeader)));
-            if (await target.FindRegion(call.Api) is { } region)
+            var (target, omitted) = (call.Get(all) ? null : await Target.Find(call.Api, call.Get(name)), call.Get(except) ?? []);
+            if (target is not { IsRegion: false } && call.Get(withoutLeader))
+                throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: any other backup needs all leaders.");
+            if (target is { IsRegion: false } && omitted.Length > 0)
+                throw new CommandException(ExitCode.Usage, "--except applies only to a region or to --all.");
+            if (target is not null && await target.FindRegion(call.Api) is { } region)
                 throw new CommandException(ExitCode.Usage, $"A single shard cannot be restored. Back up its region: smr backup {region}");
+            var route = $"{target?.Route("backup") ?? "backup"}?without_events={call.Get(withoutEvents)}"
+                + $"&without_leader={call.Get(withoutLeader)}"
+                + string.Concat(omitted.Select(static each => $"&except={Uri.EscapeDataString(each)}"));
             if (Paths.IsFile(path))
-                await ConfirmReplacement(call, target, path);
+                await ConfirmReplacement(call, target?.ToString() ?? BackupFiles.Cluster, path);
             var backup = await Download(call, route, path);
             call.Printer.Result(backup, () =>
             {
@@ -47,8 +56,8 @@ internal static class BackupCommand
         return path;
     }
 
-    private static Task ConfirmReplacement(Invocation call, Target target, string path) =>
-        BackupFiles.OriginOf(path) is { } origin && origin != target
+    private static Task ConfirmReplacement(Invocation call, string subject, string path) =>
+        BackupFiles.OriginOf(path) is { } origin && origin != subject
             ? throw new CommandException(ExitCode.Refused, $"{path} is a backup of the {origin}. Choose another path, or delete the file.")
             : call.Confirm($"This replaces the backup in {path}.");
 

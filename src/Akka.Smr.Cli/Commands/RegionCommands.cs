@@ -21,6 +21,7 @@ internal static class RegionCommands
         Switch(verbs, "pause-rebalancing", "Pause automatic moves, splits and merges.", "admin/hold", "Rebalancing is paused."),
         Switch(verbs, "resume-rebalancing", "Resume automatic moves, splits and merges.", "admin/release", "Rebalancing is on."),
         TransactionsCommand.Define(verbs),
+        RetireCommand.Define(verbs),
         DecisionCommands.Show(verbs),
         DecisionCommands.Switch(verbs),
     };

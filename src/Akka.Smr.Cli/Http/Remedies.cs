@@ -15,6 +15,9 @@ internal static partial class Remedies
         ["ReplicateDecisions"] = "smr region replicate-decisions",
         ["turning off BackupOptions.RequireLeader"] = "adding --without-leader",
         ["setting BackupOptions.WithoutEvents"] = "adding --without-events",
+        ["BackupOptions.Except"] = "--except",
+        ["RetireRegion"] = "smr region retire",
+        ["setting acceptOpenTransactions"] = "adding --accept-open-transactions",
         ["SiteClient.Status"] = "smr site status",
         ["SiteClient.Promote"] = "smr site promote",
         ["SiteClient.Resume"] = "smr site resume",
@@ -31,6 +34,7 @@ internal static partial class Remedies
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
         + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
+        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions"
         + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)"
         + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]
     private static partial Regex Method();

@@ -9,17 +9,21 @@ namespace Akka.Smr.Cli.Storage;
 /// <summary>Reads and shows backup files.</summary>
 internal static class BackupFiles
 {
+    /// <summary>The origin of a backup of all groups and regions.</summary>
+    public const string Cluster = "cluster";
+
     /// <summary>Returns true if a file starts like a backup of any format.</summary>
     public static bool IsBackup(string path) => new FileInfo(path).Length > 0 && Protocol.Records.BackupHeader.IsEmptyOrBackup(path);
 
-    /// <summary>Returns the group or region that a backup holds; null if the file is corrupt or does not name it.</summary>
-    public static Target? OriginOf(string path)
+    /// <summary>Names the group, region or cluster of a backup; null if the file is corrupt or does not name it.</summary>
+    public static string? OriginOf(string path)
     {
         try
         {
             var backup = SmrBackups.Describe(path);
-            return backup.Region is { } region ? Target.Region(region)
-                : backup.Groups[0].Group is { Length: > 0 } group ? Target.Group(group)
+            return backup.IsOfCluster ? Cluster
+                : backup.Region is { } region ? Target.Region(region).ToString()
+                : backup.Groups[0].Group is { Length: > 0 } group ? Target.Group(group).ToString()
                 : null;
         }
         catch (InvalidDataException)
@@ -48,7 +52,7 @@ internal static class BackupFiles
     public static void Print(Printer printer, BackupInfo backup)
     {
         printer.Line(
-            $"Backup of {(backup.Region is null ? "a group" : $"the region {backup.Region}")}, taken at "
+            $"Backup of {(backup.IsOfCluster ? "a cluster" : backup.Region is null ? "a group" : $"the region {backup.Region}")}, taken at "
             + $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss'Z'}: format {backup.Format}, {Printer.Size(backup.FileBytes)}.");
         printer.Table(
             ["Group", "Snapshot index", "Last index", "Last term", "Last event", "State", "Log", "Events"],
@@ -57,6 +61,9 @@ internal static class BackupFiles
                 group.Group, group.SnapshotIndex, group.Index, group.Term > 0 ? group.Term : null, group.LastEvent,
                 Printer.Size(group.SnapshotBytes), Printer.Size(group.LogBytes), Printer.Size(group.EventBytes),
             }));
+
+        if (backup.Omitted.Count > 0)
+            printer.Line($"Left out on request: {string.Join(", ", backup.Omitted)}.");
 
         // Format 1 does not record the confirmation.
         if (backup.Format > 1 && backup.Groups.Any(static group => !group.IsConfirmed))

@@ -46,6 +46,8 @@ public static class SmrEndpointRouteBuilderExtensions
         added.MapGet("/regions", responder.Handle(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
         added.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
+        added.MapGet("/backup", responder.HandleProtected(http =>
+            BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup)));
         new SiteRoutes(responder).Map(added);
         regions?.Map(added.MapGroup("/regions/{region}"), responder);
         return routes;

@@ -24,9 +24,11 @@ internal static class BackupWriter
     public static async Task<BackupInfo> Logged(ActorSystem system, string destination, Task<BackupInfo> backup)
     {
         var info = await backup.ConfigureAwait(false);
-        var what = info.Region is null
-            ? $"Group {info.Groups[0].Group} was backed up at index {info.Groups[0].Index}"
-            : $"Region {info.Region} was backed up with {info.Groups.Count} shards";
+        var names = string.Join(", ", info.Groups.Select(static group => group.Region ?? group.Group).Distinct());
+        var what = info.IsOfCluster ? $"The cluster ({names}) was backed up"
+            : info.Region is null ? $"Group {info.Groups[0].Group} was backed up at index {info.Groups[0].Index}"
+            : $"Region {info.Region} was backed up with {info.Groups.Count(group => group.Region == info.Region)} shards"
+                + (names == info.Region ? "" : $", in one cut of {names},");
         Logging.GetLogger(system, typeof(SmrClient)).Info(
             "{0} to {1}: {2} bytes in {3:F1} s, id {4}.",
             what, destination, info.FileBytes, (system.Scheduler.Now - info.TakenAt).TotalSeconds, info.Id);

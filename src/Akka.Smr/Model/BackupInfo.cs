@@ -1,6 +1,6 @@
 namespace Akka.Smr;
 
-/// <summary>A description of a backup of one group or of a region.</summary>
+/// <summary>A description of a backup of a group, a region or a cluster.</summary>
 public sealed record BackupInfo
 {
     /// <summary>Identifies the backup. Copies of a file have the same id.</summary>
@@ -9,8 +9,17 @@ public sealed record BackupInfo
     /// <summary>The version of the file format. Format 1 is not compressed, and holds only the most recent events.</summary>
     public int Format { get; init; }
 
-    /// <summary>The region's name; null for the backup of a single group.</summary>
+    /// <summary>The region's name; null for the backup of a single group or of a cluster.</summary>
     public string? Region { get; init; }
+
+    /// <summary>True for the backup of all groups and regions of a cluster.</summary>
+    public bool IsOfCluster { get; init; }
+
+    /// <summary>The names of all regions that can be restored from the file.</summary>
+    public IReadOnlyList<string> Regions => [.. Groups.Select(static group => group.Region).OfType<string>().Distinct()];
+
+    /// <summary>The groups and regions that belong in the backup, and that <see cref="BackupOptions.Except"/> has left out.</summary>
+    public IReadOnlyList<string> Omitted { get; init; } = [];
 
     /// <summary>The time at which the backup was taken.</summary>
     public DateTimeOffset TakenAt { get; init; }
@@ -18,7 +27,7 @@ public sealed record BackupInfo
     /// <summary>The size of the file.</summary>
     public long FileBytes { get; init; }
 
-    /// <summary>The group, or the region's shards in order.</summary>
+    /// <summary>The shards of each region in order, and then the groups outside regions.</summary>
     public IReadOnlyList<GroupBackupInfo> Groups { get; init; } = [];
 }
 
@@ -27,6 +36,9 @@ public sealed record GroupBackupInfo
 {
     /// <summary>The group's name; empty in format 1. Shard 7 of the region "orders" is the group "orders.7".</summary>
     public required string Group { get; init; }
+
+    /// <summary>The region of a shard; null for any other group.</summary>
+    public string? Region { get; init; }
 
     /// <summary>The index of the snapshot. <see cref="GroupSettings.RestoreAt"/> is never lower.</summary>
     public long SnapshotIndex { get; init; }

@@ -14,9 +14,15 @@ public sealed record BackupOptions
 
     /// <summary>
     /// Fails the backup of a group that has no leader. Otherwise such a backup holds one replica's whole log; see
-    /// <see cref="GroupBackupInfo.IsConfirmed"/>. The backup of a region always requires the leaders of all its groups.
+    /// <see cref="GroupBackupInfo.IsConfirmed"/>. The backup of a region or cluster always requires the leaders of all its groups.
     /// </summary>
     public bool RequireLeader { get; init; }
+
+    /// <summary>
+    /// The names of groups and regions to leave out of the backup of a cluster, or out of those that a region's backup holds besides that
+    /// region. <see cref="BackupInfo.Omitted"/> records them.
+    /// </summary>
+    public IReadOnlyList<string> Except { get; init; } = [];
 }
 
 /// <summary>The progress of a backup or of its verification. Sizes are those before compression, and cover all groups.</summary>

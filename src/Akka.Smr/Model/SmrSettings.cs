@@ -70,6 +70,9 @@ public sealed record SmrSettings
     /// <summary>The settings of the primary and the standby site.</summary>
     public SiteSettings Site { get; init; } = new();
 
+    /// <summary>The schedule of the backups of the whole cluster.</summary>
+    public ClusterBackupSettings Backup { get; init; } = new();
+
     /// <summary>The names of all groups that <c>akka.smr.groups</c> mentions, sorted.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
@@ -102,11 +105,20 @@ public sealed record SmrSettings
             PulseTimeout = reader.Time("pulse-timeout"),
             UnreachableLogInterval = reader.Time("unreachable-log-interval"),
             Site = SiteSettingsParser.Read(whole),
+            Backup = ReadBackup(reader.Section("backup")),
             Compression = reader.Choice<CompressionPolicy>("compression"),
             CompressionMinBytes = reader.Bytes("compression-min-bytes"),
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
     }
+
+    private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
+    {
+        Directory = reader.FilePath("directory"),
+        Interval = reader.Time("interval"),
+        Keep = reader.Count("keep"),
+        Except = reader.Texts("except", example: "[\"cache\"]") is { Count: > 0 } names ? names.ToArray() : Array.Empty<string>(),
+    };
 
     /// <summary>Reads the two settings of payload types, which also apply in actor systems without the extension.</summary>
     internal static (bool Restrict, IReadOnlyList<string> Allowed) ReadPayloadTypes(Config config)

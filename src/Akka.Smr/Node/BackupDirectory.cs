@@ -44,7 +44,7 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
 
         // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
         var own = GroupIdsIn(file);
-        var others = List(Suffix).Where(other => other.File != file).ToLookup(other => GroupIdsIn(other.File).Overlaps(own));
+        var others = List(Suffix).Where(other => other.File != file).ToLookup(other => Continues(own, GroupIdsIn(other.File)));
         foreach (var (old, _) in others[true].Skip(settings.Keep - 1))
             File.Delete(old);
         return others[false].Count();
@@ -59,17 +59,25 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
         .Select(static backup => (DateTimeOffset?)backup.Time)
         .FirstOrDefault();
 
-    /// <summary>Returns the ids of a backup's groups; none if it is unreadable. A restore changes them; a recovery does not.</summary>
-    private static HashSet<Guid> GroupIdsIn(string file)
+    /// <summary>Returns true if a new backup has a later state of every region and group in an old one.</summary>
+    private static bool Continues(ILookup<string, Guid> later, ILookup<string, Guid> old) =>
+        old.Count > 0 && old.All(owner => owner.Intersect(later[owner.Key]).Any());
+
+    /// <summary>
+    /// Returns the ids of a backup's groups, by region or group; none if it is unreadable. A restore changes them; a recovery does not.
+    /// </summary>
+    private static ILookup<string, Guid> GroupIdsIn(string file)
     {
         try
         {
-            var groups = BackupArchive.Open(file).Manifest.Groups;
-            return [.. groups.Select(static each => BackupHeader.Read(each.Header, out _).Snapshot.Group.Id)];
+            var manifest = BackupArchive.Open(file).Manifest;
+            return manifest.Groups.ToLookup(
+                each => manifest.RegionOf(each.Name) is { } region ? $"region {region}" : each.Name,
+                static each => BackupHeader.Read(each.Header, out _).Snapshot.Group.Id);
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
         {
-            return [];
+            return Array.Empty<Guid>().ToLookup(static _ => "");
         }
     }
 

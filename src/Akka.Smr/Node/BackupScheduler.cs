@@ -7,12 +7,15 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Takes the scheduled backups of one group or region on this node. The directory is its only state, so the schedule survives restarts and
-/// nodes that share the directory take each backup once. It runs on the default dispatcher, because it reads the directory.
+/// Takes the scheduled backups of a group, a region or the cluster on this node. The directory is its only state, so the schedule survives
+/// restarts and nodes that share the directory take each backup once. It runs on the default dispatcher, because it reads the directory.
 /// </summary>
 [ExtensionApi]
 internal sealed class BackupScheduler : UntypedActor, IDisposable
 {
+    // No group or region can have this name, so their schedules may use the same directory.
+    private const string ClusterName = "_cluster";
+
     // The delay before the first attempt and after a failure. The directory is read this often for the backups of other nodes.
     private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(1);
 
@@ -48,6 +51,17 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
     {
         if (settings.Backup.Directory.Length > 0)
             system.SystemActorOf(Props.Create(() => new BackupScheduler(settings, backUp)), actorName);
+    }
+
+    /// <summary>Starts the schedule of the whole cluster, if its settings name a directory.</summary>
+    public static void StartForCluster(
+        ExtendedActorSystem system, ClusterBackupSettings settings, string node,
+        Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
+    {
+        var schedule = new BackupSettings { Directory = settings.Directory, Interval = settings.Interval, Keep = settings.Keep };
+        Start(
+            system, "smr-cluster-backups", new GroupSettings { Name = ClusterName, NodeName = node, Backup = schedule },
+            (file, options, stopped) => backUp(file, options with { Except = settings.Except }, stopped));
     }
 
     public void Dispose()
@@ -98,9 +112,9 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
         {
             _reportedExemptFiles = result.ExemptFiles;
             _log.Warning(
-                "\"{0}\" has {1} backups named {2} that are unreadable or belong to another group or region of that name. They are never "
-                + "deleted. If the storage of {2} was lost, restore one of them. If another cluster writes them, give it its own "
-                + "directory. Otherwise delete them when they are no longer needed.",
+                "\"{0}\" has {1} backups named {2} that are unreadable, or hold a group or region that the new backups lack or that has "
+                + "started anew. They are never deleted. If the storage of {2} was lost, restore one of them. If another cluster writes "
+                + "them, give it its own directory. Otherwise delete them when they are no longer needed.",
                 _settings.Backup.Directory, result.ExemptFiles, _settings.Name);
         }
 

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Clients;
+using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
@@ -48,6 +50,7 @@ public sealed class Smr : IExtension
         ShutdownTasks.Register(system, _guardian);
         Site = SiteActor.Start(system, group => _running.TryGetValue(group, out var running) ? running.Value.Client : null);
         LeaseGroup.StartKeeper(system);
+        BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
     }
 
     /// <summary>The role of this node's site, and the calls that switch between a primary and a standby site.</summary>
@@ -140,6 +143,52 @@ public sealed class Smr : IExtension
     /// <param name="group">The group's name.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
     public Task<GroupStatus> Status(string group) => Client(group).Status();
+
+    /// <summary>
+    /// Writes one backup of all groups and regions that were started on this node, as replicas or as proxies, while they keep running. That
+    /// includes journals and the coordination store. The backup is one consistent cut: it has every command that was acknowledged before
+    /// the call, and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the
+    /// cut is fixed. Each group and region finds its part by its name when its <c>restore-from</c> names the file.
+    /// </summary>
+    /// <param name="file">
+    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.
+    /// A leading <c>~</c> is the home directory.
+    /// </param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The description of the backup, which lists what it holds.</returns>
+    /// <exception cref="SmrRejectedException">
+    /// A group has no leader or cannot deliver its data, or this node knows of a group or region that it has not started.
+    /// </exception>
+    /// <exception cref="IOException">The file can't be written, or it exists and is not a backup.</exception>
+    public Task<BackupInfo> Backup(string file, BackupOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(file);
+        return BackupWriter.ToFile(
+            _system, file, stream => new CombinedBackup(this, options ?? new(), cancellationToken).OfCluster(stream));
+    }
+
+    /// <summary>
+    /// Like <see cref="Backup(string, BackupOptions, CancellationToken)"/>, but writes to a stream. Nothing is written until the cut is
+    /// fixed. After a later failure, the stream holds data that <see cref="SmrBackups"/> and a restore refuse.
+    /// </summary>
+    /// <param name="destination">The stream. It need not be seekable, and is neither flushed nor closed.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The description of the backup, which lists what it holds.</returns>
+    public Task<BackupInfo> Backup(Stream destination, BackupOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        return BackupWriter.Logged(
+            _system, "a stream", new CombinedBackup(this, options ?? new(), cancellationToken).OfCluster(destination));
+    }
+
+    /// <summary>The regions that were started on this node, by name.</summary>
+    internal ConcurrentDictionary<string, IBackupRegion> BackupRegions { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The names of the started groups that belong to no region.</summary>
+    internal IEnumerable<string> GroupsOutsideRegions =>
+        _running.Where(static group => group.Value is { IsValueCreated: true, Value.IsOfRegion: false }).Select(static group => group.Key);
 
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;

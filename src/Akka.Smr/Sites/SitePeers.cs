@@ -32,6 +32,8 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
     {
         if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
             _heard[address] = (hello, system.Scheduler.MonotonicClock);
+        if (hello.Site == settings.Name && _heard.ContainsKey(address))
+            SiteContext.Of(system).Peers[address] = hello;
     }
 
     /// <summary>Returns true if a node knows its role, and was heard from within <c>site.timeout</c>.</summary>

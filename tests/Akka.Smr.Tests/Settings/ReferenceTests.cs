@@ -151,7 +151,8 @@ public partial class ReferenceTests
     private static bool IsSection(PropertyInfo property) =>
         property.PropertyType == typeof(RaftOptions) || property.PropertyType == typeof(SessionOptions)
             || property.PropertyType == typeof(EffectOptions) || property.PropertyType == typeof(FeedOptions)
-            || property.PropertyType == typeof(BackupSettings) || property.PropertyType == typeof(TableSettings);
+            || property.PropertyType == typeof(BackupSettings) || property.PropertyType == typeof(TableSettings)
+            || property.PropertyType == typeof(ClusterBackupSettings);
 
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();

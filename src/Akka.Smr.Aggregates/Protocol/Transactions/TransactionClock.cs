@@ -29,6 +29,16 @@ internal sealed record TransactionClock
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnverified { get; init; }
 
+    /// <summary>The stamps that a restore has kept; null if the shard was not restored. It is not part of the shard's digest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public RestoredStamps? Restored { get; init; }
+
+    /// <summary>Returns the greatest stamp of this shard on which another region may rely.</summary>
+    public long StampFor(string region) => Math.Min(Stamp, Restored?.LimitFor(region) ?? long.MaxValue);
+
+    /// <summary>Returns true if the shard was restored, and has not been compared with another region since.</summary>
+    public bool AwaitsComparisonWith(string region) => Restored?.LimitFor(region) < long.MaxValue;
+
     /// <summary>Returns the region of a shard's group. A region's name has no dot.</summary>
     public static string RegionOf(string group) => group.Split('.')[0];
 

@@ -25,6 +25,10 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
     object IEntityMessage.Message => this;
 
+    /// <summary>Returns the regions on which this message relies, except for the one that it is sent to.</summary>
+    public IEnumerable<string> RegionsOtherThan(string region) =>
+        Dependencies.Select(static dependency => TransactionClock.RegionOf(dependency.Group)).Where(other => other != region).Distinct();
+
     object IEntityMessage.For(MessageKind kind) => this;
 }
 

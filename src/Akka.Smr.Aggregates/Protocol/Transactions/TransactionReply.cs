@@ -28,6 +28,9 @@ internal enum ReplyStatus
 /// <summary>A shard's reply to a <see cref="TransactionMessage"/>.</summary>
 internal sealed record TransactionReply(ReplyStatus Status)
 {
+    /// <summary>The start of the detail with which a restored shard asks for a comparison; see <see cref="RestoredStamps"/>.</summary>
+    public const string NotCompared = "A restored region has not been compared with another region yet:";
+
     /// <summary>The attempt that is answered. A session may repeat the reply to an earlier attempt.</summary>
     public AttemptId Attempt { get; init; }
 
@@ -58,4 +61,7 @@ internal sealed record TransactionReply(ReplyStatus Status)
 
     /// <summary>True if the reply is the outcome of the transaction, and not only of one attempt.</summary>
     public bool IsFinal => Status is ReplyStatus.Done or ReplyStatus.Refused or ReplyStatus.Conflict;
+
+    /// <summary>True if the shard takes the message only after its region was compared with the regions that the message names.</summary>
+    public bool AwaitsComparison => Status == ReplyStatus.Unavailable && Detail.StartsWith(NotCompared, StringComparison.Ordinal);
 }

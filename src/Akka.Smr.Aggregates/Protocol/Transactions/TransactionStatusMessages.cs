@@ -4,7 +4,12 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
 /// <summary>Queries a shard for its <see cref="ShardTransactions"/>.</summary>
-internal sealed record GetTransactions : IRegionMessage;
+internal sealed record GetTransactions : IRegionMessage
+{
+    /// <summary>Selects the parts of transactions with this other region; null for all. Version 1.1.0 always lists all.</summary>
+    [OmittedWhileEmpty]
+    public string? SharedWith { get; init; }
+}
 
 /// <summary>The open transactions of a shard.</summary>
 /// <param name="Oldest">The oldest locks and records of commits.</param>
@@ -28,7 +33,17 @@ internal sealed record OpenPart(string Id, string Transaction, AttemptId Attempt
 
 /// <summary>Tells a restored or recovered shard that it was compared with the other shards. The reply is true.</summary>
 /// <param name="Stamp">The greatest of its stamps on which another shard relies.</param>
-internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage;
+internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage
+{
+    /// <summary>The regions with which it may share transactions from now on; see <see cref="RestoredStamps"/>.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> ComparedWith { get; init; } = [];
+}
+
+/// <summary>Makes a shard forget that it has shared transactions with a region. The reply is false if one of them is open.</summary>
+/// <param name="Region">The retired region.</param>
+/// <param name="IgnoresOpen">True to forget the region even then.</param>
+internal sealed record ForgetRegion(string Region, bool IgnoresOpen) : IRegionMessage;
 
 /// <summary>A local message from a shard's leader to its region: these transactions have been open for too long.</summary>
 internal sealed record OverdueTransactions(IReadOnlyList<OpenPart> Parts) : Runtime.ILocalMessage;

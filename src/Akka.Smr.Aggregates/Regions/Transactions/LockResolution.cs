@@ -16,6 +16,15 @@ internal static class LockResolution
         host.Send(ticket.Aggregate.Region, release, session: null, static _ => { });
     }
 
+    /// <summary>Returns the message that commits one lock of an outcome.</summary>
+    public static FinishLock CommitOf(Ticket ticket, string homeRegion, TransactionReply outcome) =>
+        new(ticket.Aggregate.Id, ticket.Stamp, IsCommitted: true)
+        {
+            Attempt = outcome.Attempt,
+            Stamp = outcome.Stamp,
+            Dependencies = [new Dependency(RegionGroups.NameOf(homeRegion, outcome.Shard), outcome.Stamp)],
+        };
+
     /// <summary>Asks the home for the outcome of an attempt, and ends the locks accordingly.</summary>
     /// <param name="host">Sends the messages.</param>
     /// <param name="home">The attempt's home.</param>
@@ -45,15 +54,10 @@ internal static class LockResolution
         }
 
         var receipts = new List<Dependency>(outcome.Tickets.Count);
-        foreach (var (aggregate, stamp) in outcome.Tickets)
+        foreach (var ticket in outcome.Tickets)
         {
-            var finish = new FinishLock(aggregate.Id, stamp, IsCommitted: true)
-            {
-                Attempt = outcome.Attempt,
-                Stamp = outcome.Stamp,
-                Dependencies = [new Dependency(RegionGroups.NameOf(home.Region, outcome.Shard), outcome.Stamp)],
-            };
-            host.Send(aggregate.Region, finish, session: null, result =>
+            var aggregate = ticket.Aggregate;
+            host.Send(aggregate.Region, CommitOf(ticket, home.Region, outcome), session: null, result =>
             {
                 if (result.Value is not TransactionReply { Status: ReplyStatus.Done } receipt)
                     return;

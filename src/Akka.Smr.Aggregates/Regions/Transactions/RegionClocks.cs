@@ -14,6 +14,9 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// <param name="Abandoned">The shards whose loss an operator has accepted earlier.</param>
 internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, TransactionClock> Shards, IReadOnlyCollection<int> Abandoned)
 {
+    /// <summary>The nodes that have answered for restored shards.</summary>
+    public IReadOnlyList<ShardHost> Hosts { get; init; } = [];
+
     /// <summary>The other regions with which it has shared a transaction.</summary>
     public IEnumerable<string> Partners => Shards.Values.SelectMany(static clock => clock.Dependencies.Keys)
         .Select(TransactionClock.RegionOf).Where(region => region != Region).Distinct().Order(StringComparer.Ordinal);
@@ -21,15 +24,21 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
     /// <summary>Reads the clocks of a region. Throws <see cref="SmrRejectedException"/> if a group does not answer.</summary>
     public static async Task<RegionClocks> Read(ActorSystem system, string region, CancellationToken cancellationToken)
     {
-        var regions = RegionExtension.Of(system);
-        if (regions.Find(region) is null)
+        var plan = await ReadPlan(system, region, cancellationToken).ConfigureAwait(false);
+        return await Read(RegionExtension.Of(system).GroupsOf(region), plan, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the current plan of a region that has shards. Throws <see cref="SmrRejectedException"/> otherwise.</summary>
+    public static async Task<RegionPlan> ReadPlan(ActorSystem system, string region, CancellationToken cancellationToken)
+    {
+        if (RegionExtension.Of(system).Find(region) is null)
             throw new SmrRejectedException(SmrRejection.Unavailable, RegionExtension.NotStarted(region));
         var (coordinator, query) = (Smr.Get(system).Client(RegionGroups.NameOf(region, 0)), new ShowPlan());
         var read = await PlanRequest.Ask<RegionPlan>(
             coordinator, new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return read.Value is { IsFounded: true } plan
-            ? await Read(regions.GroupsOf(region), plan, cancellationToken).ConfigureAwait(false)
+            ? plan
             : throw new SmrRejectedException(
                 SmrRejection.Unavailable,
                 $"The plan of the region \"{region}\" cannot be read. {read.Detail ?? "It has not started yet."}");
@@ -56,6 +65,9 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
             clocks[number] = result.Value?.Transactions ?? TransactionClock.Zero;
         }
 
-        return new RegionClocks(groups.Settings.Name, clocks, [.. plan.AbandonedShards]);
+        return new RegionClocks(groups.Settings.Name, clocks, [.. plan.AbandonedShards])
+        {
+            Hosts = [.. results.Select(static result => result.Value?.Host).OfType<ShardHost>().DistinctBy(static host => host.Address)],
+        };
     }
 }

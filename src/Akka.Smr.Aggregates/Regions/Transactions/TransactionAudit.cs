@@ -21,10 +21,16 @@ internal sealed class TransactionAudit
     /// <summary>
     /// Reads the other regions of this node. One of them may remember a transaction of which this region has lost every trace.
     /// </summary>
-    public static async Task<TransactionAudit> Of(ActorSystem system, RegionClocks own, CancellationToken cancellationToken)
+    public static Task<TransactionAudit> Of(ActorSystem system, RegionClocks own, CancellationToken cancellationToken) =>
+        Of(system, own, [.. own.Partners], RegionExtension.Of(system).Names, cancellationToken);
+
+    /// <summary>Reads the given partners, and those of the optional regions that answer.</summary>
+    public static async Task<TransactionAudit> Of(
+        ActorSystem system, RegionClocks own, IReadOnlyList<string> partners, IReadOnlyList<string> optional,
+        CancellationToken cancellationToken)
     {
-        var (regions, obstacle, partners) = (new List<RegionClocks> { own }, (string?)null, own.Partners.ToList());
-        foreach (var other in partners.Union(RegionExtension.Of(system).Names).Where(name => name != own.Region))
+        var (regions, obstacle) = (new List<RegionClocks> { own }, (string?)null);
+        foreach (var other in partners.Union(optional).Where(name => name != own.Region))
         {
             try
             {
@@ -33,7 +39,8 @@ internal sealed class TransactionAudit
             catch (SmrRejectedException unreadable)
             {
                 obstacle ??= partners.Contains(other)
-                    ? $"It shares transactions with the region \"{other}\", with which it cannot be compared. {unreadable.Message}"
+                    ? $"It shares transactions with the region \"{other}\", with which it cannot be compared. {unreadable.Message} "
+                        + "If that region was removed for good, retire it with RetireRegion."
                     : null;
             }
         }
@@ -43,7 +50,7 @@ internal sealed class TransactionAudit
 
     /// <summary>Returns each shard that lacks an entry on which a shard relies, where at least one of the two is in this region.</summary>
     /// <param name="later">The same regions, read after this audit. A shard that is in service may have advanced meanwhile.</param>
-    public List<Loss> Losses(TransactionAudit later)
+    public List<TransactionLoss> Losses(TransactionAudit later)
     {
         var own = _regions[0].Region;
         var losses =
@@ -53,19 +60,13 @@ internal sealed class TransactionAudit
             let target = later._regions.Find(other => other.Region == TransactionClock.RegionOf(dependency.Key))
             let number = TransactionClock.ShardOf(dependency.Key)
             where target is not null && number > 0 && (region.Region == own || target.Region == own) && !target.Abandoned.Contains(number)
-                && (target.Shards.GetValueOrDefault(number)?.Stamp ?? 0) < dependency.Value
-            select new Loss(target.Region, number, dependency.Value, RegionGroups.NameOf(region.Region, shard.Key));
-        return [.. losses.GroupBy(static loss => (loss.Region, loss.Shard)).Select(static same => same.MaxBy(static loss => loss.Stamp)!)];
-    }
-
-    /// <summary>A shard that lacks a part of a transaction.</summary>
-    /// <param name="Region">The shard's region.</param>
-    /// <param name="Shard">The shard's number.</param>
-    /// <param name="Stamp">The greatest stamp that it lacks.</param>
-    /// <param name="Witness">The group of a shard that has another part of that transaction.</param>
-    internal sealed record Loss(string Region, int Shard, long Stamp, string Witness)
-    {
-        public override string ToString() =>
-            $"{RegionGroups.NameOf(Region, Shard)} lacks its part of transactions of {Witness}, up to {new DateTime(Stamp):u}";
+            let clock = target.Shards.GetValueOrDefault(number) ?? TransactionClock.Zero
+            where (target.Region == region.Region ? clock.Stamp : clock.StampFor(region.Region)) < dependency.Value
+            select new TransactionLoss(target.Region, number, dependency.Value, RegionGroups.NameOf(region.Region, shard.Key));
+        return
+        [
+            .. losses.GroupBy(static loss => (loss.Region, loss.Shard, TransactionClock.RegionOf(loss.Witness)))
+                .Select(static same => same.MaxBy(static loss => loss.Stamp)!),
+        ];
     }
 }

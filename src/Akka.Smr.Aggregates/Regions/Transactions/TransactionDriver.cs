@@ -28,6 +28,9 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
 
     // The overdue parts for which the home is being asked.
     private readonly HashSet<(AggregateAddress Aggregate, AttemptId Attempt)> _resolving = [];
+
+    // The requests that wait for the comparison of a restored region, by that region and the others.
+    private readonly Dictionary<string, List<Action<string?>>> _comparing = new(StringComparer.Ordinal);
     private long _lastBegun;
     private TimeSpan _nextWarningAt;
     private int _pendingRequests;
@@ -49,7 +52,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     public void Send(string region, TransactionMessage message, (string Name, long Number)? session, Action<SmrResult<object?>> onResult)
     {
         _pendingRequests++;
-        var completion = new ActorCompletion(Self, new Callback(message.GetType(), onResult));
+        var completion = new ActorCompletion(Self, new Callback(region, message, onResult));
         if (regions.Find(region) is not { } running)
         {
             completion.Answer(Results.Rejected(SmrRejection.Unavailable, RegionExtension.NotStarted(region)));
@@ -94,11 +97,14 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     {
         switch (message)
         {
+            case RequestCompleted { About: Callback refused, Result.Value: TransactionReply { AwaitsComparison: true } refusal }:
+                Compare(refused, refusal);
+                break;
             case RequestCompleted { About: Callback callback, Result: var result }:
                 _pendingRequests--;
                 if (result.Value is TransactionReply reply)
                     (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
-                callback.OnResult(ExplainOldVersion(result, callback.Message));
+                callback.OnResult(ExplainOldVersion(result, callback.Message.GetType()));
                 break;
             case Run run:
                 Start(run);
@@ -132,6 +138,55 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
             ? Results.Rejected(
                 SmrRejection.NotYetHandled, $"A member of a shard runs a version without transactions. Upgrade all nodes first. {detail}")
             : result;
+
+    /// <summary>
+    /// Compares a restored region with the others that a refused message names. The sender is then told to go on with its next request,
+    /// or why it must not. A lock or a record is reported again anyway.
+    /// </summary>
+    private void Compare(Callback refused, TransactionReply refusal)
+    {
+        List<string> others = [.. refused.Message.RegionsOtherThan(refused.Region)];
+        var (key, self) = (string.Join(' ', others.Prepend(refused.Region)), Self);
+        if (_comparing.TryGetValue(key, out var waiting))
+        {
+            waiting.Add(Answer);
+        }
+        else if (others.Count == 0 || refusal.Attempt != refused.Message.Attempt)
+        {
+            // The session has repeated the reply to an earlier attempt.
+            Answer(refusal.Detail);
+        }
+        else
+        {
+            _comparing[key] = [Answer];
+            _ = Admit();
+        }
+
+        void Answer(string? problem)
+        {
+            _pendingRequests--;
+            var reply = problem is null ? refusal with { Status = ReplyStatus.Separate, Detail = "" } : refusal with { Detail = problem };
+            refused.OnResult(new SmrResult<object?> { Value = reply });
+        }
+
+        async Task Admit()
+        {
+            var problem = await RestoreComparison.Admit(_system, refused.Region, others).ConfigureAwait(false);
+            self.Tell(new Delayed(() => Finish(problem)), ActorRefs.NoSender);
+        }
+
+        void Finish(string? problem)
+        {
+            if (problem is not null && Now >= _nextWarningAt)
+            {
+                _nextWarningAt = Now + WarningInterval;
+                _log.Warning("A transaction was refused. {0}", problem);
+            }
+
+            _comparing.Remove(key, out var answers);
+            answers!.ForEach(answer => answer(problem));
+        }
+    }
 
     private void Start(Run run)
     {
@@ -249,7 +304,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     /// </summary>
     internal sealed record Drain : ILocalMessage;
 
-    private sealed record Callback(Type Message, Action<SmrResult<object?>> OnResult);
+    private sealed record Callback(string Region, TransactionMessage Message, Action<SmrResult<object?>> OnResult);
 
     private sealed record Delayed(Action Action) : ILocalMessage;
 

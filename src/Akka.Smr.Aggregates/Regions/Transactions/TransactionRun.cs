@@ -105,6 +105,7 @@ internal sealed class TransactionRun(
                 _locks.Add(new HeldLock(new Ticket(aggregate, reply.Stamp), reply));
                 Continue();
                 break;
+            case { Status: ReplyStatus.Separate }:
             case { Status: ReplyStatus.Locked } when Remaining > TimeSpan.Zero:
                 Continue();
                 break;

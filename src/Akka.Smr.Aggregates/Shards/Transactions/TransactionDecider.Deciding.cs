@@ -47,6 +47,13 @@ internal sealed partial class TransactionDecider
                 + "in no transaction until ResumeAfterRestore has compared it with them.";
         }
 
+        if (slices.Clock.Restored is not null
+            && message.RegionsOtherThan(options.Region).FirstOrDefault(slices.Clock.AwaitsComparisonWith) is { } other)
+        {
+            return $"{TransactionReply.NotCompared} \"{options.Region}\" with \"{other}\". A node of version 1.2.0 or later does that "
+                + "when it sends a transaction of both.";
+        }
+
         var missing = message switch
         {
             PrepareSteps prepare => IsMissing(prepare.Home.Region) ? prepare.Home.Region : null,

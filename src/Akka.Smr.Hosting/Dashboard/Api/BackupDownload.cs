@@ -19,6 +19,7 @@ internal static class BackupDownload
         {
             WithoutEvents = QueryValues.Flag(http.Request, "without_events"),
             RequireLeader = !QueryValues.Flag(http.Request, "without_leader"),
+            Except = [.. http.Request.Query["except"].OfType<string>()],
         };
         var time = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         var headers = http.Response.Headers;

@@ -9,7 +9,6 @@ namespace Akka.Smr.Clients.Backups;
 /// One attempt to back up one or more groups: it fixes their positions, then copies their data. Disposing it releases the replicas. A step
 /// that fails throws <see cref="SmrRejectedException"/>.
 /// </summary>
-[ExtensionApi]
 internal sealed class BackupAttempt : IDisposable
 {
     private const int OpenAttempts = 3;
@@ -27,7 +26,7 @@ internal sealed class BackupAttempt : IDisposable
     {
         (_system, _options, _cancellationToken) = (groups[0].System, options, cancellationToken);
         var random = RandomSource.For(_system, "backup");
-        (_id, _renewInterval) = (random.NextGuid(), groups[0].BackupSettings.PinTimeout / 4);
+        (_id, _renewInterval) = (random.NextGuid(), groups.Min(static group => group.BackupSettings.PinTimeout) / 4);
         var id = random.NextLong() | 1;
         _sources = [.. groups.Select(group => new BackupSource(group, id, !options.WithoutEvents, cancellationToken))];
     }
@@ -59,7 +58,8 @@ internal sealed class BackupAttempt : IDisposable
                     "Group {0}: the backup has no stored events, because it is read from a replica of version 1.0.0.", group.Group);
             }
 
-            return await attempt.Write(destination, region: null, plan: []).ConfigureAwait(false);
+            var manifest = new BackupManifest(UtcTicks: 0, Region: null, Plan: [], Groups: []);
+            return await attempt.Write(destination, manifest).ConfigureAwait(false);
         }
     }
 
@@ -76,8 +76,9 @@ internal sealed class BackupAttempt : IDisposable
     }
 
     /// <summary>Copies the groups one after the other, and writes the manifest last.</summary>
-    public async Task<BackupInfo> Write(
-        Stream destination, string? region, byte[] plan, IReadOnlyDictionary<string, byte[]>? otherPlans = null)
+    /// <param name="destination">The stream.</param>
+    /// <param name="manifest">The manifest, without its time and its groups.</param>
+    public async Task<BackupInfo> Write(Stream destination, BackupManifest manifest)
     {
         var writer = new BackupArchiveWriter(destination, _id, _cancellationToken);
         var (total, done) = (_sources.Sum(static source => source.TotalBytes), 0L);
@@ -95,7 +96,7 @@ internal sealed class BackupAttempt : IDisposable
             }
         }
 
-        return await writer.Finish(new BackupManifest(_utcTicks, region, plan, groups) { OtherPlans = otherPlans }).ConfigureAwait(false);
+        return await writer.Finish(manifest with { UtcTicks = _utcTicks, Groups = groups }).ConfigureAwait(false);
     }
 
     public void Dispose() => _sources.ForEach(static source => source.Release());

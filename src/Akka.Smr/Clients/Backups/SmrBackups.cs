@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr;
 
-/// <summary>Inspects backup files of groups and regions. It needs neither an actor system nor the application's types.</summary>
+/// <summary>Inspects backup files of groups, regions and clusters. It needs neither an actor system nor the application's types.</summary>
 public static class SmrBackups
 {
     /// <summary>Describes a backup. It reads only the table of contents; see <see cref="Verify"/>.</summary>

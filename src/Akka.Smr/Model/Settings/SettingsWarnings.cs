@@ -45,6 +45,9 @@ internal static class SettingsWarnings
         return sections;
     }
 
+    /// <summary>Returns the names of the regions that have a section.</summary>
+    public static IEnumerable<string> ConfiguredRegions(Config config) => Sections(config, Regions);
+
     /// <summary>The warning about a section whose group or region has not started.</summary>
     public static string NeverStarted(string section, TimeSpan waited) =>
         $"{section} is configured, but nothing with that name has started on this node within {waited.TotalSeconds} s, so these settings " +

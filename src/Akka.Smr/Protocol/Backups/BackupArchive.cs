@@ -67,13 +67,15 @@ internal sealed class BackupArchive
     public static BackupArchive Open(string path) =>
         new(() => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
 
-    /// <summary>Returns a shard of a region's backup, or the only group of any other backup, whatever its name.</summary>
+    /// <summary>Returns a group of the backup of a region or cluster, or the only group of any other backup, whatever its name.</summary>
     public BackupFile Group(string name) => new(
         this,
         Manifest.Region is null ? Manifest.Groups[0] : Manifest.Groups.FirstOrDefault(group => group.Name == name)
             ?? throw new InvalidDataException(
-                $"The file is a backup of the region \"{Manifest.Region}\", and has no group \"{name}\". "
-                + $"Restore it with akka.smr.regions.{Manifest.Region}.restore-from."));
+                $"The file has no group \"{name}\". It holds {Manifest.ListContents()}. "
+                + (Manifest.PlanOf(name) is not null
+                    ? $"Restore that region with akka.smr.regions.{name}.restore-from."
+                    : "Name a backup that holds the group. To start it empty, set its own restore-from to \"\".")));
 
     public SectionReader Read(BackupSection section) => new(Blocks(section), section.Bytes);
 

@@ -15,13 +15,13 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
     /// <summary>The file's format version. Format 1 has no event chunks.</summary>
     public int Format => archive.Format;
 
-    /// <summary>True if the group is a shard in the backup of a region.</summary>
-    public bool IsOfRegion => archive.Manifest.Region is not null;
+    /// <summary>True if the group is a shard that was backed up with its region.</summary>
+    public bool IsOfRegion => archive.Manifest.RegionOf(group.Name) is not null;
 
     /// <summary>The numbers of the first and the last of <see cref="EventChunks"/>; (0, -1) if there are none.</summary>
     public (long First, long Last) EventChunkNumbers => (group.FirstChunk, group.FirstChunk + group.Chunks - 1);
 
-    /// <summary>Opens a shard of a region's backup, or the only group of any other backup, whatever its name.</summary>
+    /// <summary>Opens a group of the backup of a region or cluster, or the only group of any other backup, whatever its name.</summary>
     public static BackupFile Open(string path, string group) => BackupArchive.Open(path).Group(group);
 
     /// <summary>Returns the bytes of the snapshot, in pieces of any size up to <see cref="BackupBlock.MaxBytes"/>.</summary>

@@ -9,20 +9,36 @@ namespace Akka.Smr.Protocol.Backups;
 /// part of the format.
 /// </summary>
 /// <param name="UtcTicks">The time at which the backup was taken.</param>
-/// <param name="Region">The region's name; null for a single group.</param>
-/// <param name="Plan">The region's own description of its shards; empty for a single group.</param>
+/// <param name="Region">The region's name; null for a single group, and <see cref="Cluster"/> for a cluster.</param>
+/// <param name="Plan">The region's own description of its shards; empty for a single group or a cluster.</param>
 /// <param name="Groups">The groups, in the order of their data.</param>
 internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan, IReadOnlyList<ManifestGroup> Groups)
 {
+    /// <summary>Marks the backup of a cluster. Without a region, version 1.1.0 would restore its first group under any name.</summary>
+    public const string Cluster = "*";
+
     private static readonly JsonSerializerOptions Json = new()
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>The plans of the other regions in the backup, by name; null for none. They share transactions with this one.</summary>
+    /// <summary>The plans of the other regions in the backup, by name; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, byte[]>? OtherPlans { get; init; }
+
+    /// <summary>See <see cref="BackupInfo.Omitted"/>; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Omitted { get; init; }
+
+    /// <summary>Returns the region of a shard in this backup; null for any other group.</summary>
+    public string? RegionOf(string group) =>
+        group.Split('.') is [var region, var number] && number.All(char.IsAsciiDigit) && PlanOf(region) is not null ? region : null;
+
+    /// <summary>Lists the regions and the other groups, for messages.</summary>
+    public string ListContents() => string.Join(
+        ", ",
+        Groups.Select(group => RegionOf(group.Name) is { } region ? $"the region \"{region}\"" : $"the group \"{group.Name}\"").Distinct());
 
     /// <summary>Returns the plan of a region; null if the backup does not have that region.</summary>
     public byte[]? PlanOf(string region) => region == Region ? Plan : OtherPlans?.GetValueOrDefault(region);
@@ -50,10 +66,12 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     {
         Id = id,
         Format = format,
-        Region = Region,
+        Region = Region == Cluster ? null : Region,
+        IsOfCluster = Region == Cluster,
+        Omitted = Omitted ?? [],
         TakenAt = new DateTimeOffset(Math.Clamp(UtcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero),
         FileBytes = fileBytes,
-        Groups = [.. Groups.Select(static group => group.Describe())],
+        Groups = [.. Groups.Select(group => group.Describe() with { Region = RegionOf(group.Name) })],
     };
 }
 

@@ -55,6 +55,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>The last report of each replica that runs on this node, by group name.</summary>
     public ConcurrentDictionary<string, ReplicaProgress> Replicas { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The last hello of each other node of this site, by address.</summary>
+    public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
+
     public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>

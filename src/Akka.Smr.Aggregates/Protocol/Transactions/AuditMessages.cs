@@ -1,0 +1,30 @@
+using Akka.Smr.Aggregates.Model;
+
+namespace Akka.Smr.Aggregates.Protocol.Transactions;
+
+/// <summary>Asks a node to compare a region with the other regions that it has started. The reply is an <see cref="AuditReply"/>.</summary>
+/// <param name="Number">Identifies the request.</param>
+/// <param name="Region">The region.</param>
+internal sealed record AuditRequest(long Number, string Region) : IRegionMessage;
+
+/// <summary>The reply to an <see cref="AuditRequest"/>.</summary>
+internal sealed record AuditReply(long Number, AuditFindings Findings) : IRegionMessage;
+
+/// <summary>The result of comparing a region with others.</summary>
+/// <param name="Losses">The shards that lack a part of a transaction.</param>
+/// <param name="Obstacle">The reason why the comparison is incomplete; null if it is complete.</param>
+internal sealed record AuditFindings(IReadOnlyList<TransactionLoss> Losses, string? Obstacle)
+{
+    /// <summary>Describes the losses, or else the obstacle; null if there is neither.</summary>
+    public string? Problem() => Losses.Count > 0 ? $"Some transactions are only partly applied: {string.Join("; ", Losses)}." : Obstacle;
+}
+
+/// <summary>A shard that lacks a part of a transaction.</summary>
+/// <param name="Region">The shard's region.</param>
+/// <param name="Shard">The shard's number.</param>
+/// <param name="Stamp">The greatest stamp that it lacks.</param>
+/// <param name="Witness">The group of a shard that has another part of that transaction.</param>
+internal sealed record TransactionLoss(string Region, int Shard, long Stamp, string Witness)
+{
+    public override string ToString() => $"{Region}.{Shard} lacks its part of transactions of {Witness}, up to {new DateTime(Stamp):u}";
+}

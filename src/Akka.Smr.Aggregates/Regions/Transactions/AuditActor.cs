@@ -1,0 +1,71 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Clients;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Aggregates.Regions.Transactions;
+
+/// <summary>Lets a node have a restored region compared by another node, which has started regions that the first one lacks.</summary>
+internal sealed class AuditActor : UntypedActor
+{
+    private const string Name = "smr-audits";
+
+    private readonly ActorTimers _timers = new(Context);
+    private readonly Dictionary<long, AskNode> _pending = [];
+    private long _lastNumber;
+
+    public static IActorRef Start(ExtendedActorSystem system) => system.SystemActorOf(Props.Create<AuditActor>(), Name);
+
+    protected override void PostStop() => _timers.CancelAll();
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case AskNode ask:
+                // The time keeps a reply to an earlier run of this node from matching.
+                _lastNumber = Math.Max(_lastNumber + 1, Context.System.Scheduler.Now.UtcTicks);
+                _pending[_lastNumber] = ask;
+                _timers.StartSingleTimer(ask, new Overdue(_lastNumber), ask.Patience);
+                Context.ActorSelection($"{ask.Address}/system/{Name}").Tell(new AuditRequest(_lastNumber, ask.Region), Self);
+                break;
+            case AuditRequest request:
+                _ = Serve(Context.System, request, Sender);
+                break;
+            case AuditReply reply when _pending.Remove(reply.Number, out var answered):
+                _timers.Cancel(answered);
+                answered.Caller.Answer(new SmrResult<object?> { Value = reply.Findings });
+                break;
+            case Overdue overdue when _pending.Remove(overdue.Number, out var unanswered):
+                unanswered.Caller.Answer(Results.Rejected(
+                    SmrRejection.Unavailable,
+                    $"The node {unanswered.Address} has not compared the region \"{unanswered.Region}\" with its other regions within "
+                    + $"{unanswered.Patience.TotalSeconds:0} s. Call again, or call on that node."));
+                break;
+            case AuditReply or Overdue:
+                // The request has ended already.
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private static async Task Serve(ActorSystem system, AuditRequest request, IActorRef requester)
+    {
+        var findings = await RestoreComparison.ForOtherNode(system, request.Region).ConfigureAwait(false);
+        requester.Tell(new AuditReply(request.Number, findings), ActorRefs.NoSender);
+    }
+
+    /// <summary>Sends an <see cref="AuditRequest"/> to a node.</summary>
+    /// <param name="Address">The node's address.</param>
+    /// <param name="Region">The restored region.</param>
+    /// <param name="Patience">The time to wait for the reply.</param>
+    /// <param name="Caller">Receives the <see cref="AuditFindings"/> as the value.</param>
+    internal sealed record AskNode(string Address, string Region, TimeSpan Patience, RequestCompletion Caller) : ILocalMessage;
+
+    private sealed record Overdue(long Number) : ILocalMessage;
+}

@@ -1,0 +1,23 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Clients.Backups;
+
+/// <summary>A region's part in a backup. A call that fails throws <see cref="SmrRejectedException"/>.</summary>
+[ExtensionApi]
+internal interface IBackupRegion
+{
+    /// <summary>The group of the journal that holds the region's history; empty for none.</summary>
+    string History { get; }
+
+    /// <summary>Returns the region's current shards, from a linearizable read.</summary>
+    Task<BackupScope> Describe(CancellationToken cancellationToken);
+}
+
+/// <summary>The shards of a region before a cut.</summary>
+/// <param name="Plan">The region's own description of its shards, for the manifest.</param>
+/// <param name="Shards">The shards that can have data.</param>
+/// <param name="Confirm">
+/// Is called after the cut. It throws if the plan has changed, and returns the regions with which this one has shared a transaction.
+/// </param>
+[ExtensionApi]
+internal sealed record BackupScope(byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<IEnumerable<string>>> Confirm);

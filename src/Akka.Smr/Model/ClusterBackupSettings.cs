@@ -1,0 +1,17 @@
+namespace Akka.Smr;
+
+/// <summary>The schedule of the backups that hold all groups and regions: the section <c>akka.smr.backup</c>.</summary>
+public sealed record ClusterBackupSettings
+{
+    /// <inheritdoc cref="BackupSettings.Directory" />
+    public string Directory { get; init; } = "";
+
+    /// <inheritdoc cref="BackupSettings.Interval" />
+    public TimeSpan Interval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <inheritdoc cref="BackupSettings.Keep" />
+    public int Keep { get; init; } = 7;
+
+    /// <inheritdoc cref="BackupOptions.Except" />
+    public IReadOnlyList<string> Except { get; init; } = [];
+}

@@ -1,0 +1,125 @@
+using Akka.Smr.Clients.Backups;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Node;
+
+/// <summary>
+/// Writes regions and groups to one backup, as if all of them had crashed at the same moment. With each region it takes all that must be
+/// restored to the same moment: the journal of its history, the other regions of that journal, and the regions that share its transactions.
+/// </summary>
+[ExtensionApi]
+internal sealed class CombinedBackup(Smr smr, BackupOptions options, CancellationToken cancellationToken)
+{
+    private const int CutAttempts = 5;
+
+    private readonly List<string> _regions = [];
+    private readonly SortedSet<string> _groups = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _omitted = new(StringComparer.Ordinal);
+
+    /// <summary>Writes the backup of a region that was started on this node.</summary>
+    public async Task<BackupInfo> OfRegion(string region, Stream destination)
+    {
+        Include(region);
+        try
+        {
+            return await Write(region, destination).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (_groups.Count > 0 && rejected.Reason != SmrRejection.NotPrimary)
+        {
+            throw new SmrRejectedException(
+                rejected.Reason,
+                $"{rejected.Message} The backup of the region \"{region}\" also holds "
+                + $"{string.Join(", ", _groups.Concat(_regions.Skip(1)))}. To go on without one of them, name it in BackupOptions.Except.");
+        }
+    }
+
+    /// <summary>Writes the backup of all groups and regions that this node knows of.</summary>
+    public async Task<BackupInfo> OfCluster(Stream destination)
+    {
+        if (ClusterInventory.NotStarted(smr).Where(IsWanted).ToList() is [_, ..] missing)
+        {
+            throw Rejected(
+                $"This node has not started {string.Join(", ", missing)}, which its configuration or another node names. Start each of "
+                + "them here, at least as a proxy, or take the backup on a node that has. To leave one out, "
+                + "name it in BackupOptions.Except.");
+        }
+
+        _groups.UnionWith(smr.GroupsOutsideRegions.Where(IsWanted));
+        foreach (var region in smr.BackupRegions.Keys.Order(StringComparer.Ordinal).Where(IsWanted))
+            Include(region);
+        return _groups.Count + _regions.Count > 0
+            ? await Write(BackupManifest.Cluster, destination).ConfigureAwait(false)
+            : throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
+
+        static SmrRejectedException Rejected(string cause) => new(SmrRejection.Unavailable, $"Cannot back up the cluster. {cause}");
+    }
+
+    /// <summary>Returns false, and records the omission, if the caller has asked to leave out a group or region.</summary>
+    private bool IsWanted(string name)
+    {
+        if (!options.Except.Contains(name))
+            return true;
+        _omitted.Add(name);
+        return false;
+    }
+
+    private void Include(string region)
+    {
+        if (_regions.Contains(region))
+            return;
+        _regions.Add(region);
+        if (smr.BackupRegions[region].History is not { Length: > 0 } journal || !IsWanted(journal))
+            return;
+
+        // A restore of the journal sets back the history of all its regions.
+        _groups.Add(journal);
+        var sharing = smr.BackupRegions.Where(other => other.Value.History == journal).Select(static other => other.Key);
+        foreach (var other in sharing.Order(StringComparer.Ordinal).Where(other => other != region && IsWanted(other)))
+            Include(other);
+    }
+
+    private async Task<BackupInfo> Write(string subject, Stream destination)
+    {
+        for (var failures = 0; ;)
+        {
+            var scopes = await Task.WhenAll(_regions.Select(region => smr.BackupRegions[region].Describe(cancellationToken)))
+                .ConfigureAwait(false);
+            using var attempt = new BackupAttempt(
+                [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(smr.Client)], options, cancellationToken);
+            var partners = new List<(string Region, string Partner)>();
+            try
+            {
+                await attempt.CutTogether().ConfigureAwait(false);
+                foreach (var (region, scope) in _regions.Zip(scopes))
+                    partners.AddRange((await scope.Confirm().ConfigureAwait(false)).Select(partner => (region, partner)));
+            }
+            catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
+            {
+                continue;
+            }
+
+            // The cut is made again with the regions that share transactions with those in it.
+            if (partners.FindAll(pair => !_regions.Contains(pair.Partner) && IsWanted(pair.Partner)) is [_, ..] missing)
+            {
+                foreach (var (region, partner) in missing)
+                    Include(smr.BackupRegions.ContainsKey(partner) ? partner : throw PartnerNotStarted(region, partner));
+                continue;
+            }
+
+            var plans = _regions.Zip(scopes).ToDictionary(static one => one.First, static one => one.Second.Plan);
+            var contents = new BackupManifest(UtcTicks: 0, subject, plans.Remove(subject, out var own) ? own : [], Groups: [])
+            {
+                OtherPlans = plans.Count > 0 ? plans : null,
+                Omitted = _omitted.Count > 0 ? [.. _omitted] : null,
+            };
+            return await attempt.Write(destination, contents).ConfigureAwait(false);
+        }
+    }
+
+    private static SmrRejectedException PartnerNotStarted(string region, string partner) => new(
+        SmrRejection.Unavailable,
+        $"Cannot back up the region \"{region}\". It shares transactions with the region \"{partner}\", and both must be saved together. "
+        + $"The region \"{partner}\" was not started on this node: call StartAggregates or StartAggregatesProxy first. If it was removed "
+        + "for good, retire it with RetireRegion.");
+}

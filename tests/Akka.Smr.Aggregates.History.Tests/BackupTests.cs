@@ -1,0 +1,91 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.History.Tests;
+
+/// <summary>Backups and restores of a region with its history.</summary>
+public sealed class BackupTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-history-backups-");
+
+    private string RegionFile => Path.Combine(_folder.FullName, "region.backup").Replace('\\', '/');
+
+    private string JournalFile => Path.Combine(_folder.FullName, "journal.backup").Replace('\\', '/');
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task Backup_after_a_purge_restores_the_whole_history_and_a_separate_older_journal_is_reported()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
+        await nodes.Send("a", new Write("2"));
+        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.Send("a", new Write("3"));
+        var backup = await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
+        Assert.Equal(["notes.1", "history"], backup.Groups.Select(static group => group.Group));
+
+        await Restore(nodes, journal: RegionFile);
+        await nodes.Send("a", new Write("4"));
+        await nodes.Current();
+        Assert.Equal(["1", "2", "3", "4"], (await nodes.EventsOf("a")).Select(static one => ((Written)one.Event).Text));
+
+        await Restore(nodes, journal: JournalFile);
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(nodes.Current);
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(
+            () => nodes.History.WaitFor(new Dictionary<int, long> { [1] = 3 }, nodes.Deadline));
+    }
+
+    [Fact]
+    public async Task Backup_holds_the_other_regions_of_the_journal_unless_the_journal_is_left_out()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1");
+        nodes.Overrides = $"akka.smr.regions.other {{ members = [{nodes.Member(1)}], history = history, shards = 1, replicas = 1 }}";
+        nodes.Start();
+        var other = nodes.Smr.StartAggregates("other", Props.Create<Notebook>());
+        await nodes.Retry(() => other.Ask<int>(new ShardingEnvelope("b", new Write("1")), nodes.Deadline));
+        var region = nodes.Smr.Region(HistoryNodes.Region);
+
+        var whole = await nodes.Retry(() => region.Backup(RegionFile));
+        var alone = await nodes.Retry(() => region.Backup(RegionFile, new BackupOptions { Except = ["history"] }));
+
+        Assert.Equal(["notes.1", "other.1", "history"], whole.Groups.Select(static group => group.Group));
+        Assert.True(alone is { Groups: [{ Group: "notes.1" }], Omitted: ["history"] });
+    }
+
+    [Fact]
+    public async Task Journal_with_events_of_a_shard_that_the_region_lacks_is_reported()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
+        var plan = await nodes.Reshape(static region => region.Split(1));
+        var moved = Enumerable.Range(0, 100).Select(static number => $"id-{number}")
+            .First(id => plan.Slices[new RegionEvent(0, 0, new AggregateEvent(id, 0, "")).Slice] == 2);
+        await nodes.Send(moved, new Write("2"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
+
+        await Restore(nodes, journal: JournalFile);
+
+        Assert.Contains("notes.2", (await Assert.ThrowsAsync<SmrInvalidPositionException>(nodes.Current)).Message);
+        Assert.Equal([2], await nodes.History.SkipLostEvents(nodes.Deadline));
+        await nodes.Current();
+    }
+
+    private async Task Restore(HistoryNodes nodes, string journal)
+    {
+        await nodes.StopAll();
+        nodes.Wipe(HistoryNodes.Journal);
+        nodes.Wipe("n1");
+        nodes.Overrides = $"""
+            akka.smr.regions.notes.restore-from = "{RegionFile}"
+            akka.smr.groups.history.restore-from = "{journal}"
+            """;
+        nodes.Start();
+    }
+}
