@@ -14,4 +14,10 @@ public enum HaltReason : byte
 
     /// <summary>Recovered or received data is corrupt.</summary>
     Damaged,
+
+    /// <summary>
+    /// Another replica contradicts committed entries of this one, so members have lost data that they had acknowledged. The log is kept,
+    /// and the replica halts again whenever it is started.
+    /// </summary>
+    TwoHistories,
 }

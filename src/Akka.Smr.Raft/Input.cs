@@ -146,6 +146,12 @@ public readonly struct Input
     /// <summary>Keeps the entries after an index for a standby, as long as the log has room to spare. Null ends that.</summary>
     public static Input Retained(LogIndex? after) => new(InputKind.Retained, after?.Value ?? -1);
 
+    /// <summary>
+    /// Requests a record that stores the commit index, unless the last record covers all committed commands. Every record stores that
+    /// index, so only the last commands before a pause need this.
+    /// </summary>
+    public static Input CommitRecordWanted() => new(InputKind.CommitRecordWanted);
+
     /// <summary>Passes on an observation of the host about a peer.</summary>
     public static Input PeerHint(MemberId member, PeerHintKind kind) => new(InputKind.PeerHint, member.Value, flag: (byte)kind);
 

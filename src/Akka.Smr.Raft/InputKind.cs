@@ -85,4 +85,7 @@ public enum InputKind : byte
 
     /// <summary>The entries that standbys need from this member have changed.</summary>
     Retained,
+
+    /// <summary>The host wants the commit index stored, without waiting for the next entry.</summary>
+    CommitRecordWanted,
 }

@@ -1,5 +1,3 @@
-using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Storage;
 
@@ -9,7 +7,7 @@ namespace Akka.Smr.Raft;
 /// The only path for outgoing messages. Holds each message until exactly the current term and vote are durable (§3.4, §3.8), so that
 /// callers need not check. Messages held for an earlier term are never sent.
 /// </summary>
-internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBuffer effects)
+internal sealed class Outbox(int maxHeld, EffectBuffer effects)
 {
     private readonly List<Envelope> _held = [];
 
@@ -18,9 +16,8 @@ internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBu
 
     public IReadOnlyList<Envelope> HeldMessages => _held;
 
-    public void Send(Identity to, Term term, Message body, HardState hard, RecordWriter storage)
+    public void Send(Envelope envelope, HardState hard, RecordWriter storage)
     {
-        var envelope = new Envelope(group, self, to, term, body);
         if (storage.HasDurable(hard))
         {
             effects.Add(Effect.Send(envelope));
@@ -47,7 +44,7 @@ internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBu
 
     public Outbox Clone(EffectBuffer into)
     {
-        var clone = new Outbox(group, self, maxHeld, into);
+        var clone = new Outbox(maxHeld, into);
         clone._held.AddRange(_held);
         return clone;
     }

@@ -8,7 +8,7 @@ public sealed partial class RaftReplica
         _state = other._state.Clone();
         _role = other._role?.Clone(_state);
         _invariants = other._invariants.Clone(_role!);
-        _isNew = other._isNew;
+        (_isNew, _storedConflict) = (other._isNew, other._storedConflict);
         _isHalted = other._isHalted;
         _armed = other._armed;
         _reportedRole = other._reportedRole;

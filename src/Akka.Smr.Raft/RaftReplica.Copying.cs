@@ -33,6 +33,19 @@ public sealed partial class RaftReplica
     public long? ClusterTimeTicksAt(LogIndex index) =>
         index == LogBase.Index ? _state.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
 
+    /// <summary>The entry at <see cref="CopiedIndex"/>.</summary>
+    public EntryFingerprint LastCommitted => _state.LastCommitted;
+
+    /// <summary>Describes how another replica's committed entry contradicts this log. Returns null if it does not.</summary>
+    public string? FindConflict(EntryFingerprint committed) => HistoryRule.FindConflict(_state, committed);
+
+    /// <summary>Describes how another replica's snapshot contradicts this log. Returns null if it does not.</summary>
+    public string? FindConflict(SnapshotMeta snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        return HistoryRule.FindConflict(_state, snapshot);
+    }
+
     private bool TryDispatchCopyInput(in Input input)
     {
         switch (input.Kind)
@@ -72,7 +85,7 @@ public sealed partial class RaftReplica
 
         var fresh = entries[LogMatching.CountContained(_state.Log, entries, out var isCorrupt)..];
         if (isCorrupt || (!fresh.IsEmpty && fresh[0].Index <= _state.Copied))
-            throw new InvariantException($"The copied entry {fresh[0].Id} differs from the committed entry at that index.");
+            throw new TwoHistoriesException($"The copied entry {fresh[0].Id} differs from the committed entry at that index.");
         FollowTerm(last.Term);
         if (!fresh.IsEmpty && fresh[0].Index <= _state.Log.Last.Index)
         {

@@ -22,6 +22,9 @@ public sealed partial class RaftReplica
             case InputKind.VersionUsed:
                 _state.OnVersionUsed((int)input.Number);
                 break;
+            case InputKind.CommitRecordWanted:
+                _state.Storage.RequestCommitRecord(_state.Log, _state.Copied);
+                break;
             default:
                 throw new InvalidOperationException($"Input {input.Kind} has no handler.");
         }

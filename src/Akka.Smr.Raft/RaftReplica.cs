@@ -19,6 +19,7 @@ public sealed partial class RaftReplica
     private readonly RaftState _state;
     private readonly Invariants _invariants;
     private readonly bool _isNew;
+    private readonly string? _storedConflict;
     private Role? _role;
     private bool _isHalted;
 
@@ -39,7 +40,7 @@ public sealed partial class RaftReplica
         ArgumentNullException.ThrowIfNull(recovered);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        _isNew = recovered.LastRecord == 0;
+        (_isNew, _storedConflict) = (recovered.LastRecord == 0, recovered.Conflict);
         _invariants = new Invariants();
         try
         {
@@ -65,7 +66,7 @@ public sealed partial class RaftReplica
 
         if (_isHalted)
         {
-            Refuse(input);
+            HaltedReplica.OnInput(_state, input);
             return _state.Effects.All;
         }
 
@@ -83,6 +84,13 @@ public sealed partial class RaftReplica
         {
             _state.Effects.KeepOnlyReplies();
             Halt(HaltReason.Damaged, corruption.Message);
+        }
+        catch (TwoHistoriesException conflict)
+        {
+            _state.Effects.KeepOnlyReplies();
+            _state.Conflict = conflict.Message;
+            LeaveRole();
+            HaltedReplica.StoreConflict(_state);
         }
 
         return _state.Effects.All;
@@ -182,7 +190,9 @@ public sealed partial class RaftReplica
             return;
         }
 
-        if (!CheckMemberKind())
+        if (_storedConflict is not null)
+            Halt(HaltReason.TwoHistories, _storedConflict);
+        if (_storedConflict is not null || !CheckMemberKind())
             return;
 
         // The lease promise of an earlier incarnation is lost, so assume that one was made and honour it (§6.4.1).
@@ -226,6 +236,8 @@ public sealed partial class RaftReplica
             _state.Dropped++;
             return;
         }
+
+        HistoryRule.CheckSender(_state, envelope, hasLeader: envelope.Term < Term && _role!.IsSticky);
 
         // A member that requests votes has no contact with a leader.
         if (envelope.Body is PreVote or RequestVote or ReadIndexRequest)
@@ -307,7 +319,7 @@ public sealed partial class RaftReplica
             return;
         Become(_role!.OnStepEnd());
         _state.ConsiderSnapshot();
-        if (_state.Storage.Next(_state.Log, _state.Hard) is { } record)
+        if (_state.Storage.Next(_state.Log, _state.Hard, _state.Copied) is { } record)
             _state.Effects.Add(Effect.Persist(record));
         _invariants.CheckStep(_state, _role);
         ReportRoleChange();
@@ -356,30 +368,14 @@ public sealed partial class RaftReplica
 
     private void Halt(HaltReason reason, string detail)
     {
-        _isHalted = true;
-        _role?.OnExit();
-        _state.Effects.Add(Effect.RoleChanged(RoleKind.Halted, _state.Term, Identity.None));
+        LeaveRole();
         _state.Effects.Add(Effect.Halt(reason, detail));
     }
 
-    private void Refuse(in Input input)
+    private void LeaveRole()
     {
-        switch (input.Kind)
-        {
-            case InputKind.Proposed:
-                _state.Effects.Add(Effect.Refused(input.Proposals, RefusalReason.Halted, Identity.None));
-                break;
-            case InputKind.ReadRequested:
-                _state.Effects.Add(Effect.ReadFailed(input.Waiters, RefusalReason.Halted, Identity.None));
-                break;
-            case InputKind.ChangeRequested:
-                _state.Effects.Add(Effect.ChangeDone(input.Number, ChangeOutcome.Refused, RefusalReason.Halted, Identity.None));
-                break;
-            case InputKind.TransferRequested:
-                _state.Effects.Add(Effect.TransferDone(input.Number, ChangeOutcome.Refused, RefusalReason.Halted, Identity.None));
-                break;
-            default:
-                break;
-        }
+        _isHalted = true;
+        _role?.OnExit();
+        _state.Effects.Add(Effect.RoleChanged(RoleKind.Halted, _state.Term, Identity.None));
     }
 }

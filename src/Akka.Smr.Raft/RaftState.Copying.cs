@@ -2,17 +2,26 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>The state of a standby, and of the member from which it copies. None of it is stored.</summary>
+/// <summary>The entries that are known to be committed, the state of a standby, and that of the member from which it copies.</summary>
 internal sealed partial class RaftState
 {
     private LogIndex _copied;
 
-    /// <summary>The index up to which the log holds committed entries. Invariant: from the commit index to the last log index.</summary>
+    /// <summary>
+    /// The index up to which the log holds committed entries. Unlike the commit index it survives a restart, because records store it.
+    /// Invariant: from the commit index to the last log index.
+    /// </summary>
     public LogIndex Copied
     {
         get => LogIndex.Max(_copied, Commit);
         set => _copied = LogIndex.Max(_copied, value);
     }
+
+    /// <summary>The entry at <see cref="Copied"/>.</summary>
+    public EntryFingerprint LastCommitted => Log.Lineage.FingerprintOf(new EntryId(Copied, Log.TermAt(Copied)!.Value));
+
+    /// <summary>The evidence of a second history while it is being stored, and otherwise null; see <see cref="HaltedReplica"/>.</summary>
+    public string? Conflict { get; set; }
 
     /// <summary>A committed entry up to which a standby may apply its log.</summary>
     public EntryId Released { get; set; }

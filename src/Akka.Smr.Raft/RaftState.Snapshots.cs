@@ -197,7 +197,7 @@ internal sealed partial class RaftState
     public void InstallSnapshot(SnapshotMeta meta)
     {
         var committed = Commit;
-        Log.Reset(meta.Id);
+        Log.Reset(meta.Id, meta.Lineage);
         ClusterTimeAtBase = meta.ClusterTimeTicks;
         Configurations.Reset(meta.Configuration, meta.ConfigurationIndex);
         Storage.Replace(meta, committed);
@@ -309,6 +309,9 @@ internal sealed partial class RaftState
         var entry = Log[index];
         return new SnapshotMeta(
             Group, entry.Id, configuration ?? throw new InvariantException($"No configuration is known as of {index}."), configurationIndex,
-            entry.ClusterTimeTicks, Self.Storage, 0, 0);
+            entry.ClusterTimeTicks, Self.Storage, 0, 0)
+        {
+            Lineage = Log.Lineage.UpTo(index).CompactedTo(index),
+        };
     }
 }

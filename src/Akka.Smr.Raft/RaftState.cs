@@ -28,12 +28,12 @@ internal sealed partial class RaftState
         Kind = kind;
         Options = options;
         Effects = new EffectBuffer();
-        Outbox = new Outbox(group, self, options.MaxHeldMessages, Effects);
+        Outbox = new Outbox(options.MaxHeldMessages, Effects);
         Hard = recovered.HardState;
         Snapshot = recovered.Snapshot;
 
         var start = recovered.Snapshot?.Id ?? EntryId.Zero;
-        Log = new RaftLog(start);
+        Log = new RaftLog(start, recovered.Snapshot?.Lineage);
         Configurations = new ConfigurationHistory(
             recovered.Snapshot?.Configuration, recovered.Snapshot?.ConfigurationIndex ?? LogIndex.Zero);
         foreach (var entry in recovered.Entries)
@@ -41,6 +41,7 @@ internal sealed partial class RaftState
         Storage = new RecordWriter(recovered.LastRecord, Log.Last.Index, options.MaxRecordEntries, options.MaxRecordBytes);
         ClusterTimeAtBase = recovered.Snapshot?.ClusterTimeTicks ?? 0;
         Commit = start.Index;
+        Copied = recovered.Committed;
         ApplyIssued = start.Index;
         Applied = start.Index;
     }
@@ -156,11 +157,16 @@ internal sealed partial class RaftState
             _reportedInTerm < Log.Last.Term ? 0 : _reportedClusterTime,
             Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
 
-    /// <summary>Sends a message in the current term.</summary>
-    public void Send(Identity to, Message body) => Outbox.Send(to, Term, body, Hard, Storage);
+    /// <summary>Sends a message in the current term. A leader adds the start of its term; see <see cref="HistoryRule"/>.</summary>
+    public void Send(Identity to, Message body)
+    {
+        var start = Leader == Self && Log.Lineage.Starts is [.., var last] && last.Id.Term == Term ? last : default;
+        var isCommitted = start != default && start.Id.Index <= Commit;
+        Outbox.Send(new Envelope(Group, Self, to, Term, body) { TermStart = start, IsTermStartCommitted = isCommitted }, Hard, Storage);
+    }
 
     /// <summary>Sends a message with another term. Used for pre-votes, which carry a term that no member has entered yet (§9.6).</summary>
-    public void Send(Identity to, Term term, Message body) => Outbox.Send(to, term, body, Hard, Storage);
+    public void Send(Identity to, Term term, Message body) => Outbox.Send(new Envelope(Group, Self, to, term, body), Hard, Storage);
 
     /// <summary>Enters a later term, with the given vote or with none.</summary>
     public void EnterTerm(Term term, Identity vote)
@@ -188,7 +194,7 @@ internal sealed partial class RaftState
     public void OnLeaderContact(Identity leader)
     {
         if (Leader != Identity.None && Leader != leader)
-            throw new InvariantException($"Term {Term} has two leaders, {Leader} and {leader}.");
+            throw new TwoHistoriesException($"Term {Term} has two leaders, {Leader} and {leader}.");
         Leader = leader;
         LeaderContactAt = Now.Monotonic;
         VotedAt = null;
@@ -251,10 +257,9 @@ internal sealed partial class RaftState
     /// <summary>Removes the entries that conflict with the leader's log (§3.5), including their configurations (§4.1).</summary>
     public void Truncate(LogIndex from)
     {
-        if (from <= Commit)
-            throw new InvariantException($"Cannot truncate the log from {from}: it is committed up to {Commit}.");
+        if (from <= Copied)
+            throw new InvariantException($"Cannot truncate the log from {from}: it is committed up to {Copied}.");
         Log.TruncateFrom(from);
-        _copied = LogIndex.Min(_copied, from.Previous);
         Storage.Truncate(from);
         if (Configurations.TruncateFrom(from) && Configurations.Latest is { } configuration)
             Effects.Add(Effect.ConfigurationInForce(configuration, Configurations.LatestIndex));

@@ -38,6 +38,7 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     public void OnHeartbeatResponse(Progress follower, HeartbeatResponse message)
     {
+        HistoryRule.CheckVerified(state, message.Verified);
         StateReplacement.OnHeartbeatResponse(state, follower, message);
         if (message.Round == follower.MarkedRound)
         {
@@ -157,12 +158,7 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     private void OnAcknowledged(Progress follower, LogIndex index)
     {
-        if (index > state.Log.Last.Index)
-        {
-            state.Dropped++;
-            return;
-        }
-
+        HistoryRule.CheckVerified(state, index);
         follower.Acknowledge(index, state.Now.Monotonic);
         if (follower.Transfer is { } transfer && follower.Match >= transfer.Id.Index)
         {
@@ -251,7 +247,8 @@ internal sealed class Replication(RaftState state, Followers followers)
     {
         var term = state.Log.TermAt(previous)
             ?? throw new InvariantException($"Cannot send an append: the preceding entry {previous} is not in the log.");
-        state.Send(follower.Identity, new AppendEntries(follower.Session, new EntryId(previous, term), state.Commit, entries));
+        var (id, hash) = state.Log.Lineage.FingerprintOf(new EntryId(previous, term));
+        state.Send(follower.Identity, new AppendEntries(follower.Session, id, state.Commit, entries) { PreviousTermHash = hash });
     }
 
     /// <summary>

@@ -37,18 +37,6 @@ internal static class LogMatching
         return contained;
     }
 
-    /// <summary>True if the log contains exactly these entries, ignoring those that were compacted.</summary>
-    public static bool ContainsRetained(RaftLog log, ReadOnlySpan<Entry> entries)
-    {
-        foreach (var entry in entries)
-        {
-            if (entry.Index > log.Base.Index && (!log.Contains(entry.Id) || log[entry.Index].Hash != entry.Hash))
-                return false;
-        }
-
-        return true;
-    }
-
     /// <summary>
     /// True if the entries form a valid append: they are contiguous after <paramref name="previous"/>, and their terms never decrease or
     /// exceed the sender's term.

@@ -11,11 +11,11 @@ internal sealed class RaftLog
     // The first entry of each run of one term, oldest first. Lets a conflict be skipped term by term instead of entry by entry (§3.5).
     private readonly List<EntryId> _runs;
 
-    public RaftLog(EntryId start)
+    public RaftLog(EntryId start, LogLineage? lineage = null)
     {
         _segments = [];
         _runs = [];
-        Reset(start);
+        Reset(start, lineage ?? LogLineage.Unknown);
     }
 
     private RaftLog(RaftLog other)
@@ -25,6 +25,7 @@ internal sealed class RaftLog
         Base = other.Base;
         Last = other.Last;
         Bytes = other.Bytes;
+        Lineage = other.Lineage;
     }
 
     /// <summary>The last compacted entry. Its term is still used to match appends.</summary>
@@ -35,6 +36,9 @@ internal sealed class RaftLog
 
     /// <summary>The total size of the retained entries.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The start of each term up to <see cref="Last"/>, including compacted ones.</summary>
+    public LogLineage Lineage { get; private set; } = LogLineage.Unknown;
 
     /// <summary>Number of retained entries.</summary>
     public long Count => Last.Index.Value - Base.Index.Value;
@@ -84,6 +88,8 @@ internal sealed class RaftLog
         tail.Append(entry);
         if (entry.Term != Last.Term || Count == 0)
             _runs.Add(entry.Id);
+        if (entry.Term != Last.Term)
+            Lineage = Lineage.With(entry);
         Last = entry.Id;
         Bytes += entry.Size;
     }
@@ -101,6 +107,7 @@ internal sealed class RaftLog
             _segments.RemoveAt(_segments.Count - 1);
 
         Last = from.Previous == Base.Index ? Base : new EntryId(from.Previous, TermBelow(from));
+        Lineage = Lineage.UpTo(Last.Index);
         while (_runs.Count > 0 && _runs[^1].Index >= from)
             _runs.RemoveAt(_runs.Count - 1);
         if (Count == 0)
@@ -126,6 +133,7 @@ internal sealed class RaftLog
             _segments[0] = _segments[0].CopyFrom(upTo.Value + 1);
 
         Base = new EntryId(upTo, term);
+        Lineage = Lineage.CompactedTo(upTo);
         var runs = 0;
         while (runs + 1 < _runs.Count && _runs[runs + 1].Index <= upTo.Next)
             runs++;
@@ -135,8 +143,9 @@ internal sealed class RaftLog
     }
 
     /// <summary>Discards all entries and restarts the log after <paramref name="start"/>.</summary>
-    public void Reset(EntryId start)
+    public void Reset(EntryId start, LogLineage lineage)
     {
+        Lineage = lineage.EndingAt(start);
         _segments.Clear();
         _runs.Clear();
         Base = start;

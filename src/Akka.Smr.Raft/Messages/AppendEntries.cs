@@ -9,6 +9,9 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="Entries">Contiguous entries after <paramref name="Previous"/>.</param>
 public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Commit, ReadOnlyMemory<Entry> Entries) : Message
 {
+    /// <summary>The <see cref="EntryFingerprint.TermHash"/> of <see cref="Previous"/>.</summary>
+    public ulong PreviousTermHash { get; init; }
+
     /// <inheritdoc />
     public override string ToString() =>
         Entries.IsEmpty

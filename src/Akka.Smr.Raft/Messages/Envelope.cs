@@ -14,6 +14,14 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="Body">The message itself.</param>
 public sealed record Envelope(GroupId Group, Identity From, Identity To, Term Term, Message Body)
 {
+    /// <summary>
+    /// The first entry of the sender's term, if the sender is its leader; otherwise the default. The recipient compares it with its log.
+    /// </summary>
+    public EntryFingerprint TermStart { get; init; }
+
+    /// <summary>True if <see cref="TermStart"/> is committed, so that it is valid in later terms too.</summary>
+    public bool IsTermStartCommitted { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => $"{From.Member}->{To.Member} t{Term} {Body}";
 }

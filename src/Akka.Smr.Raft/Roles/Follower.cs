@@ -221,14 +221,13 @@ internal sealed class Follower : Role
         }
 
         OnLeaderMessage(from, message.Session);
+        HistoryRule.CheckAppend(State, message);
         var previous = message.Previous;
         var entries = message.Entries;
         if (previous.Index < State.Commit)
         {
             // Committed entries match in every leader's log (§3.6.3). They may even be compacted here.
             var known = (int)Math.Min(entries.Length, State.Commit.Value - previous.Index.Value);
-            if (!LogMatching.ContainsRetained(State.Log, entries.Span[..known]))
-                throw new InvariantException($"A committed entry after {previous} differs from that of the leader of term {State.Term}.");
             entries = entries[known..];
             previous = new EntryId(
                 State.Commit,
@@ -288,9 +287,13 @@ internal sealed class Follower : Role
         if (from != State.Leader)
             return this;
 
-        // The read index is committed, so it can be applied without waiting for another commit notification.
         if (message.Confirmed)
+        {
+            // The read index is a committed entry of this term, so it can be applied without waiting for another commit notification.
+            HistoryRule.Check(State, new EntryFingerprint(new EntryId(message.Index, State.Term), 0));
             State.CommitTo(LogIndex.Min(message.Index, Verified));
+        }
+
         _reads.OnResponse(message);
         return this;
     }

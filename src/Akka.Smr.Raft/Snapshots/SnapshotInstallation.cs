@@ -56,10 +56,11 @@ internal static class SnapshotInstallation
 
     /// <summary>
     /// True if the snapshot adds nothing. At or below the commit index it is stale. A log that contains the snapshot's last entry contains
-    /// all earlier ones too, so the later entries and their configurations are kept.
+    /// all earlier ones too, so the later entries and their configurations are kept. A snapshot of another history halts the replica.
     /// </summary>
     private static bool IsCovered(RaftState state, SnapshotMeta meta)
     {
+        HistoryRule.Check(state, meta);
         if (meta.Id.Index <= state.Commit)
             return true;
         if (!state.Log.Contains(meta.Id))

@@ -27,6 +27,9 @@ public sealed record SnapshotMeta(
     long Length,
     ulong Digest)
 {
+    /// <summary>The terms of the entries that the snapshot covers.</summary>
+    public LogLineage Lineage { get; init; } = LogLineage.Unknown;
+
     /// <summary>Identifies the snapshot's bytes.</summary>
     public TransferId Transfer => new(Creator, Id, Length, Digest);
 

@@ -19,6 +19,10 @@ internal sealed class RecordWriter
     private LogIndex? _truncateFrom;
     private SnapshotMeta? _snapshot;
 
+    // The commit index that the last record stores, and whether a record is due only to store a later one.
+    private LogIndex _issuedCommit;
+    private bool _isCommitDue;
+
     // The contents of the record in flight.
     private HardState? _inFlightHard;
     private SnapshotMeta? _inFlightSnapshot;
@@ -44,6 +48,9 @@ internal sealed class RecordWriter
 
     /// <summary>The stored hard state, or null until the first record of this incarnation is durable.</summary>
     public HardState? DurableHard => _durableHard;
+
+    /// <summary>True once <see cref="NextForConflict"/> has returned its record.</summary>
+    public bool HasIssuedConflict { get; private set; }
 
     /// <summary>True if exactly this term and vote are durable. No message may be sent until they are (§3.4, §3.8).</summary>
     public bool HasDurable(HardState hard) => _durableHard == hard;
@@ -76,14 +83,33 @@ internal sealed class RecordWriter
         LimitDurableTo(committed);
     }
 
+    /// <summary>Makes a record due if a command is committed that no record marks as committed.</summary>
+    public void RequestCommitRecord(RaftLog log, LogIndex committed)
+    {
+        for (var index = committed; index > _issuedCommit && index > log.Base.Index && !_isCommitDue; index = index.Previous)
+        {
+            var kind = log[index].Kind;
+            _isCommitDue = kind != EntryKind.Noop && kind != EntryKind.Receipt && kind != EntryKind.Configuration;
+        }
+    }
+
+    /// <summary>Returns a last record that stores a conflict and changes nothing else, or null while a record is in flight.</summary>
+    public StorageRecord? NextForConflict(string conflict)
+    {
+        if (InFlight != 0)
+            return null;
+        (InFlight, HasIssuedConflict) = (++LastNumber, true);
+        return new StorageRecord(LastNumber, null, null, null, default) { Conflict = conflict };
+    }
+
     /// <summary>Returns the next record, or null if there is nothing to write or a record is in flight.</summary>
-    public StorageRecord? Next(RaftLog log, HardState hard)
+    public StorageRecord? Next(RaftLog log, HardState hard, LogIndex committed)
     {
         if (InFlight != 0)
             return null;
 
         var newHard = _issuedHard == hard ? (HardState?)null : hard;
-        if (newHard is null && _snapshot is null && _truncateFrom is null && _written == log.Last.Index)
+        if (newHard is null && _snapshot is null && _truncateFrom is null && _written == log.Last.Index && !_isCommitDue)
             return null;
 
         // A snapshot's record repeats the hard state, so that the records before it can be deleted.
@@ -92,8 +118,9 @@ internal sealed class RecordWriter
 
         var entries = log.Slice(_written.Next, log.Last.Index, _maxEntries, _maxBytes);
         LastNumber++;
-        var record = new StorageRecord(LastNumber, newHard, _snapshot, _truncateFrom, entries);
         _written = new LogIndex(_written.Value + entries.Length);
+        (_issuedCommit, _isCommitDue) = (LogIndex.Min(committed, _written), false);
+        var record = new StorageRecord(LastNumber, newHard, _snapshot, _truncateFrom, entries) { Committed = _issuedCommit };
         _issuedHard = hard;
         _inFlightHard = hard;
         _inFlightSnapshot = _snapshot;

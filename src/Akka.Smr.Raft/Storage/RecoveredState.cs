@@ -31,6 +31,14 @@ public sealed class RecoveredState
     /// <summary>The contiguous entries after the snapshot.</summary>
     public IReadOnlyList<Entry> Entries => _entries;
 
+    /// <summary>The index up to which the log is known to be committed. It may lag, and never exceeds the last index.</summary>
+    public LogIndex Committed { get; private set; }
+
+    /// <summary>The evidence of a second history with which the replica has halted, or null.</summary>
+    public string? Conflict { get; private set; }
+
+    private LogIndex Last => _entries.Count > 0 ? _entries[^1].Index : Snapshot?.Id.Index ?? LogIndex.Zero;
+
     /// <summary>Returns the state of storage that was never written, for a member that is waiting to be added to a group.</summary>
     public static RecoveredState Blank() => new(null);
 
@@ -67,10 +75,14 @@ public sealed class RecoveredState
             if (Snapshot is not null && entry.Index <= Snapshot.Id.Index)
                 continue;
 
-            var last = _entries.Count > 0 ? _entries[^1].Index : Snapshot?.Id.Index ?? LogIndex.Zero;
-            if (entry.Index != last.Next)
-                throw new InvalidDataException($"Entry {entry.Id} of record {record.Number} follows entry {last}: the log has a gap.");
+            if (entry.Index != Last.Next)
+                throw new InvalidDataException($"Entry {entry.Id} of record {record.Number} follows entry {Last}: the log has a gap.");
             _entries.Add(entry);
         }
+
+        // An older version stores no commit index, and may have truncated below an earlier one.
+        var earlier = record.TruncateFrom is { } cut && cut <= Committed ? LogIndex.Zero : Committed;
+        Committed = LogIndex.Min(LogIndex.Max(earlier, record.Committed), Last);
+        Conflict ??= record.Conflict;
     }
 }

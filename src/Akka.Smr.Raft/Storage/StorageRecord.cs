@@ -38,6 +38,12 @@ public sealed class StorageRecord
     /// <summary>The entries to append to the resulting log.</summary>
     public ReadOnlyMemory<Entry> Entries { get; }
 
+    /// <summary>The index up to which the resulting log is known to be committed; zero if the record does not say.</summary>
+    public LogIndex Committed { get; init; }
+
+    /// <summary>If present, the evidence with which the replica has halted; see <see cref="HaltReason.TwoHistories"/>.</summary>
+    public string? Conflict { get; init; }
+
     /// <inheritdoc />
     public override string ToString()
     {
@@ -50,6 +56,8 @@ public sealed class StorageRecord
             parts.Add($"truncate {from}");
         if (!Entries.IsEmpty)
             parts.Add($"append {Entries.Span[0].Id}..{Entries.Span[^1].Id}");
+        if (Conflict is not null)
+            parts.Add("conflict");
         return string.Join(", ", parts);
     }
 }

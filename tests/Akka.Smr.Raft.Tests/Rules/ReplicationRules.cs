@@ -200,20 +200,6 @@ public sealed class ReplicationRules
     }
 
     [Fact]
-    public void An_acknowledgement_beyond_the_log_is_dropped()
-    {
-        var group = TestGroup.WithLeader(3);
-        group.Propose(group[1], "a");
-        group.Settle();
-        var session = group[1].SentTo<AppendEntries>(group[2]).Last().Session;
-
-        group.Inject(group[2], group[1], 1, new AppendResponse(session, true, new LogIndex(99), EntryId.Zero));
-
-        Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
-        Assert.Equal(new LogIndex(2), Follower(group, 2).Match);
-    }
-
-    [Fact]
     [Hazard(19)]
     public void Pipelined_appends_have_consecutive_previous_indexes()
     {

@@ -117,6 +117,15 @@ public sealed class TestMember
         Step(isWithOthers ? Input.StartedWithOthers() : Input.Started());
     }
 
+    /// <summary>Restarts the process on an old copy of <see cref="Disk"/>.</summary>
+    public void RestartFrom(IEnumerable<StorageRecord> copy)
+    {
+        Crash();
+        _disk.Clear();
+        _disk.AddRange(copy);
+        Restart();
+    }
+
     /// <summary>The state that can be read from the disk now.</summary>
     public RecoveredState ReadDisk()
     {

@@ -10,8 +10,13 @@ internal sealed class ExplorerDisk
 {
     private readonly long _lastRecord;
 
-    private ExplorerDisk(StorageId id, long lastRecord, HardState hard, SnapshotMeta? snapshot, Entry[] entries)
+    // Not encoded: it changes no behaviour unless the replica halts, which is a violation.
+    private readonly LogIndex _committed;
+
+    private ExplorerDisk(
+        StorageId id, long lastRecord, HardState hard, SnapshotMeta? snapshot, Entry[] entries, LogIndex committed = default)
     {
+        _committed = committed;
         Id = id;
         _lastRecord = lastRecord;
         Hard = hard;
@@ -43,7 +48,7 @@ internal sealed class ExplorerDisk
 
         var state = Recover();
         state.Replay(record);
-        return new ExplorerDisk(Id, record.Number, hard, state.Snapshot, [.. state.Entries]);
+        return new ExplorerDisk(Id, record.Number, hard, state.Snapshot, [.. state.Entries], state.Committed);
     }
 
     /// <summary>Whether an entry, or a snapshot that covers it, is on the disk.</summary>
@@ -60,7 +65,7 @@ internal sealed class ExplorerDisk
     {
         var state = Snapshot is null ? RecoveredState.Blank() : RecoveredState.Founded(Snapshot);
         if (_lastRecord > 0)
-            state.Replay(new StorageRecord(_lastRecord, Hard, null, null, Entries));
+            state.Replay(new StorageRecord(_lastRecord, Hard, null, null, Entries) { Committed = _committed });
         return state;
     }
 
