@@ -122,7 +122,8 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
             case SmrReplicaFaulted { Kind: ReplicaFault.Diverged } diverged:
                 Divergence ??= $"The replica on {node.Name} reports: {diverged.Detail}";
                 break;
-            case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups } fault:
+            case SmrReplicaFaulted fault when fault.Kind
+                is ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups or ReplicaFault.TwoHistories:
                 UnexpectedFault ??= $"the replica on {node.Name} has stopped ({fault.Kind}): {fault.Detail}";
                 break;
             case ThisActorSystemQuarantinedEvent:

@@ -186,4 +186,10 @@ public enum ReplicaFault : byte
 
     /// <summary>The replica cannot found its group from the backup that <c>restore-from</c> names. It keeps trying.</summary>
     RestoreFailed = 22,
+
+    /// <summary>
+    /// Another member contradicts what this replica has committed, because members have lost acknowledged data. The replica keeps its data,
+    /// and stays stopped after a restart.
+    /// </summary>
+    TwoHistories = 30,
 }

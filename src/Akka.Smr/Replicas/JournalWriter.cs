@@ -10,6 +10,9 @@ namespace Akka.Smr.Replicas;
 internal sealed class JournalWriter(
     IReplicaIncarnation incarnation, IRecordWriter recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
 {
+    // The stored commit index lags by no more than the high-water mark does.
+    private static readonly TimeSpan CommitRecordDelay = TimeSpan.FromSeconds(1);
+
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly JournalStallDetector _stallDetector = new(
         incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
@@ -60,6 +63,14 @@ internal sealed class JournalWriter(
 
         ownerCheck.RegisterOnce();
         incarnation.Step(Input.Persisted(number));
+    }
+
+    /// <summary>Ensures that the journal soon marks the applied entries as committed, so that a restarted replica keeps them.</summary>
+    public void RecordCommitLater()
+    {
+        var due = ReplicaSignals.RecordCommit.Instance;
+        if (!incarnation.HasEnded && !_host.Timers.IsTimerActive(due))
+            _host.Timers.StartSingleTimer(due, due, CommitRecordDelay);
     }
 
     /// <summary>Checks whether the write in flight is taking too long.</summary>

@@ -154,6 +154,9 @@ internal sealed partial class ReplicaIncarnation
             case ReplicaSignals.CheckJournalStall:
                 Writer.CheckForStall();
                 break;
+            case ReplicaSignals.RecordCommit:
+                Step(Input.CommitRecordWanted());
+                break;
             case ILocalMessage local when IsFrom(Journal) || IsFrom(Machine) || IsFrom(Store) || Feed.IsFrom(Host.Sender):
                 OnChildMessage(local);
                 break;
@@ -304,6 +307,7 @@ internal sealed partial class ReplicaIncarnation
         Requests.OnApplied(applied);
         Host.FaultsInARow = 0;
         ReceiptWriter.Record(applied);
+        Writer.RecordCommitLater();
         Step(Input.Applied(applied.UpTo));
         if (applied.ScheduledWork is { } update && !HasEnded)
             ScheduledWork.OnUpdate(update);

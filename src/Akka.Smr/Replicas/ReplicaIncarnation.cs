@@ -210,7 +210,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         if (_halted is not { } halted)
             return;
         _halted = null;
-        OnHalted(halted.Reason, halted.Detail);
+        var (fault, detail) = HaltFaults.Of(halted.Reason, halted.Detail, Writer.Failure);
+        End(fault, detail);
     }
 
     public void End(ReplicaFault fault, string detail, bool isPermanent = false)
@@ -374,23 +375,5 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Host.Metrics.LogBytes = Core.LogBytes;
         Host.Metrics.HasLeader = Core.Leader != Identity.None;
         Log.Check();
-    }
-
-    private void OnHalted(HaltReason reason, string detail)
-    {
-        switch (reason)
-        {
-            case HaltReason.StorageFailed:
-                End(ReplicaFault.DiskFault, Writer.Failure ?? detail);
-                break;
-            case HaltReason.Damaged or HaltReason.WrongIdentity:
-                End(ReplicaFault.StorageDamaged, detail);
-                break;
-            case HaltReason.InvariantBroken:
-                End(ReplicaFault.InvariantBroken, detail);
-                break;
-            default:
-                throw new InvalidOperationException($"The replica cannot handle the halt reason {reason}.");
-        }
     }
 }

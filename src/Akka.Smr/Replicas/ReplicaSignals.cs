@@ -35,6 +35,12 @@ internal static class ReplicaSignals
         public static CheckJournalStall Instance { get; } = new();
     }
 
+    /// <summary>Store the commit index, if no record has done so since the last command.</summary>
+    public sealed record RecordCommit : ILocalMessage
+    {
+        public static RecordCommit Instance { get; } = new();
+    }
+
     /// <summary>Send the bootstrap hello again.</summary>
     public sealed record ResendHello : ILocalMessage
     {

@@ -78,6 +78,7 @@ internal static class Samples
     [
         .. Bodies.Select(body => new Envelope(Group, Ann, Bob, new Term(5), body)),
         new Envelope(default, default, default, Term.Zero, new TimeoutNow()),
+        .. HistorySamples.Of(Snapshot, Ann),
         new CommandBatch(
             [new Request(1, EntryKind.SessionCommand, "one"u8.ToArray()), new Request(long.MaxValue, default, new byte[1000]), default]),
         new CommandBatch([]),

@@ -41,6 +41,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         writer.Int64(10, stored.NeededFrom);
         writer.Int64(11, stored.Fence.Epoch);
         writer.UInt64(12, stored.Fence.Round);
+        writer.Int64(13, record.Committed.Value);
+        writer.String(14, record.Conflict);
         EndBody(ref writer, start);
         return writer;
     }
@@ -55,7 +57,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var self = default(Identity);
         var vote = default(Identity);
         var fence = default(RecoveryFence);
-        long incarnation = 0, number = 0, term = 0, neededFrom = 0;
+        long incarnation = 0, number = 0, term = 0, neededFrom = 0, committed = 0;
+        string? conflict = null;
         SnapshotMeta? snapshot = null;
         LogIndex? truncateFrom = null;
         ReadOnlyMemory<Entry> entries = default;
@@ -99,14 +102,21 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
                 case 12:
                     fence = fence with { Round = reader.UInt64() };
                     break;
+                case 13:
+                    committed = reader.Count();
+                    break;
+                case 14:
+                    conflict = reader.String();
+                    break;
             }
         }
 
         var hardState = new HardState(new Term(term), vote);
-        return new StoredRecord(
-            group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries))
+        var record = new StorageRecord(number, hardState, snapshot, truncateFrom, entries)
         {
-            Fence = fence,
+            Committed = new LogIndex(committed),
+            Conflict = conflict,
         };
+        return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { Fence = fence };
     }
 }

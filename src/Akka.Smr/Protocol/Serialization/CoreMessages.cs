@@ -76,6 +76,7 @@ internal static class CoreMessages
         Creator = (ulong)snapshot.Creator.Value,
         Length = (ulong)snapshot.Length,
         Digest = snapshot.Digest,
+        Lineage = { snapshot.Lineage.Starts.ToArray().Select(ToProto) },
     };
 
     public static SnapshotMeta ToCore(this Proto.Snapshot snapshot) => new(
@@ -87,5 +88,15 @@ internal static class CoreMessages
         snapshot.ClusterTimeTicks,
         new StorageId((long)snapshot.Creator),
         Count(snapshot.Length),
-        snapshot.Digest);
+        snapshot.Digest)
+    {
+        Lineage = LogLineage.TryCreate([.. snapshot.Lineage.Select(ToCore)])
+            ?? throw ProtoReader.Malformed("the terms of a snapshot do not ascend"),
+    };
+
+    private static Proto.TermStart ToProto(EntryFingerprint start) =>
+        new() { Index = (ulong)start.Id.Index.Value, Term = (ulong)start.Id.Term.Value, Hash = start.TermHash };
+
+    private static EntryFingerprint ToCore(Proto.TermStart start) =>
+        new(new EntryId(new LogIndex(Count(start.Index)), new Term(Count(start.Term))), start.Hash);
 }

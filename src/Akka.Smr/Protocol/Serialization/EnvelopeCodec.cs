@@ -10,7 +10,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// </summary>
 internal static class EnvelopeCodec
 {
-    private const int FixedBytes = 128;
+    private const int FixedBytes = 160;
 
     public static byte[] Write(Envelope envelope)
     {
@@ -19,6 +19,9 @@ internal static class EnvelopeCodec
         writer.Identity(2, envelope.From);
         writer.Identity(3, envelope.To);
         writer.Int64(4, envelope.Term.Value);
+        writer.Int64(5, envelope.TermStart.Id.Index.Value);
+        writer.Fixed64(6, envelope.TermStart.TermHash);
+        writer.Bool(7, envelope.IsTermStartCommitted);
         WriteBody(ref writer, envelope.Body);
         return writer.ToArray();
     }
@@ -29,6 +32,7 @@ internal static class EnvelopeCodec
         var from = default(Identity);
         var to = default(Identity);
         var term = 0L;
+        var (start, startHash, isCommitted) = (0L, 0UL, false);
         Message? body = null;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
@@ -46,6 +50,15 @@ internal static class EnvelopeCodec
                 case 4:
                     term = reader.Count();
                     break;
+                case 5:
+                    start = reader.Count();
+                    break;
+                case 6:
+                    startHash = reader.Fixed64();
+                    break;
+                case 7:
+                    isCommitted = reader.Bool();
+                    break;
                 case >= BodyField.First and <= BodyField.Last:
                     body = ReadBody(reader.Field, reader.Message());
                     break;
@@ -54,7 +67,11 @@ internal static class EnvelopeCodec
 
         return body is null
             ? throw ProtoReader.Malformed("an envelope has no body of a known type")
-            : new Envelope(group, from, to, new Term(term), body);
+            : new Envelope(group, from, to, new Term(term), body)
+            {
+                TermStart = start == 0 ? default : new EntryFingerprint(new EntryId(new LogIndex(start), new Term(term)), startHash),
+                IsTermStartCommitted = isCommitted,
+            };
     }
 
     private static void WriteBody(ref ProtoWriter writer, Message body)
@@ -68,6 +85,7 @@ internal static class EnvelopeCodec
                 writer.Position(2, m.Previous);
                 writer.Int64(3, m.Commit.Value);
                 writer.Entries(4, m.Entries.Span);
+                writer.Fixed64(10, m.PreviousTermHash);
                 break;
             case AppendResponse m:
                 writer.Int64(1, m.Session);
@@ -145,7 +163,7 @@ internal static class EnvelopeCodec
         var fifth = 0L;
         var sixth = 0L;
         var seventh = 0L;
-        var (isDiverged, wantedSnapshot) = (false, 0L);
+        var (isDiverged, wantedSnapshot, termHash) = (false, 0L, 0UL);
         var position = default(EntryId);
         ReadOnlyMemory<Entry> entries = default;
         Raft.Snapshots.SnapshotMeta? snapshot = null;
@@ -159,6 +177,9 @@ internal static class EnvelopeCodec
                     break;
                 case (BodyField.AppendEntries, 4):
                     entries = reader.Entries();
+                    break;
+                case (BodyField.AppendEntries, 10):
+                    termHash = reader.Fixed64();
                     break;
                 case (BodyField.InstallSnapshot, 2):
                     snapshot = reader.Snapshot();
@@ -198,7 +219,7 @@ internal static class EnvelopeCodec
 
         return field switch
         {
-            BodyField.AppendEntries => new AppendEntries(first, position, Index(third), entries),
+            BodyField.AppendEntries => new AppendEntries(first, position, Index(third), entries) { PreviousTermHash = termHash },
             BodyField.AppendResponse => new AppendResponse(first, second != 0, Index(third), position),
             BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth) { Sleep = fifth != 0, MayWait = sixth != 0 },
             BodyField.HeartbeatResponse => new HeartbeatResponse(

@@ -71,6 +71,9 @@ internal static class FetchCodec
         writer.Int64(12, answer.Gap.After);
         writer.Int64(13, answer.Gap.UpTo);
         writer.Int64(14, answer.Gap.AfterTerm);
+        if (answer.Committed.Id != default)
+            writer.Position(15, answer.Committed.Id);
+        writer.Fixed64(16, answer.Committed.TermHash);
         return writer.ToArray();
     }
 
@@ -104,6 +107,8 @@ internal static class FetchCodec
         12 => answer with { Gap = answer.Gap with { After = reader.Count() } },
         13 => answer with { Gap = answer.Gap with { UpTo = reader.Count() } },
         14 => answer with { Gap = answer.Gap with { AfterTerm = reader.Count() } },
+        15 => answer with { Committed = answer.Committed with { Id = reader.Position() } },
+        16 => answer with { Committed = answer.Committed with { TermHash = reader.Fixed64() } },
         _ => answer,
     };
 }

@@ -71,6 +71,9 @@ internal sealed record FetchedEntries(long Id, FetchAnswer Kind, GroupId Group) 
     /// </summary>
     public TimeSpan? ObservedAfter { get; init; }
 
+    /// <summary>The last entry that the replica knows to be committed; the default from version 1.1.0.</summary>
+    public EntryFingerprint Committed { get; init; }
+
     /// <summary>False for a standby replica that does not receive the primary's entries now.</summary>
     public bool IsConnected { get; init; }
 

@@ -199,6 +199,7 @@ internal sealed class FetchServer(
     private FetchedEntries Describe(long id, FetchAnswer kind, TimeSpan arrivedAt) => new(id, kind, incarnation.Core.Group)
     {
         PrimaryIndex = follower.IsCopy ? follower.Lag.PrimaryIndex : Committed.Value,
+        Committed = incarnation.Core.LastCommitted,
         ObservedAfter = (follower.IsCopy ? follower.Lag.ObservedAt : _host.Clock) - arrivedAt,
         IsConnected = !follower.IsCopy || follower.IsConnected,
     };

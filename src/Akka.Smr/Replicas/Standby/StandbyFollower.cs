@@ -178,6 +178,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             return;
         if (answer.Kind != FetchAnswer.Unavailable && answer.Group != Core.Group && !OnOtherGroup(answer))
             answer = answer with { Kind = FetchAnswer.Unavailable };
+        else if (answer.Kind != FetchAnswer.Unavailable && answer.Group == Core.Group && RejectsHistoryOf(answer))
+            answer = answer with { Kind = FetchAnswer.Unavailable };
         else if (answer is { Kind: FetchAnswer.Entries or FetchAnswer.Snapshot, IsConnected: true })
             _conflict = null;
         var isNewSource = _sources.OnAnswer(answer);
@@ -214,9 +216,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                 incarnation.Step(Input.Copied(answer.Previous, answer.Entries));
                 return HasRoom;
             case FetchAnswer.Contradicted when !_offersWholeLog:
-                OnConflict(
-                    $"The primary has another entry at index {Core.CopiedIndex} than it had committed there before, so its storage "
-                    + "has gone back to an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at once.");
+                OnOtherHistory();
                 return false;
             case FetchAnswer.Unconfirmed or FetchAnswer.Contradicted:
                 var wasWhole = _offersWholeLog;
@@ -283,6 +283,22 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
 
         return false;
     }
+
+    /// <summary>True if the answer's sender lacks entries that this replica has copied. Its snapshot would overwrite them.</summary>
+    private bool RejectsHistoryOf(FetchedEntries answer)
+    {
+        if ((Core.FindConflict(answer.Committed) ?? (answer.Offer is var (snapshot, _) ? Core.FindConflict(snapshot) : null)) is null)
+            return false;
+
+        // A sibling without a connection may be the one that the primary contradicts, and reports that itself.
+        if (answer.IsConnected)
+            OnOtherHistory();
+        return true;
+    }
+
+    private void OnOtherHistory() => OnConflict(
+        $"The primary has another entry at index {Core.CopiedIndex} or before than it had committed there, so its storage has gone back to "
+        + "an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at once.");
 
     private void OnConflict(string conflict)
     {

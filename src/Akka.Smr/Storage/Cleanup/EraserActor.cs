@@ -107,9 +107,11 @@ internal sealed class EraserActor : UntypedActor
         yield return ToJournal(new ReplayMessages(1, long.MaxValue, long.MaxValue, identity, Self));
         if (_replayed is { } name)
         {
+            var own = As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage;
+            foreach (var step in KeepIfInConflict(own))
+                yield return step;
             var note = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(
-                note, As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(note, own.Value);
             yield return () => _store.Call(StorageOwnerRegistry.RegistrationRequest(_settings, Context.System), OnStoreOutcome);
             yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), OnStoreOutcome);
             yield return ToJournal(new DeleteMessagesTo(identity, name.SequenceNr, Self));
@@ -129,6 +131,34 @@ internal sealed class EraserActor : UntypedActor
             yield return () => _store.Delete(notes, number, OnStoreOutcome);
             Context.GetLogger().Info(
                 "Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
+        }
+    }
+
+    /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, which its last record shows.</summary>
+    private IEnumerable<Action> KeepIfInConflict(StorageId storage)
+    {
+        var id = JournalIds.Records(_settings, storage);
+        yield return ToJournal(new ReplayMessages(1, 0, 0, id, Self));
+        _replayed = null;
+        yield return ToJournal(new ReplayMessages(Math.Max(1, _highest), _highest, 1, id, Self));
+        if (ConflictIn(_replayed) is { } conflict)
+        {
+            throw new IOException(
+                $"it may be the only copy of acknowledged commands ({ReplicaFault.TwoHistories}). {conflict} Copy this node's storage if "
+                + "you need them, and then wipe it");
+        }
+    }
+
+    private static string? ConflictIn(IPersistentRepresentation? last)
+    {
+        try
+        {
+            return last is null ? null : As<JournalRecord>(StorageEnvelope.Read(last.Payload)).Read().Record.Conflict;
+        }
+        catch (SerializationException)
+        {
+            // The data of a member that was replaced because it is corrupt must be erasable.
+            return null;
         }
     }
 

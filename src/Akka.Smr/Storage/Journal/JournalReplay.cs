@@ -141,8 +141,15 @@ internal sealed class JournalReplay(Identity self)
                 _held[i] = WithoutCovered(_held[i], snapshot);
         }
 
-        _held.Add(new StorageRecord(record.Number, record.HardState, null, record.TruncateFrom, record.Entries));
+        _held.Add(WithoutSnapshot(record, record.Entries));
     }
+
+    private static StorageRecord WithoutSnapshot(StorageRecord record, ReadOnlyMemory<Raft.Log.Entry> entries) =>
+        new(record.Number, record.HardState, null, record.TruncateFrom, entries)
+        {
+            Committed = record.Committed,
+            Conflict = record.Conflict,
+        };
 
     private static StorageRecord WithoutCovered(StorageRecord record, Raft.Snapshots.SnapshotMeta snapshot)
     {
@@ -151,9 +158,7 @@ internal sealed class JournalReplay(Identity self)
             covered++;
 
         // Copy, so that the dropped entries can be garbage-collected.
-        return covered == 0
-            ? record
-            : new StorageRecord(record.Number, record.HardState, null, record.TruncateFrom, record.Entries[covered..].ToArray());
+        return covered == 0 ? record : WithoutSnapshot(record, record.Entries[covered..].ToArray());
     }
 
     private static void Replay(RecoveredState state, StorageRecord record)

@@ -1,0 +1,31 @@
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Messages;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Raft.Storage;
+
+namespace Akka.Smr.Tests.Serialization;
+
+/// <summary>Samples of the fields with which replicas compare their histories.</summary>
+internal static class HistorySamples
+{
+    public static IEnumerable<object> Of(SnapshotMeta snapshot, Identity member)
+    {
+        var (group, term) = (snapshot.Group, snapshot.Id.Term);
+        var start = new EntryFingerprint(snapshot.Id, ulong.MaxValue);
+        var lineage = LogLineage.TryCreate([new EntryFingerprint(new EntryId(new LogIndex(7), new Term(2)), 0), start])!;
+        var record = new StorageRecord(12, null, null, null, default) { Committed = snapshot.Id.Index, Conflict = "two" };
+        return
+        [
+            new Envelope(group, member, member, term, new AppendEntries(1, snapshot.Id, default, default) { PreviousTermHash = 9 })
+            {
+                TermStart = start, IsTermStartCommitted = true,
+            },
+            new Envelope(group, member, member, term, new InstallSnapshot(1, snapshot with { Lineage = lineage })),
+            new FetchedEntries(1, FetchAnswer.Described, group) { Committed = start },
+            JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record)),
+        ];
+    }
+}
