@@ -189,6 +189,7 @@ public sealed class HistoryRules
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Snapshot_keeps_a_bounded_number_of_terms_and_a_member_that_is_older_still_follows()
     {
         var group = TestGroup.WithLeader(3, Options);

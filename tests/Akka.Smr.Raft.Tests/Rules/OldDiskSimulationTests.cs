@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Rules;
 
 /// <summary>Members that meet never serve two histories, and no member replaces commands that it has applied.</summary>
+[Trait("Category", "Slow")]
 public sealed class OldDiskSimulationTests
 {
     [Fact]
