@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Clients;
@@ -19,9 +20,13 @@ internal sealed class SiteGate(ActorSystem system, string owner)
         return Describe(view);
     }
 
-    /// <summary>Returns the reason to reject an admin request that needs a leader, or null.</summary>
+    /// <summary>Returns the reason to reject an admin request that needs a leader, or null. A standby can back up its own log.</summary>
     public string? RefusalOf(AdministrationRequest request) =>
-        request.IsForLeader && _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view ? Describe(view) : null;
+        _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view
+        && (request.IsForLeader || request.Message is ReadBackup { Step: BackupStep.Read, Cursor.IsEmpty: true }
+            || (request.Message is ReadBackup && view.Role == SiteRole.Halted))
+            ? Describe(view)
+            : null;
 
     private string Describe(SiteView view)
     {

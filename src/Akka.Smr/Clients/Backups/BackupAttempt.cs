@@ -48,7 +48,7 @@ internal sealed class BackupAttempt : IDisposable
             catch (SmrRejectedException rejected) when (number < OpenAttempts)
             {
                 // If the group has lost its majority, a backup of what one replica still has is better than none.
-                isConfirmed &= rejected.Reason != SmrRejection.NoLeader || options.RequireLeader;
+                isConfirmed &= rejected.Reason is not (SmrRejection.NoLeader or SmrRejection.NotPrimary) || options.RequireLeader;
                 continue;
             }
 
