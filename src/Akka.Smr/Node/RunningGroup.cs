@@ -102,6 +102,9 @@ internal sealed class RunningGroup
     /// <summary>Asks this node's replica to switch its group to decisions.</summary>
     public void RequestDecisions() => _replica?.Tell(new RequestDecisions(), ActorRefs.NoSender);
 
+    /// <summary>Lets this node's replica of a shard take part in a bootstrap.</summary>
+    public void AllowBootstrap() => _replica?.Tell(new AllowBootstrap(), ActorRefs.NoSender);
+
     /// <summary>Throws if the group was already started here in a way that conflicts with this request.</summary>
     public void ThrowIfConflicting(GroupSettings settings, Props? stateMachine)
     {

@@ -212,6 +212,9 @@ public sealed class Smr : IExtension
     /// <inheritdoc cref="RunningGroup.RequestDecisions" />
     internal void RequestDecisions(string group) => Running(group).RequestDecisions();
 
+    /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
+    internal void AllowBootstrap(string group) => Running(group).AllowBootstrap();
+
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
 

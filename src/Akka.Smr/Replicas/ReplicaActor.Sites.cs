@@ -35,7 +35,7 @@ internal sealed partial class ReplicaActor
         EndIncarnation(
             ReplicaFault.Superseded,
             $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
-            + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin, or smr site rejoin.",
+            + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin.",
             isPermanent: true);
         (_lastLog, _awaitsSite) = (_lastLog ?? log, true);
         if (stored is not null)
@@ -67,6 +67,11 @@ internal sealed partial class ReplicaActor
         {
             case SiteView:
                 OnSiteChanged();
+                return true;
+            case AllowBootstrap when _host.AwaitsPlan:
+                _host.AwaitsPlan = false;
+                if (_startup is { IsBootstrapping: true })
+                    Restart(TimeSpan.Zero);
                 return true;
             case FollowSuccessor follow when _host.Site.Role == SiteRole.Standby:
                 Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false);

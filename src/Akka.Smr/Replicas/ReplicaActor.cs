@@ -122,7 +122,11 @@ internal sealed partial class ReplicaActor : UntypedActor
 
         // A failed restore stays reported while it is retried.
         if (startup.Restore is null)
+        {
             _host.Health.Recover();
+            _host.ReportJoined();
+        }
+
         if (TryHalt(startup) || TryBecomeDormant(startup))
             return;
         startup = startup with { IsInvited = startup.IsInvited || startup.Group == _invitedBy };

@@ -28,6 +28,7 @@ internal sealed class ReplicaContext
         Context = context;
         Settings = settings;
         WantsDecisions = settings.WantsDecisions;
+        AwaitsPlan = settings.AwaitsPlan;
         Me = context.Self;
         Log = context.GetLogger();
         Timers = new ActorTimers(context);
@@ -49,10 +50,14 @@ internal sealed class ReplicaContext
 
     public SiteSettings SiteSettings => _sites.Settings;
 
-    /// <summary>True if the site may bootstrap this group. A shard is bootstrapped only if its region's plan lists it.</summary>
-    public bool MayBootstrap => Site.Role == SiteRole.None
-        || (Site.Role == SiteRole.Primary && (Site.Record is { Term: > 0 } or { IsAgreed: true } || SiteSettings.BootstrapAlone
-            || Settings.IsShard));
+    /// <summary>True if the site, or for a shard its region's plan, allows this group to be bootstrapped.</summary>
+    public bool MayBootstrap => Site.TakesCommands && !AwaitsPlan && SiteObstacle is null;
+
+    /// <summary>The reason why the primary site does not bootstrap this group; null if there is none.</summary>
+    public string? SiteObstacle => Settings.IsShard ? null : _sites.BootstrapObstacle(Site, Settings.Owner);
+
+    /// <inheritdoc cref="GroupSettings.AwaitsPlan" />
+    public bool AwaitsPlan { get; set; }
 
     /// <summary>True if the group runs at one site and is followed by another.</summary>
     public bool IsFollowed { get; }
@@ -160,10 +165,26 @@ internal sealed class ReplicaContext
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>
     public void ReportToSite(ReplicaProgress? progress)
     {
+        _sites.Waiting.TryRemove(Settings.Name, out _);
         if (progress is null)
             _sites.Replicas.TryRemove(Settings.Name, out _);
         else if (IsFollowed)
             _sites.Replicas[Settings.Name] = progress;
+    }
+
+    /// <summary>Tells the site that this replica has empty storage, and would bootstrap its group if the site allowed it.</summary>
+    public void ReportWaiting()
+    {
+        _sites.Joined.TryRemove(Settings.Owner, out _);
+        _sites.Waiting[Settings.Name] = (Settings.Owner, Clock);
+    }
+
+    /// <summary>Tells the site that this replica's group exists.</summary>
+    public void ReportJoined()
+    {
+        _sites.Waiting.TryRemove(Settings.Name, out _);
+        if (IsFollowed)
+            _sites.Joined[Settings.Owner] = true;
     }
 
     // Without a list that has this node, any node of the site may have a replica.

@@ -33,6 +33,10 @@ internal sealed class ReplicaStartup
     private Identity _self;
     private IActorRef _recordsActor = ActorRefs.Nobody;
     private DirectJournal? _direct;
+    private bool _awaitsSite;
+
+    // The members at a site get its permission to bootstrap at different moments. Until this time, none reports a fault for the lack of it.
+    private TimeSpan _quietUntil;
 
     /// <param name="host">The state that outlives the incarnation.</param>
     /// <param name="number">The incarnation number.</param>
@@ -185,6 +189,10 @@ internal sealed class ReplicaStartup
         _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.MayBootstrap);
         if (_expected is not null)
             _bootstrap.Expect(_expected);
+        _quietUntil = _host.IsFollowed ? _host.Clock + _host.SiteSettings.Timeout : TimeSpan.Zero;
+        _awaitsSite = _host.SiteObstacle is not null && _host.Settings.Bootstrap == BootstrapMode.New;
+        if (_awaitsSite)
+            _host.ReportWaiting();
         if (_host.Site.TakesCommands)
             SendHello(_bootstrap);
         else
@@ -212,15 +220,17 @@ internal sealed class ReplicaStartup
 
     private void TryBootstrap(BootstrapProtocol bootstrap)
     {
+        if (_awaitsSite)
+            return;
         var before = bootstrap.BlockingReason;
         var founded = bootstrap.TryBootstrap(_host.Random.NextGuid);
         if (founded is not null && _host.Settings.RestoreFrom.Length > 0)
             Restore(bootstrap, new FoundingOrder(founded.Group, founded.Configuration, _host.Settings.RestoreRevision));
         else if (founded is not null)
             Complete(bootstrap, founded);
-        else if (bootstrap is { BlockingReason: { } obstacle, IsRestoreExpected: true })
+        else if (bootstrap is { BlockingReason: { } obstacle, IsRestoreExpected: true } && _host.Clock >= _quietUntil)
             _host.Health.Report(ReplicaFault.RestoreFailed, $"The group can't be restored: {obstacle}");
-        else if (bootstrap.BlockingReason is { } reason && reason != before)
+        else if (bootstrap is { BlockingReason: { } reason, IsRestoreExpected: false } && reason != before)
             _host.Log.Warning("Group {0} can't be bootstrapped: {1}", _host.Settings.Name, reason);
     }
 
@@ -291,15 +301,8 @@ internal sealed class ReplicaStartup
     /// <summary>Reports a fault if no group was found and the storage's earlier use forbids bootstrapping one.</summary>
     private void ReportIfBootstrapForbidden()
     {
-        if (!_host.MayBootstrap && _host.Settings.Bootstrap == BootstrapMode.New)
-        {
-            var other = _host.SiteSettings.OtherName;
-            _host.Health.Report(
-                ReplicaFault.NotAMember,
-                $"The group is not bootstrapped until a node of the site {other} has answered, because that site may be the primary by "
-                + $"now. Start {other}, or repair the link. If {other} does not exist, set akka.smr.site.bootstrap-alone = on.",
-                isRunning: true);
-        }
+        if (_awaitsSite && _host.Clock >= _quietUntil && _host.SiteObstacle is { } obstacle)
+            _host.Health.Report(ReplicaFault.NotAMember, obstacle, isRunning: true);
         else if (_ownerCheck.OwnerDescription is { } ownerDescription)
             _host.Health.Report(
                 ReplicaFault.NotAMember,

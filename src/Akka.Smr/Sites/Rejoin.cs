@@ -15,6 +15,8 @@ internal sealed class Rejoin(SiteCalls calls)
             throw SiteCalls.Refused($"The site {own} has the role {picture.Role}. Only a halted site or a standby can rejoin.");
         if (!picture.Record.IsFinished)
             throw SiteCalls.Refused($"{other} has not finished becoming the primary, so {own} keeps its data. Repeat that call first.");
+        if (picture.LossAtPrimary is { } loss)
+            throw SiteCalls.Refused($"{other} has lost data, so {own} keeps its own. {loss}");
         if (!isConfirmed)
         {
             throw SiteCalls.Refused(
@@ -28,8 +30,10 @@ internal sealed class Rejoin(SiteCalls calls)
         {
             throw SiteCalls.Refused(
                 $"{own} and {other} have each bootstrapped or restored their own {SitePicture.List(unrelated)}, so {own} cannot follow "
-                + $"with the data that it has. Nothing has changed. To keep the data of {other}, stop the nodes of {own}, wipe their "
-                + "storage, start them, and call again.");
+                + $"with the data that it has. Nothing has changed. To keep the data of {own}, stop all nodes of {other}, call "
+                + $"SiteClient.Promote at {own}{(picture.Role == SiteRole.Halted ? " with PromotionOptions.AcceptInconsistentCut" : "")}, "
+                + $"and wipe the storage of {other} before it rejoins. To keep the data of {other} instead, stop the nodes of {own}, wipe "
+                + "their storage, start them, and call again.");
         }
 
         var record = picture.Record with

@@ -26,6 +26,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private readonly SiteStore _store;
     private readonly CutService _cuts;
     private readonly CutDriver _driver;
+    private readonly InventoryKeeper _inventory;
     private readonly TimeSpan _startedAt = Now;
 
     // The state that is stored or is being stored; null until the store has been read.
@@ -44,6 +45,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         _store = new SiteStore(Context, defaults, node, OnStored, OnFault);
         _cuts = new CutService(Context, _site, _peers);
         _driver = new CutDriver(Context, _timers, _site, _peers);
+        _inventory = new InventoryKeeper(Context, _site, _peers);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -111,8 +113,15 @@ internal sealed class SiteActor : UntypedActor, IDisposable
             case SiteHello hello when _state is not null && IsOfDeployment(hello.Site, hello.Record):
                 OnHello(hello);
                 break;
+            case SiteRequest { Id: InventoryKeeper.RequestId } when !_isRoleKnown:
+                // Any other request would settle this node's role. This one is repeated.
+                break;
             case SiteRequest request when _state is not null && IsOfDeployment(Settings.Name, request.Record):
                 OnRequest(request);
+                break;
+            case SiteReport { Id: InventoryKeeper.RequestId } report when _state is not null:
+                _inventory.OnReport(report);
+                Update(_state with { Record = _state.Record.Merge(report.State.Record) });
                 break;
             case SiteSurveyRequest survey:
                 Context.ActorOnSameDispatcher(SiteSurvey.Props(survey, Settings));
@@ -154,6 +163,9 @@ internal sealed class SiteActor : UntypedActor, IDisposable
             ConfirmRole();
         if (Now - _disputedAt >= Settings.Timeout)
             (_disputedAt, _fault) = (null, null);
+        Update(_state);
+        if (_isRoleKnown)
+            _inventory.AskIfNeeded(_state);
         SendHellos();
     }
 
@@ -168,8 +180,12 @@ internal sealed class SiteActor : UntypedActor, IDisposable
             return;
         }
 
-        (_state, _fault) = (stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary)) { Site = Settings.Name }, null);
-        _isNew = stored is null;
+        (_isNew, _fault) = (stored is null, null);
+        _state = stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary))
+        {
+            Site = Settings.Name,
+            Inventory = new SiteInventory { IsUnconfirmed = true },
+        };
 
         // A node that takes itself for the primary asks first, because the other site may have been promoted while it was down.
         if (stored is not null && stored.Record.RoleOf(Settings.Name) != SiteRole.Primary)
@@ -231,24 +247,26 @@ internal sealed class SiteActor : UntypedActor, IDisposable
                 LeaseProblem = _site.Lease?.Problem,
             };
             if (request.Step == SiteStep.Update)
-                requester.Tell(report with { Replicas = Replicas(), Problem = _fault ?? _driver.Problem }, self);
+                requester.Tell(WithProgress(report), self);
             else
                 _ = _cuts.Serve(request, report, requester);
         });
     }
 
-    private ReplicaProgress[] Replicas() =>
-    [
-        .. _site.Replicas.Values.OrderBy(static replica => replica.Name, StringComparer.Ordinal)
-            .Select(static replica => replica with { CurrentAt = Now - replica.CurrentAt }),
-    ];
+    private SiteReport WithProgress(SiteReport report) => report with
+    {
+        Replicas = [.. _site.Replicas.Values.OrderBy(static replica => replica.Name, StringComparer.Ordinal)
+            .Select(static replica => replica with { CurrentAt = Now - replica.CurrentAt })],
+        HasLostData = _inventory.Lost.Count > 0,
+        Problem = _inventory.Problem ?? _fault ?? _driver.Problem,
+    };
 
     private void Update(SiteState state)
     {
         var role = state.Record.RoleOf(Settings.Name);
         var keepsDecision = state.Record.Primary == Settings.Name && state.Decision?.Term >= state.Record.FirstTerm;
         var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver;
-        _state = state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null };
+        _state = _inventory.Refresh(state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null });
         if (!_isRoleKnown)
             return;
 
@@ -271,7 +289,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         var (before, role) = (_site.View, state.Record.RoleOf(Settings.Name));
         if (state.Record.Merge(before.Record) != state.Record && before.Role != SiteRole.Starting)
             return;
-        var view = new SiteView(role, state.Record) { Cut = state.Cut };
+        var view = new SiteView(role, state.Record) { Cut = state.Cut, Inventory = state.Inventory };
         _nextCut = view.HasCopies ? _nextCut : null;
         view = view with { NextCut = _nextCut };
         if (view == before)
@@ -288,6 +306,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         _driver.OnRecordChanged();
+        _inventory.AskIfNeeded(state);
         SendHellos();
     }
 

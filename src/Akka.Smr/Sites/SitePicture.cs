@@ -52,6 +52,9 @@ internal sealed class SitePicture
             + "node without it keeps serving during a promotion. Set it on all nodes."
         : null;
 
+    /// <summary>The explanation from a node of the primary that has lost a group or region; null if none has.</summary>
+    public string? LossAtPrimary => Own.Concat(Others).FirstOrDefault(static report => report.HasLostData)?.Problem;
+
     /// <summary>Lists names for a message, and abbreviates a long list.</summary>
     public static string List(IEnumerable<string> names) => names.ToList() is { Count: > MaxNames } many
         ? $"{string.Join(", ", many.Take(MaxNames))} and {many.Count - MaxNames} more"
@@ -126,6 +129,10 @@ internal sealed class SitePicture
             yield return Record.Change == SiteChange.Promotion
                 ? $"The promotion of {primary} has not finished. If it is not running, call SiteClient.Promote at {primary} again."
                 : $"The switch-over to {primary} has not finished. If it is not running, call SiteClient.SwitchOver at {primary} again.";
+        }
+        else if (LossAtPrimary is { } loss)
+        {
+            yield return loss;
         }
         else if (Record.RoleOf(other) == SiteRole.Halted)
         {

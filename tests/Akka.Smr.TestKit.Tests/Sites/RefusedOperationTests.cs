@@ -56,15 +56,14 @@ public sealed class RefusedOperationTests
     {
         sites.Write("e1", 1, 1);
         sites.AwaitNotes(West, [1]);
-        sites.Wipe(East);
-        sites.Start(East);
-        sites.Write("e1", 9, 1);
+        sites.BootstrapEastAgain();
         sites.Await(sites.Site("w1").Promote(Confirmed));
         sites.AwaitRole(East, SiteRole.Halted);
 
         var refusal = sites.Rejection(sites.Site("e1").Rejoin(discardLostCommands: true));
 
         Assert.Contains("their own notes", refusal, StringComparison.Ordinal);
+        Assert.Contains("To keep the data of east, stop all nodes of west, call SiteClient.Promote", refusal, StringComparison.Ordinal);
         sites.Wipe(East);
         sites.Start(East);
         sites.AwaitRole(East, SiteRole.Halted);

@@ -94,6 +94,17 @@ internal sealed class SiteWorld
         Array.ForEach(nodes, node => World[node].Disk.Wipe());
     }
 
+    /// <summary>Wipes east, lets it bootstrap its groups while it cannot reach west, and writes the number 9.</summary>
+    public void BootstrapEastAgain()
+    {
+        Wipe(East);
+        Array.ForEach(East, node => World[node].Reconfigure(ConfigurationFactory.ParseString(Alone)));
+        Link.Partition();
+        Start(East);
+        Write("e1", 9, 1);
+        Link.Heal();
+    }
+
     /// <summary>Writes consecutive numbers, and returns the index of the last.</summary>
     public long Write(string node, int from, int count, int padding = 0, string group = Notes)
     {

@@ -200,9 +200,7 @@ public sealed class StandbyTests
         sites.Write("e1", 1, 3);
         sites.AwaitNotes(West, [1, 2, 3]);
 
-        sites.Wipe(East);
-        sites.Start(East);
-        sites.Write("e1", 9, 1);
+        sites.BootstrapEastAgain();
 
         sites.AwaitStatus("w1", static status => status.Problems.Any(
             static problem => problem.Contains("bootstrapped again", StringComparison.Ordinal)));

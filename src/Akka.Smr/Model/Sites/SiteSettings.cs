@@ -9,7 +9,7 @@ public sealed record SiteSettings
     /// <summary>The site that is the primary until the first switch-over or promotion.</summary>
     public string InitialPrimary { get; init; } = "";
 
-    /// <summary>Lets the initial primary bootstrap groups before it has ever reached the other site.</summary>
+    /// <summary>Lets a primary with empty storage bootstrap groups while the other site does not answer.</summary>
     public bool BootstrapAlone { get; init; }
 
     /// <summary>The nodes of this node's site.</summary>

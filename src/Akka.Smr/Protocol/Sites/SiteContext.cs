@@ -20,6 +20,9 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
     /// <summary>The oldest cut that the standby is still receiving; null if there is none. Its groups need replicas too.</summary>
     public SiteCut? NextCut { get; init; }
 
+    /// <inheritdoc cref="SiteState.Inventory" />
+    public SiteInventory? Inventory { get; init; }
+
     /// <summary>True if leaders at this site admit commands.</summary>
     public bool TakesCommands => Role is SiteRole.None or SiteRole.Primary;
 
@@ -58,6 +61,12 @@ internal sealed class SiteContext : IExtension
     /// <summary>The last hello of each other node of this site, by address.</summary>
     public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The groups and regions that a replica on this node has found or bootstrapped. The values are unused.</summary>
+    public ConcurrentDictionary<string, bool> Joined { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The replicas with empty storage that the site keeps from bootstrapping, by group name.</summary>
+    public ConcurrentDictionary<string, (string Owner, TimeSpan Since)> Waiting { get; } = new(StringComparer.Ordinal);
+
     public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
@@ -69,6 +78,13 @@ internal sealed class SiteContext : IExtension
 
     /// <summary>Returns the view that applies to a group or region.</summary>
     public SiteView ViewFor(string owner) => Covers(owner) ? _view : SiteView.None;
+
+    /// <summary>Returns the reason why the primary must not bootstrap a group or region, with the remedy; null if there is none.</summary>
+    public string? BootstrapObstacle(SiteView view, string owner) => view.Role != SiteRole.Primary ? null
+        : view.Inventory?.Lists(owner) == true ? SiteInventory.DescribeLoss(owner, Settings, view.Record)
+        : view.Inventory is { IsUnconfirmed: true } || (view.Record is { Term: 0, IsAgreed: false } && !Settings.BootstrapAlone)
+            ? SiteInventory.DescribeWait(owner, Settings)
+            : null;
 
     public void Publish(SiteView view)
     {

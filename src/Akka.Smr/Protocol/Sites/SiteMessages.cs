@@ -17,6 +17,10 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
 
     /// <summary>The decision of the change that makes this site the primary; null if it was not made yet.</summary>
     public SiteDecision? Decision { get; init; }
+
+    /// <summary>The groups and regions that the node knows to exist; null in a state of version 1.1.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SiteInventory? Inventory { get; init; }
 }
 
 /// <summary>Fixes the state from which a site continues as the primary, so that a repeated call uses the same.</summary>
@@ -97,6 +101,10 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     /// <inheritdoc cref="SiteLease.Problem" />
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? LeaseProblem { get; init; }
+
+    /// <summary>True at a primary that has lost a group or region, and does not bootstrap it. <see cref="Problem"/> names it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLostData { get; init; }
 
     /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>
     public string? Problem { get; init; }

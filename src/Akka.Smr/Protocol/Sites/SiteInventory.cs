@@ -1,0 +1,41 @@
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>
+/// The groups and regions that a node knows to have been bootstrapped. It is stored with the node's role, so a node that has lost its
+/// storage has an unconfirmed one.
+/// </summary>
+internal sealed record SiteInventory
+{
+    /// <summary>True from a start with empty storage until the node has learned what exists elsewhere.</summary>
+    public bool IsUnconfirmed { get; init; }
+
+    /// <summary>The groups and regions of which this node has had data, sorted.</summary>
+    public IReadOnlyList<string> Held { get; init; } = [];
+
+    /// <summary>The groups and regions of which other nodes had data when this node last asked them, sorted.</summary>
+    public IReadOnlyList<string> Elsewhere { get; init; } = [];
+
+    public bool Lists(string owner) => Held.Contains(owner) || Elsewhere.Contains(owner);
+
+    /// <summary>Explains why a primary does not bootstrap groups or regions that have existed, with the operator's choices.</summary>
+    public static string DescribeLoss(string names, SiteSettings site, SiteRecord record)
+    {
+        var (own, other) = (site.Name, site.OtherName);
+        var option = record.RoleOf(other) == SiteRole.Halted ? " with PromotionOptions.AcceptInconsistentCut" : "";
+        return $"The site {own} does not bootstrap {names} again, because {other} may have the only copy of the data. If stopped nodes of "
+            + $"{own} have it, start them. Otherwise, to keep the data of {other}, stop all nodes of {own}, and call SiteClient.Promote "
+            + $"at {other}{option}. To give that data up, start {other} with empty storage, or stop it and set "
+            + $"akka.smr.site.bootstrap-alone = on at {own}.";
+    }
+
+    /// <summary>Explains why a primary with empty storage waits for the other site, with the remedy.</summary>
+    public static string DescribeWait(string names, SiteSettings site) =>
+        $"The site {site.Name} does not bootstrap {names} until a majority of the nodes of {site.OtherName} has answered, because that "
+        + $"site may have the data, or be the primary by now. Start {site.OtherName}, or repair the link. If {site.OtherName} does not "
+        + "exist, set akka.smr.site.bootstrap-alone = on.";
+
+    public bool Equals(SiteInventory? other) =>
+        IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere);
+
+    public override int GetHashCode() => HashCode.Combine(IsUnconfirmed, Held.Count, Elsewhere.Count);
+}

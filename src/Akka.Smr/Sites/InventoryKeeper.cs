@@ -1,0 +1,78 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>
+/// Keeps a node's <see cref="SiteInventory"/> up to date. At the primary, it asks the nodes of both sites what they have, but only while
+/// the inventory is unconfirmed or keeps a replica from bootstrapping.
+/// </summary>
+internal sealed class InventoryKeeper(IActorContext context, SiteContext site, SitePeers peers)
+{
+    /// <summary>The id of its requests, which no request for a cut has.</summary>
+    public const long RequestId = -1;
+
+    private readonly TimeSpan _startedAt = context.System.Scheduler.MonotonicClock;
+    private readonly SortedDictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
+
+    /// <summary>The groups and regions that have existed, and of which this node's replicas have found no data at this site.</summary>
+    public IReadOnlyList<string> Lost => [.. Overdue.Where(owner => site.View.Inventory?.Lists(owner) == true)];
+
+    /// <summary>The reason why replicas on this node do not bootstrap, with the remedy; null if none waits.</summary>
+    public string? Problem => Lost is [_, ..] lost ? SiteInventory.DescribeLoss(SitePicture.List(lost), Settings, site.View.Record)
+        : Overdue is [_, ..] waiting ? SiteInventory.DescribeWait(SitePicture.List(waiting), Settings)
+        : null;
+
+    private SiteSettings Settings => site.Settings;
+
+    private TimeSpan Now => context.System.Scheduler.MonotonicClock;
+
+    // A replica normally finds its group, or gets the other site's answer, well within this time.
+    private string[] Overdue =>
+        InventoryRules.Sorted(site.Waiting.Values.Where(one => Now - one.Since >= Settings.Timeout).Select(static one => one.Owner));
+
+    /// <summary>Asks the other nodes what they have, if this node needs to know.</summary>
+    public void AskIfNeeded(SiteState state)
+    {
+        if (!MustAsk(state))
+            return;
+        foreach (var address in peers.Listed)
+            SitePeers.At(context.System, address).Tell(new SiteRequest(RequestId, SiteStep.Update, state.Record), context.Self);
+    }
+
+    public void OnReport(SiteReport report)
+    {
+        if (peers.Listed.Contains(report.Address))
+            _reports[report.Address] = (report, Now);
+    }
+
+    /// <summary>Returns a state whose inventory includes what the replicas and the other nodes have reported.</summary>
+    public SiteState Refresh(SiteState state)
+    {
+        var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
+        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys)) };
+        foreach (var old in _reports.Where(one => Now - one.Value.At >= Settings.Timeout).Select(static one => one.Key).ToList())
+            _reports.Remove(old);
+
+        // The operator who makes this site the primary decides that its data is what counts.
+        if (role is SiteRole.Promoting or SiteRole.TakingOver)
+            inventory = new SiteInventory { Held = inventory.Held };
+        if (MustAsk(state))
+        {
+            inventory = new InventoryRules(Settings, [.. _reports.Values.Select(static one => one.Report)], IsDown)
+                .Apply(inventory, site.Waiting.Values.Select(static one => one.Owner));
+        }
+        else
+        {
+            _reports.Clear();
+        }
+
+        // A state of version 1.1.0 stays without an inventory until a replica has started, because an empty one would deny its data.
+        return state.Inventory is null && inventory == new SiteInventory() ? state : state with { Inventory = inventory };
+    }
+
+    private bool MustAsk(SiteState state) => state.Record.RoleOf(Settings.Name) == SiteRole.Primary
+        && (state.Inventory is { IsUnconfirmed: true } || !site.Waiting.IsEmpty);
+
+    private bool IsDown(string address) => Now - _startedAt >= Settings.Timeout && !peers.IsUp(address) && !_reports.ContainsKey(address);
+}
