@@ -35,10 +35,14 @@ internal sealed class HandoverDriver : UntypedActor
     private readonly TimeSpan _startedAt = Now;
     private string? _lastError;
 
+    // The proxy of group 0 while the plan has yet to record that both shards are bootstrapped; otherwise null.
+    private IActorRef? _recordAt;
+
     public HandoverDriver(RegionGroups groups, RunHandover effect, IActorRef replyTo)
     {
         (_settings, _handover, _replyTo) = (groups.Settings, effect.Handover, replyTo);
         (_source, _target) = (groups.Connect(_handover.From, effect.FromAt), groups.Connect(_handover.To, effect.ToAt));
+        _recordAt = effect.NeedsRecord ? groups.Proxy(0, []) : null;
         _protocol = new HandoverProtocol(
             _handover, Math.Min(MaxChunkBytes, (_settings.Group.MaxCommandBytes - ChunkOverheadBytes) / 4 * 3));
     }
@@ -63,6 +67,13 @@ internal sealed class HandoverDriver : UntypedActor
     {
         switch (message)
         {
+            case RequestCompleted { About: RecordBootstraps, Result.IsDone: true }:
+                _recordAt = null;
+                SendNext();
+                break;
+            case RequestCompleted { About: RecordBootstraps }:
+                ScheduleRetry();
+                break;
             case RequestCompleted { Result.IsDone: true } completed:
                 _protocol.OnReply(completed.Result.Value);
                 if (_protocol.Outcome is { } outcome)
@@ -99,6 +110,14 @@ internal sealed class HandoverDriver : UntypedActor
         if (Now - _startedAt >= TimeLimit)
             _protocol.Close();
         var (shard, request) = _protocol.Next;
+
+        // Both shards have answered by the first chunk, and its batch has taken no slice out of service.
+        if (_recordAt is { } coordinator && request is TransferChunk or TransferPage)
+        {
+            var record = new RecordBootstraps([_handover.From, _handover.To]);
+            coordinator.Submit(ProxyApi.Idempotent(record), MessageKind.Command, new ActorCompletion(Self, record));
+            return;
+        }
 
         // Commands are sent without a session: a shard with a full session table is one that needs to split.
         object message = request is ReadTransferChunk ? new SmrQuery(request, ReadConsistency.Linearizable) : ProxyApi.Idempotent(request);

@@ -63,6 +63,24 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     internal int FoundedWith { get; init; }
 
+    /// <summary>
+    /// True if a shard gets commands and slices only once it has <see cref="RegionGroup.IsBootstrapped"/>. False while group 0 has a member
+    /// of version 1.1.0 or earlier.
+    /// </summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool RecordsBootstraps { get; init; }
+
+    /// <summary>Identifies the bootstrap of group 0 that has created this plan; null if version 1.1.0 or earlier has created it.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal string? Origin { get; init; }
+
+    /// <summary>The nodes that have had a plan of another <see cref="Origin"/>. The region serves nothing while any is listed.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal IReadOnlyList<string> NodesWithOtherPlan { get; init; } = [];
+
     /// <summary>The initial shard count.</summary>
     internal int InitialShards => FoundedWith > 0 ? FoundedWith : Groups.Count - 1;
 
@@ -136,6 +154,11 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal bool IsUnused { get; init; }
+
+    /// <summary>True once the shard is known to have been bootstrapped. Its members then never bootstrap it again.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsBootstrapped { get; init; }
 
     /// <summary>True if the group is bootstrapped from the backup <see cref="RegionPlan.RestoredFrom"/>.</summary>
     [JsonInclude]

@@ -46,5 +46,9 @@ internal sealed partial class PlacementCoordinator
     }
 
     private void StartHandover(RegionHandover handover, RegionPlan plan) =>
-        Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To)));
+        Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To))
+        {
+            NeedsRecord = plan.Groups.Any(
+                shard => (shard.Number == handover.From || shard.Number == handover.To) && BootstrapRecords.AwaitsRecord(plan, shard)),
+        });
 }

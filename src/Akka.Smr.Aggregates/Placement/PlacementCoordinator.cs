@@ -10,9 +10,9 @@ namespace Akka.Smr.Aggregates.Placement;
 /// </summary>
 /// <remarks>
 /// From version 2 on, blocked moves do not count towards the limit of concurrent moves, and a dismissed member may be removed without a
-/// replacement.
+/// replacement. From version 3 on, the plan of a region that an earlier version has created keeps <see cref="BootstrapRecords"/> too.
 /// </remarks>
-[StateMachineVersion(2, Since = 1)]
+[StateMachineVersion(3, Since = 1)]
 internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState>
 {
     public PlacementCoordinator()
@@ -32,6 +32,11 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : OnReplicaLost(state, lost)));
         Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<EnableDecisions>(SwitchToDecisions);
+        Command<RecordBootstraps>((state, command) =>
+        {
+            var next = BootstrapRecords.Record(state, command, Apply.UtcNow);
+            return (next, next.Plan.RecordsBootstraps);
+        });
         Command<DismissNode>(Dismiss);
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
@@ -63,12 +68,27 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
 
     private (PlanState Next, object? Reply) OnHeartbeat(PlanState state, NodeHeartbeat node)
     {
+        if (Apply.Version > 2)
+            state = BootstrapRecords.Begin(state, Apply.UtcNow);
+        if (BootstrapRecords.HasOtherPlan(state.Plan, node))
+        {
+            state = BootstrapRecords.WithOtherPlanAt(state, node.Name, hasOtherPlan: true);
+            return (state, new PlanUpdate(state.Plan));
+        }
+
         var next = Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
         return (next, UpdateSince(next, node.Known));
     }
 
     private (PlanState Next, object? Reply) Dismiss(PlanState state, DismissNode command)
     {
+        if (state.Plan.NodesWithOtherPlan.Contains(command.Node))
+        {
+            state = BootstrapRecords.WithOtherPlanAt(state, command.Node, hasOtherPlan: false);
+            if (state.Plan.Find(command.Node) is null)
+                return (state, state.Plan);
+        }
+
         if (state.Plan.Find(command.Node) is not { } node)
             return (state, Fail(
                 $"The region has no node {command.Node}; it has "

@@ -21,6 +21,9 @@ internal static class RestoredPlan
         plan with
         {
             Nodes = [],
+            RecordsBootstraps = false,
+            Origin = null,
+            NodesWithOtherPlan = [],
             FoundedWith = plan.InitialShards,
             Groups = [.. ShardsOf(plan).Select(static group => new RegionGroup(group.Number, []) { IsUnused = group.IsUnused })],
         },
@@ -42,6 +45,9 @@ internal static class RestoredPlan
                 Version = Math.Max(Math.Max(saved.Version, fresh.Version) + 1, (long)(now - DateTimeOffset.UnixEpoch).TotalMicroseconds),
                 Replicas = fresh.Replicas,
                 Nodes = fresh.Nodes,
+                RecordsBootstraps = fresh.RecordsBootstraps,
+                Origin = fresh.Origin,
+                NodesWithOtherPlan = fresh.NodesWithOtherPlan,
                 Groups = [.. fresh.Groups, .. placed],
                 RestoredFrom = backup.Id,
                 IsSuspended = true,

@@ -9,7 +9,12 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="FromAt">The member addresses of the source shard.</param>
 /// <param name="ToAt">The member addresses of the target shard.</param>
 internal sealed record RunHandover([property: JsonPropertyName("What")] RegionHandover Handover, IReadOnlyList<string> FromAt,
-    IReadOnlyList<string> ToAt) : IRegionMessage;
+    IReadOnlyList<string> ToAt) : IRegionMessage
+{
+    /// <summary>True if the plan must record the bootstrap of both shards before the target gets any data.</summary>
+    [OmittedWhileEmpty]
+    public bool NeedsRecord { get; init; }
+}
 
 /// <summary>The reply to <see cref="RunHandover"/>: the handover is closed.</summary>
 /// <param name="Number">The handover's number.</param>

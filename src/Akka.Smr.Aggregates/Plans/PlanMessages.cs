@@ -21,6 +21,10 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     /// <summary>The backup from which the node is to bootstrap the region; null for none, and once the node knows the region.</summary>
     [OmittedWhileEmpty]
     public BackupSeed? Backup { get; init; }
+
+    /// <summary>The <see cref="RegionPlan.Origin"/> of the node's plan: empty if it has none, and null if it has no shards.</summary>
+    [OmittedWhileEmpty]
+    public string? Origin { get; init; }
 }
 
 /// <summary>

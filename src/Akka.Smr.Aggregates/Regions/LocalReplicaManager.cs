@@ -18,11 +18,13 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
     private readonly RestoreSource _restore = new(settings, smr.System.Log);
+
+    // The shards whose replicas run, but take no part in a bootstrap, because this node cannot tell yet that they are new.
+    private readonly HashSet<int> _awaitingPlan = [];
     private bool _isRegistered;
     private IActorRef? _diskUpkeep;
 
-    // The shards whose load had been measured when this node got its first plan; null until group 0 has answered. They exist, so they are
-    // never bootstrapped again. Otherwise a shard whose members have all lost their storage would silently start empty.
+    // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
@@ -56,14 +58,23 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
                 UpdateMembers(group.Number, groups.ForReplica(group, plan));
         }
 
+        foreach (var shard in plan.Groups.Where(group => _awaitingPlan.Contains(group.Number) && IsNew(group.Number, plan)))
+        {
+            _awaitingPlan.Remove(shard.Number);
+            smr.AllowBootstrap(groups.NameOf(shard.Number));
+        }
+
         if (settings.Group.LeaderZone.Length > 0)
             PreferLeaders(plan);
     }
 
-    /// <summary>Called with the answer to <see cref="Plans.ShowLoad"/>, or with null if there was none.</summary>
-    public void OnLoadKnown(RegionLoad? load, RegionPlan plan)
+    /// <summary>Returns true if this node needs the answer to <see cref="Plans.ShowLoad"/> to tell which shards are new.</summary>
+    public bool NeedsLoad(RegionPlan plan) => plan is { IsFounded: true, RecordsBootstraps: false } && _measured is null;
+
+    /// <summary>Called with the answer to <see cref="Plans.ShowLoad"/>.</summary>
+    public void OnLoadKnown(RegionLoad load, RegionPlan plan)
     {
-        _measured = [.. load?.Shards.Select(static shard => shard.Shard) ?? []];
+        _measured = [.. load.Shards.Select(static shard => shard.Shard)];
         ApplyPlan(plan, plan);
     }
 
@@ -147,13 +158,22 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
         }
     }
 
+    /// <summary>
+    /// Returns true if a shard has never been bootstrapped. A plan from before this node's first heartbeat may come from a lagging replica,
+    /// and lack the record.
+    /// </summary>
+    private bool IsNew(int number, RegionPlan plan) => _isRegistered && plan.Find(number) is { } shard
+        && !BootstrapRecords.HasExisted(plan, shard) && (plan.RecordsBootstraps || _measured?.Contains(number) == false);
+
     private void TryStartReplica(int number, GroupSettings replica, RegionPlan plan)
     {
-        if (number > 0 && replica.Bootstrap == BootstrapMode.New && _measured is null)
-            return;
         try
         {
-            StartReplica(number, _measured?.Contains(number) == true ? replica with { Bootstrap = BootstrapMode.Join } : replica, plan);
+            // A replica that has data must start even while group 0 has no leader.
+            var awaitsPlan = number > 0 && replica.Bootstrap == BootstrapMode.New && !IsNew(number, plan);
+            StartReplica(number, replica with { AwaitsPlan = awaitsPlan }, plan);
+            if (awaitsPlan)
+                _awaitingPlan.Add(number);
         }
         catch (ConfigurationException invalid)
         {
@@ -176,6 +196,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     {
         smr.StopReplica(groups.NameOf(number), addresses);
         _running.Remove(number);
+        _awaitingPlan.Remove(number);
     }
 
     private void UpdateMembers(int number, GroupSettings replica)

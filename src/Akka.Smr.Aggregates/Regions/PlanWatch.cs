@@ -29,7 +29,8 @@ internal sealed class PlanWatch
     private readonly bool _mayBeCoordinator;
     private bool _isRefreshing;
 
-    // A new region must be switched to decisions before it gets its shards, so this node's heartbeats do not bootstrap it until then.
+    // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
+    // bootstrap it until then.
     private bool _hasRequestedDecisions;
 
     public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, bool hasAggregates)
@@ -44,6 +45,9 @@ internal sealed class PlanWatch
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
     public string? LastError { get; private set; }
+
+    /// <summary>The reason why the region must serve nothing; null unless group 0 was bootstrapped a second time.</summary>
+    public string? Loss { get; private set; }
 
     /// <summary>False while this site is not the primary, or the plan does not list its nodes yet. The node then only reads.</summary>
     public bool SendsHeartbeats { get; set; } = true;
@@ -85,9 +89,7 @@ internal sealed class PlanWatch
     /// <summary>Handles a reply. Returns the plan if it is newer.</summary>
     public RegionPlan? OnReply(RequestCompleted completed, RegionPlan plan)
     {
-        var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && found.Version > plan.Version
-            ? found
-            : null;
+        var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && Accept(found, plan) ? found : null;
         RecordError(completed.Result);
         if (newer is not null && _hasAggregates && SendsHeartbeats)
             _restore.Check(newer);
@@ -96,12 +98,34 @@ internal sealed class PlanWatch
         else if (completed.About is GetStatus)
             OnStatus(completed.Result, plan);
         else if (completed is { About: NodeHeartbeat, Result.IsDone: true } && MustRequestDecisions(newer ?? plan))
+            Ask(new RecordBootstraps([]), MessageKind.Command);
+        else if (completed.About is RecordBootstraps && IsSettled(completed.Result))
             Ask(new EnableDecisions(OnlyIfNew: true), MessageKind.Command);
         else if (completed.About is EnableDecisions)
             OnDecisionsRequested(completed.Result, plan);
-        else if (completed.About is NodeHeartbeat or PollDue || !_hasAggregates)
+        else if (completed.About is NodeHeartbeat or RecordBootstraps or PollDue || !_hasAggregates)
             SchedulePoll(newer ?? plan);
         return newer;
+    }
+
+    /// <summary>Returns true if a command was applied, or if a member of the coordinator group is too old for it.</summary>
+    private static bool IsSettled(in SmrResult<object?> result) =>
+        result is { IsDone: true } or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled };
+
+    /// <summary>
+    /// Returns true if a plan replaces this node's. A node that runs shards follows no plan of another origin, so that it keeps their data.
+    /// </summary>
+    private bool Accept(RegionPlan found, RegionPlan plan)
+    {
+        var isForeign = _hasAggregates && SendsHeartbeats && plan.IsFounded && found.Origin != plan.Origin;
+        var isNewer = !isForeign && found.Version > plan.Version;
+        if (!isNewer && !(isForeign && found.NodesWithOtherPlan.Count > 0))
+            return false;
+        var loss = BootstrapRecords.LossIn(found, _settings.Name);
+        if (loss is not null && loss != Loss)
+            _log.Error("{0}", loss);
+        Loss = loss;
+        return isNewer;
     }
 
     private bool MustRequestDecisions(RegionPlan plan) =>
@@ -112,8 +136,7 @@ internal sealed class PlanWatch
     /// </summary>
     private void OnDecisionsRequested(in SmrResult<object?> result, RegionPlan plan)
     {
-        _hasRequestedDecisions = result is { IsDone: true }
-            or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled };
+        _hasRequestedDecisions = IsSettled(result);
         if (_hasRequestedDecisions)
             Poll(plan);
         else
@@ -158,10 +181,13 @@ internal sealed class PlanWatch
             AwayAfter = _settings.AwayAfter,
             GoneAfter = _settings.ReplaceAfter,
         };
-        Ask(new NodeHeartbeat(
-            _settings.NodeName, _address, _settings.Zone, parameters, plan.Version)
-        { IsCoordinatorMember = isCoordinator, Backup = _restore.SeedFor(plan) },
-            MessageKind.Command);
+        var heartbeat = new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, parameters, plan.Version)
+        {
+            IsCoordinatorMember = isCoordinator,
+            Backup = _restore.SeedFor(plan),
+            Origin = plan.IsFounded ? plan.Origin ?? "" : null,
+        };
+        Ask(heartbeat, MessageKind.Command);
     }
 
     private void Ask(object message, MessageKind kind)

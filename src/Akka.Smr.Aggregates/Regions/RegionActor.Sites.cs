@@ -74,6 +74,7 @@ internal sealed partial class RegionActor
         _routes.ApplyPlan(plan, Now);
         if (followed != _followsPlan)
             _groups.Reconnect(plan);
+        RecordOwnShards();
         if (entersService)
             _watch.Poll(plan);
         if (IsInService)

@@ -29,6 +29,7 @@ internal sealed partial class RegionActor : UntypedActor
     private readonly ShardStatsCollector? _stats;
     private readonly SuspendedLockSweep _sweep;
     private readonly PendingRequestBuffer _waiting = new();
+    private readonly BootstrapRecorder _recorder;
     private readonly RoutingTable _routes;
     private readonly RegionMetrics _metrics;
     private readonly IActorRef _log;
@@ -54,7 +55,8 @@ internal sealed partial class RegionActor : UntypedActor
         _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
-        _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
+        _recorder = new BootstrapRecorder(Self, groups, coordinator);
+        _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting, _recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
     }
@@ -127,6 +129,7 @@ internal sealed partial class RegionActor : UntypedActor
                 break;
             case PlanWatch.PollDue:
                 _watch.Poll(Plan);
+                RecordOwnShards();
                 _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
@@ -142,7 +145,8 @@ internal sealed partial class RegionActor : UntypedActor
                 _routes.LookUpOwner(search);
                 break;
             case RequestCompleted { About: ShowLoad } completed:
-                _replicas!.OnLoadKnown(completed.Result.Value as RegionLoad, Plan);
+                if (completed.Result.Value is RegionLoad load)
+                    _replicas!.OnLoadKnown(load, Plan);
                 break;
             case RequestCompleted completed when _routes.OnReply(completed, Now):
                 ScheduleExpiry();
@@ -152,10 +156,7 @@ internal sealed partial class RegionActor : UntypedActor
             case RequestCompleted completed when _sweep.OnReply(completed, Now):
                 break;
             case RequestCompleted completed:
-                if (_watch.OnReply(completed, Plan) is { } plan)
-                    ApplyPlan(plan, isFromLeader: completed.About is NodeHeartbeat);
-                if (completed.About is NodeHeartbeat)
-                    _replicas?.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
+                OnPlanReply(completed);
                 break;
             case RouteUnordered route:
                 Route(route.Slice, route.Message, route.Completion, isUnordered: true);
@@ -244,17 +245,28 @@ internal sealed partial class RegionActor : UntypedActor
         ScheduleExpiry();
     }
 
-    private void ApplyPlan(RegionPlan plan, bool isFromLeader)
+    private void OnPlanReply(RequestCompleted completed)
     {
-        if (_replicas is not null && plan.IsFounded && !Plan.IsFounded)
+        if (_watch.OnReply(completed, Plan) is { } plan)
         {
-            // The local replica of group 0 may be empty, but the shards must also start while that group has no leader.
-            var (query, consistency) = (new ShowLoad(), isFromLeader ? ReadConsistency.Linearizable : ReadConsistency.Local);
-            _coordinator.Submit(new SmrQuery(query, consistency), MessageKind.Query, new ActorCompletion(Self, query));
+            Follow(plan);
+            _log.Tell(new RegionLog.PlanApplied(plan));
         }
 
-        Follow(plan);
-        _log.Tell(new RegionLog.PlanApplied(plan));
+        if (completed.About is not NodeHeartbeat || _replicas is null)
+            return;
+        _replicas.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
+        if (completed.Result.IsDone && _replicas.NeedsLoad(Plan))
+        {
+            var query = new ShowLoad();
+            _coordinator.Submit(new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query, new ActorCompletion(Self, query));
+        }
+    }
+
+    private void RecordOwnShards()
+    {
+        if (_replicas is not null && IsInService)
+            _recorder.RecordOwnShards(Now);
     }
 
     private void RejectOverdue()
@@ -265,11 +277,12 @@ internal sealed partial class RegionActor : UntypedActor
                 + $"Check that both shards and group 0 have a majority of their members."
             : _site.HasCopies
                 ? $"This site is the standby, and has no copy of the region \"{_settings.Name}\" yet. See the status of the sites."
+            : _groups.SiteObstacle is { } forbidden ? forbidden
             : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of "
                 + $"{_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
         foreach (var request in _waiting.RemoveWhere(request => request.Deadline <= now))
-            Reject(request, SmrRejection.Unavailable, _watch.LastError ?? why);
+            Reject(request, SmrRejection.Unavailable, _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? why);
         _expiryDue = null;
         ScheduleExpiry();
     }

@@ -89,6 +89,8 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
         var query = new SmrQuery(new ShowPlan(), ReadConsistency.Linearizable);
         var result = await PlanRequest.Ask<RegionPlan>(coordinator, query, MessageKind.Query, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
+        if (result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotPrimary })
+            throw new SmrRejectedException(result.Rejection, $"Cannot {purpose} the region \"{groups.Settings.Name}\". {result.Detail}");
         if (result is not { IsDone: true, Value: { IsFounded: true } plan })
             throw Rejected(purpose, result.IsDone ? "It has not started yet." : $"Its plan cannot be read. {result.Detail}");
         return plan.IsRecovering ? throw Rejected(purpose, Unfinished) : plan;

@@ -19,7 +19,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// redirected.
 /// </remarks>
 internal sealed partial class RoutingTable(
-    IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting)
+    IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting, BootstrapRecorder recorder)
 {
     // A batch takes a few writes, and so do this many lookups. Only a longer batch is worth a timer, which is slower than a write.
     private const int ImmediateLookups = 4;
@@ -43,8 +43,14 @@ internal sealed partial class RoutingTable(
     public bool TrySend(RoutedRequest request, TimeSpan now)
     {
         ref var route = ref _routes[request.Slice];
-        if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered))
+        if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || watch.Loss is not null)
             return false;
+        if (!recorder.IsRecorded(route.Shard))
+        {
+            recorder.Record(route.Shard, now);
+            return false;
+        }
+
         route.UsedUntil = now + _settings.RequestTimeout;
         ShardOf(route.Shard).Submit(request.Message, MessageKind.None, request, request.Span);
         return true;
@@ -55,6 +61,7 @@ internal sealed partial class RoutingTable(
     {
         var before = Plan;
         Plan = plan;
+        recorder.ApplyPlan(plan);
         foreach (var (number, shard) in _shards)
         {
             var addresses = plan.AddressesOf(number);
@@ -84,8 +91,16 @@ internal sealed partial class RoutingTable(
             OnRedirect(request, redirect!, now);
         else if (completed.About is OwnerLookup lookup)
             OnReply(lookup, redirect?.Shard ?? Plan.Slices[lookup.Slice], now);
-        return completed.About is RoutedRequest or OwnerLookup;
+        else if (completed.About is BootstrapRecorder.Step step && recorder.OnReply(step, completed.Result, now))
+            SendWaiting(now);
+        return completed.About is RoutedRequest or OwnerLookup or BootstrapRecorder.Step;
     }
+
+    /// <summary>Returns the reason why a request waits, if its shard's bootstrap is not recorded; otherwise null.</summary>
+    public string? UnrecordedShardOf(RoutedRequest request) => _routes[request.Slice].Shard is var shard && recorder.IsRecorded(shard)
+        ? null
+        : $"Shard {shard} of the region \"{groups.Settings.Name}\" has not been bootstrapped, or the plan has not recorded that yet. Check "
+            + $"that all its members are running ({string.Join(", ", Plan.Find(shard)!.Members)}), and that group 0 has a majority.";
 
     /// <summary>Asks the slice's current shard for the owner of the slice.</summary>
     public void LookUpOwner(OwnerLookup lookup)

@@ -18,6 +18,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>The role of this node's site for the region.</summary>
     public SiteView Site => _sites.ViewFor(settings.Name);
 
+    /// <summary>The reason why this site does not bootstrap the region, with the remedy; null if this node is not waiting.</summary>
+    public string? SiteObstacle => _sites.Waiting.ContainsKey(NameOf(0)) ? _sites.BootstrapObstacle(Site, settings.Name) : null;
+
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
     public StandbyPlacement? Standby => field ??= _sites.Covers(settings.Name)
         ? new StandbyPlacement(settings, _sites.Settings, smr.System.Provider.DefaultAddress.ToString())
@@ -75,8 +78,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     }
 
     /// <summary>
-    /// Returns the settings of a local replica. The members of a group that has never moved bootstrap it together, and the preferred leader
-    /// campaigns first. Any other replica waits to be added. The bootstrap mode has no effect on storage that already has data.
+    /// Returns the settings of a local replica. The members of a group that has never existed bootstrap it together, and the preferred
+    /// leader campaigns first. Any other replica waits to be added. The bootstrap mode has no effect on storage that has data.
     /// </summary>
     public GroupSettings ForReplica(RegionGroup group, RegionPlan plan)
     {
@@ -89,11 +92,12 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
                         ? own
                         : node.Address)
                     { Priority = index == 0 && group.Number > 0 ? PreferredLeaderPriority : 0 });
+        var hasExisted = group.Number > 0 ? BootstrapRecords.HasExisted(plan, group) : group.HasMoved;
         return Of(group.Number) with
         {
             Members = [.. members],
             WantsDecisions = group.Number > 0 && plan.ReplicatesDecisions,
-            Bootstrap = group.HasMoved || !group.Members.Contains(settings.NodeName) ? BootstrapMode.Join : BootstrapMode.New,
+            Bootstrap = hasExisted || !group.Members.Contains(settings.NodeName) ? BootstrapMode.Join : BootstrapMode.New,
         };
     }
 

@@ -62,6 +62,20 @@ public sealed class StoredPlanRules
         ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),
         ("disowned-1", """{"Group":3,"Node":"n1"}""", new ReplicaLost(3, "n1")),
         ("hold-1", """{"IsHeld":true}""", new PauseMoves(IsHeld: true)),
+        ("bootstrapped-1", """{"Shards":[3]}""", new RecordBootstraps([3])),
+        ("plan-1",
+            """{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[{"Number":3,"Members":[],"Joining":null,"Leaving":null,"""
+            + """ "HasMoved":false,"IsBootstrapped":true}],"Slices":[],"RecordsBootstraps":true,"Origin":"7","NodesWithOtherPlan":["n4"]}"""
+                .TrimStart(),
+            new RegionPlan
+            {
+                Groups = [new RegionGroup(3, []) { IsBootstrapped = true }], RecordsBootstraps = true, Origin = "7",
+                NodesWithOtherPlan = ["n4"],
+            }),
+        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":false,"Origin":""}""",
+            new NodeHeartbeat("n1", "a", "z", Parameters, 6) { Origin = "" }),
+        ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":[],"ToAt":[],"NeedsRecord":true}""",
+            new RunHandover(Handover, [], []) { NeedsRecord = true }),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
         ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat(

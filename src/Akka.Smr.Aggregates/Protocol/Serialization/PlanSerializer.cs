@@ -28,6 +28,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["disowned-1"] = typeof(ReplicaLost),
         ["hold-1"] = typeof(PauseMoves),
         ["decisions-1"] = typeof(EnableDecisions),
+        ["bootstrapped-1"] = typeof(RecordBootstraps),
         ["dismiss-1"] = typeof(DismissNode),
         ["move-1"] = typeof(MoveMember),
         ["enlist-1"] = typeof(NodeHeartbeat),
