@@ -23,7 +23,7 @@ internal sealed class SiteGate(ActorSystem system, string owner)
     /// <summary>Returns the reason to reject an admin request that needs a leader, or null. A standby can back up its own log.</summary>
     public string? RefusalOf(AdministrationRequest request) =>
         _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view
-        && (request.IsForLeader || request.Message is ReadBackup { Step: BackupStep.Read, Cursor.IsEmpty: true }
+        && (request.IsForLeader || request.Message is ReadBackup { Step: BackupStep.Read or BackupStep.Prepare, Cursor.IsEmpty: true }
             || (request.Message is ReadBackup && view.Role == SiteRole.Halted))
             ? Describe(view)
             : null;

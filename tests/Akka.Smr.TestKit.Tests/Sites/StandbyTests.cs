@@ -108,7 +108,9 @@ public sealed class StandbyTests
 
             Assert.InRange(throttled / healthy, 0, 1.5);
             var stored = sites.Await(sites["w1"].Status()).LastLogIndex;
-            Assert.All(East, node => Assert.True(sites.Await(sites[node].Status()).FirstLogIndex > stored + 1));
+
+            // Each late request of the standby holds the log for another timeout.
+            Assert.All(East, node => sites.Until(() => sites[node].Status(), status => status.FirstLogIndex > stored + 1));
             sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(40)));
             sites.AwaitNotes(West, Enumerable.Range(1, 205));
 
