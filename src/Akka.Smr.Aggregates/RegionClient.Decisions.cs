@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Aggregates;
 
@@ -47,7 +48,7 @@ public sealed partial class RegionClient
         try
         {
             var status = await _smr.Client(groups.NameOf(shard.Number))
-                .StatusOf(new GroupMember(node.Name, node.Address, "voter"), cancellationToken).ConfigureAwait(false);
+                .StatusOf(new GroupMember(node.Name, node.Address, MemberKinds.Voter), cancellationToken).ConfigureAwait(false);
             warning = status.HandlerChangeWarning ?? (status.ReplicatesDecisions ? null : "It has not reached the switch to decisions.");
         }
         catch (SmrRejectedException failure)

@@ -47,6 +47,9 @@ public sealed partial class RaftReplica
     /// <summary>The highest index that the host has reported as applied.</summary>
     public LogIndex AppliedIndex => _state.Applied;
 
+    /// <summary>True while the state machine loads a snapshot. After a start, <see cref="AppliedIndex"/> already includes it.</summary>
+    public bool IsInstallingSnapshot => _state.Installing > LogIndex.Zero;
+
     /// <summary>The last entry that a durable snapshot covers.</summary>
     public EntryId SnapshotId => _state.Snapshot?.Id ?? EntryId.Zero;
 
@@ -90,6 +93,9 @@ public sealed partial class RaftReplica
     /// </summary>
     public bool IsLive(Identity member) =>
         (_role as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
+
+    /// <summary>On the leader: the highest index that another member has acknowledged in this term. Zero in other roles.</summary>
+    public LogIndex MatchOf(Identity member) => (_role as Leader)?.Followers.Find(member)?.Match ?? LogIndex.Zero;
 
     /// <summary>
     /// Returns the replicated time (§6.3): the current value on the leader, and the last known value in other roles. It pauses while there

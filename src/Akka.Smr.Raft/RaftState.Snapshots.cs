@@ -50,7 +50,7 @@ internal sealed partial class RaftState
     public LogIndex? PinnedAt { get; set; }
 
     /// <summary>The index of the snapshot that the state machine was last told to install, or null once it has done so.</summary>
-    private LogIndex? Installing { get; set; }
+    public LogIndex? Installing { get; private set; }
 
     /// <summary>True if the compaction effect is deferred because the state machine may still have to read an older snapshot.</summary>
     private bool IsCompactionDeferred { get; set; }

@@ -80,7 +80,7 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("""{"regions":[{"name":"orders"}],"health":"healthy","plan":{"suspended":true}}""")]
-    [InlineData("""{"groups":[{"name":"orders"}],"leader":"n1","members":[{"answers":true,"said":{"healthy":true,"suspended":true}}]}""")]
+    [InlineData("""{"groups":[{"name":"orders"}],"health":"healthy","members":[{"answers":true,"said":{"suspended":true}}]}""")]
     public async Task Status_says_that_a_healthy_region_or_group_has_suspended_its_timers(string response)
     {
         await using var site = await Serve(_ => Results.Text(response));
@@ -88,6 +88,28 @@ public sealed class CommandLineTests
 
         (await smr.Run("status")).Expect(ExitCode.Success, "timers and effects are suspended");
         (await smr.Run("status orders")).Expect(ExitCode.Success, "until smr resume");
+    }
+
+    [Theory]
+    [InlineData("Follower", true, "Members that may fail: 1.")]
+    [InlineData("PreCandidate", false, "Members that may fail: 0.")]
+    public async Task Status_judges_the_members_that_an_older_node_reports(string role, bool isHealthy, string words)
+    {
+        var view = OlderView($$""" "answers":true,"said":{"role":"{{role}}","healthy":true} """);
+        await using var site = await Serve(_ => Results.Text(view));
+
+        (await new Tool(site.Urls.First()).Run("status accounts")).Expect(isHealthy ? ExitCode.Success : ExitCode.Unhealthy, words);
+    }
+
+    [Fact]
+    public async Task Replace_waits_for_a_member_whose_node_has_just_started()
+    {
+        var looks = 0;
+        await using var site = await Serve(_ => Results.Text(OlderView(Interlocked.Increment(ref looks) < 5
+            ? """ "answers":false """
+            : """ "answers":true,"said":{"role":"Follower","fault_kind":"NotAMember"} """)));
+
+        (await new Tool(site.Urls.First()).Run("members replace accounts n3")).Expect(ExitCode.NotConfirmed, "This removes n3");
     }
 
     [Fact]
@@ -166,6 +188,14 @@ public sealed class CommandLineTests
             ? [(path, command)]
             : command.Subcommands.SelectMany(child => Leaves($"{path} {child.Name}", child));
     }
+
+    /// <summary>Returns a group as version 1.1.0 reports it, with the given fields for its third member.</summary>
+    private static string OlderView(string third) => $$$"""
+        {"groups":[{"name":"accounts"}],"group":"accounts","leader":"n1","may_fail":1,"members":[
+        {"name":"n1","kind":"voter","answers":true,"said":{"role":"Leader","healthy":true}},
+        {"name":"n2","kind":"voter","answers":true,"said":{"role":"Follower","healthy":true}},
+        {"name":"n3","kind":"voter","address":"127.0.0.1:1",{{{third}}} }]}
+        """;
 
     /// <summary>Starts a stand-in for a node, which issues a token and gives one answer to everything else.</summary>
     private static async Task<WebApplication> Serve(Func<HttpContext, IResult> answer)

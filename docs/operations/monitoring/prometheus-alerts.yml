@@ -14,8 +14,9 @@ groups:
         expr: >-
           smr_replica_role unless on (smr_group, smr_node) smr_standby_lag_entries unless on (smr_node) (smr_site_role == 7)
 
-      - record: smr_group:voters
-        expr: max by (smr_group) (smr_replica_voters and on (smr_group, smr_node) smr_node:member_role)
+      # A member that is cut off sees a worse state than the leader does, so the best view counts.
+      - record: smr_group:health
+        expr: min by (smr_group) (smr_group_health and on (smr_group, smr_node) smr_node:member_role)
 
       - alert: SmrNoLeader
         expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_node:member_role) < 4))
@@ -25,26 +26,21 @@ groups:
           summary: "{{ $value }} group(s) of {{ $labels.name }} have no leader and accept no commands."
           description: Start the members that are down. See NoLeader in the troubleshooting guide.
 
-      - alert: SmrMajorityDown
-        expr: >-
-          count by (name) (smr_group:name and on (smr_group)
-          (2 * count by (smr_group) (smr_node:member_role > 0) <= smr_group:voters))
+      - alert: SmrGroupUnavailable
+        expr: count by (name) (smr_group:name and on (smr_group) (smr_group:health == 2))
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} group(s) of {{ $labels.name }} have no majority of running replicas."
-          description: Start the members that are down. An idle leader does not notice this until the next command.
+          summary: "{{ $value }} group(s) of {{ $labels.name }} cannot write."
+          description: Too many members are down, faulty or cut off, or the leader's handler is stuck. smr status names them.
 
-      - alert: SmrMemberDown
-        expr: >-
-          count by (name) (smr_group:name and on (smr_group)
-          (count by (smr_group) (smr_node:member_role > 0) < smr_group:voters
-          or max by (smr_group) (smr_replica_unreachable_members) > 0))
+      - alert: SmrGroupDegraded
+        expr: count by (name) (smr_group:name and on (smr_group) (smr_group:health == 1))
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} group(s) of {{ $labels.name }} have a member that is down or unreachable."
-          description: The groups tolerate fewer failures until the member is back or replaced.
+          summary: "{{ $value }} group(s) of {{ $labels.name }} are degraded, and may tolerate fewer failures."
+          description: A member is down, faulty, cut off from its leader or behind, or has a warning. smr status names it.
 
       # Fault 5 is NotAMember, which is normal while a replica is added or removed.
       - alert: SmrReplicaFault

@@ -143,10 +143,16 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var name = Name(http);
         var inspector = new RegionInspector(Smr, name);
         if (await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false) is not { } plan)
+        {
+            var coordinator = responder.Node.Groups.FirstOrDefault(group => group.Client.Group == inspector.NameOf(0));
+            var obstacle = coordinator is null ? null : (await coordinator.Poll().ConfigureAwait(false)).Detail;
             return Json.Failed(
                 StatusCodes.Status503ServiceUnavailable,
                 "no_plan",
-                $"This node has no plan of {name} yet, and no member of the coordinator group answers. Start the region's nodes.");
+                $"This node has no plan of {name} yet, and no member of the coordinator group can supply one. "
+                + (obstacle ?? "Start the region's nodes."));
+        }
+
         var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
         return Results.Json(await survey.Run(plan, SiteOf(name), http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
     }

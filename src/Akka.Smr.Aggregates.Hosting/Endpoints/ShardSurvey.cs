@@ -2,58 +2,48 @@ using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
-using Akka.Smr.Hosting.Health;
+using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>Collects the status of every replica of a region into one view. It needs no majority. Thread-safe.</summary>
 internal sealed class ShardSurvey(string name, RegionInspector inspector, RegionClient region)
 {
-    private const string Healthy = "healthy";
-    private const string Degraded = "degraded";
-    private const string Unavailable = "unavailable";
-
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1.5);
 
-    // A request to a node that is down lasts until the request timeout. Later surveys wait for the same request instead of adding more.
-    private readonly ConcurrentDictionary<(int Group, string Address), Task<GroupStatus?>> _pending = new();
+    private readonly ConcurrentDictionary<(int Group, string Address), StatusPoller> _pollers = new();
 
     public async Task<ShardsView> Run(RegionPlan plan, SiteSummary? site, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(ReplyTimeout);
         var load = region.GetLoad(timeout.Token);
-        var requests = plan.Groups.Select(group => Request(plan, group)).ToList();
-        await ((Task)Task.WhenAll(requests.SelectMany(static group => group.Select(static member => member.Status))))
-            .WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var replicas = plan.Groups.Select(group => ReplicasOf(plan, group)).ToList();
+        var planned = replicas.SelectMany(static group => group.Select(static replica => replica.Poller)).ToHashSet();
+        foreach (var gone in _pollers.Where(pair => !planned.Contains(pair.Value)))
+            _pollers.TryRemove(gone);
+        await Task.WhenAll(planned.Select(static poller => poller.Poll())).ConfigureAwait(false);
 
         var loads = ((await load.ConfigureAwait(false)).Value?.Shards ?? []).ToDictionary(static shard => shard.Shard);
         var slices = plan.Slices.CountBy(static shard => shard).ToDictionary();
-        var shards = plan.Groups.Zip(
-            requests,
-            (group, members) => Describe(group, members, TargetSize(plan, group), site) with
-            {
-                Slices = slices.GetValueOrDefault(group.Number),
-                Load = loads.GetValueOrDefault(group.Number),
-            }).ToArray();
+        var judged = plan.Groups.Zip(replicas, (group, members) => Judge(plan, group, members, site)).ToList();
+        var shards = judged.Select(shard => shard.View with
+        {
+            Slices = slices.GetValueOrDefault(shard.View.Number),
+            Load = loads.GetValueOrDefault(shard.View.Number),
+        }).ToArray();
 
         // A shard that was created for a split may still be bootstrapping. It serves nothing yet.
-        var used = plan.Groups.Zip(shards).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Health).ToList();
-        var health = !plan.IsFounded || used.Contains(Unavailable) ? Unavailable : used.Contains(Degraded) ? Degraded : Healthy;
+        var used = plan.Groups.Zip(judged).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Level);
+        var health = GroupVerdict.NameOf(plan.IsFounded ? used.DefaultIfEmpty().Max() : HealthLevel.Unavailable);
         return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
         {
             Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : null,
             Site = site,
         };
     }
-
-    /// <summary>Judges a group at a site that is not the primary. A standby's replicas have no leader, and each can serve reads.</summary>
-    private static string HealthOfCopies(RegionGroup group, List<GroupStatus> statuses, SiteSummary site) =>
-        site.Kind != SiteRole.Standby || !statuses.Exists(static status => status.IsHealthy) ? Unavailable
-        : statuses.Count(static status => status is { IsHealthy: true, MissingEvents: 0 } && status.Warning() is null) < group.Members.Count
-            ? Degraded
-            : Healthy;
 
     /// <summary>
     /// Returns the number of members that a group has once it is repaired. A coordinator group of five may stay at three.
@@ -74,64 +64,50 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
             shards.Count(shard => shard.Leader == node.Name));
     }
 
-    private ShardView Describe(RegionGroup group, (string Name, Task<GroupStatus?> Status)[] requests, int targetSize, SiteSummary? site)
+    private (ShardView View, HealthLevel Level) Judge(
+        RegionPlan plan, RegionGroup group, List<(GroupMember Member, StatusPoller Poller)> replicas, SiteSummary? site)
     {
-        var replies = Array.ConvertAll(
-            requests, static member => (member.Name, Status: member.Status.IsCompletedSuccessfully ? member.Status.Result : null));
-        var statuses = replies.Select(static member => member.Status).OfType<GroupStatus>().ToList();
-        var leader = statuses.Where(static status => status.Role == "Leader").MaxBy(static status => status.Term);
-
-        // During a move the leader's configuration is ahead of the plan.
-        var voters = leader?.Members.Where(static member => member.Kind != "learner").Select(static member => member.Name).ToList() ?? [];
-        var replicating = statuses.Where(static status => status.Replicates()).Select(static status => status.Node).ToHashSet();
-        var complete = statuses.Where(static status => status is { IsHealthy: true, MissingEvents: 0 })
-            .Select(static status => status.Node).Intersect(voters).ToList();
-        var health = site is { Kind: not SiteRole.Primary } ? HealthOfCopies(group, statuses, site)
-            : leader?.FaultKind == ReplicaFault.HandlerStuck || voters.Count(replicating.Contains) <= voters.Count / 2 ? Unavailable
-            : statuses.Exists(static status => status.Warning() is not null) ? Degraded
-            : complete.Count >= targetSize && group.Members.Except(complete).All(member => member == group.Leaving) ? Healthy
-            : Degraded;
-        return new ShardView(
+        var replies = replicas.ConvertAll(static replica => (replica.Member.Name, Status: replica.Poller.Answer));
+        var statuses = replies.Select(static reply => reply.Status).OfType<GroupStatus>().ToList();
+        var verdict = HealthRules.Judge(new GroupObservation(replicas.ConvertAll(static replica => replica.Member), statuses)
+        {
+            Site = site?.Kind ?? SiteRole.None,
+            Placement = new ShardPlacement(TargetSize(plan, group), group.Joining, group.Leaving),
+        });
+        var view = new ShardView(
             group.Number,
             inspector.NameOf(group.Number),
             Slices: 0,
-            health,
-            leader?.Node,
+            verdict.Health,
+            verdict.Leader,
             statuses.Select(static status => status.Term).DefaultIfEmpty().Max(),
             statuses.Select(static status => status.CommitIndex).DefaultIfEmpty().Max(),
             group.Joining,
             group.Leaving,
             Load: null,
-            Array.ConvertAll(replies, static member => ShardMemberView.Of(member.Name, member.Status)));
+            [.. replies.Select(reply => ShardMemberView.Of(reply.Name, reply.Status, verdict))])
+        {
+            MayFail = verdict.MayFail,
+            Problems = ProblemView.Of(verdict),
+        };
+        return (view, verdict.Level);
     }
 
-    private (string Name, Task<GroupStatus?> Status)[] Request(RegionPlan plan, RegionGroup group)
+    private List<(GroupMember Member, StatusPoller Poller)> ReplicasOf(RegionPlan plan, RegionGroup group)
     {
         var client = inspector.ClientOf(plan, group.Number);
-        return [.. plan.Nodes.Where(node => group.Needs(node.Name)).Select(node => (node.Name, Request(client, group.Number, node)))];
+        return
+        [
+            .. plan.Nodes.Where(node => group.Needs(node.Name))
+                .Select(node => new GroupMember(node.Name, node.Address, KindOf(node)))
+                .Select(member => (member, PollerOf(client, group.Number, member))),
+        ];
+
+        string KindOf(RegionNode node) => node.Name == group.Joining ? MemberKinds.Learner : MemberKinds.Voter;
     }
 
-    private Task<GroupStatus?> Request(SmrClient client, int group, RegionNode node)
-    {
-        var key = (group, node.Address);
-        if (_pending.TryGetValue(key, out var pending) && !pending.IsCompleted)
-            return pending;
-        var request = _pending[key] = StatusOf(client, node);
-        _ = request.ContinueWith(_ => _pending.TryRemove(KeyValuePair.Create(key, request)), TaskScheduler.Default);
-        return request;
-    }
-
-    private static async Task<GroupStatus?> StatusOf(SmrClient client, RegionNode node)
-    {
-        try
-        {
-            return await client.StatusOf(new GroupMember(node.Name, node.Address, "voter")).ConfigureAwait(false);
-        }
-        catch (SmrRejectedException)
-        {
-            return null;
-        }
-    }
+    private StatusPoller PollerOf(SmrClient client, int group, GroupMember member) => _pollers.GetOrAdd(
+        (group, member.Address), _ => new StatusPoller(() => client.StatusOf(member), TimeProvider.System) { ReplyTimeout = ReplyTimeout });
 }
 
 /// <summary>The state of a whole region. The first shard is the coordinator group.</summary>
@@ -149,19 +125,26 @@ internal sealed record NodeView(string Name, string Address, string Zone, bool D
 
 internal sealed record ShardView(
     int Number, string Group, int Slices, string Health, string? Leader, long Term, long Commit, string? Joining, string? Leaving,
-    ShardLoad? Load, ShardMemberView[] Members);
+    ShardLoad? Load, ShardMemberView[] Members)
+{
+    /// <summary>See <see cref="GroupVerdict.MayFail"/>.</summary>
+    public int MayFail { get; init; }
+
+    /// <summary>The reasons why the shard is not healthy.</summary>
+    public IReadOnlyList<ProblemView> Problems { get; init; } = [];
+}
 
 /// <summary>A replica of a shard. <c>MissingEvents</c> is null while it is not known.</summary>
 internal sealed record ShardMemberView(
     string Name, bool Answers, bool Healthy, string? Role, long? Applied, string? Fault, long? MissingEvents)
 {
-    public static ShardMemberView Of(string name, GroupStatus? status) => new(
+    public static ShardMemberView Of(string name, GroupStatus? status, GroupVerdict verdict) => new(
         name, status is not null, status?.IsHealthy == true, status?.Role, status?.AppliedIndex, status?.Fault,
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,
         FaultKind = ReplicaView.FaultKindOf(status),
-        Warning = status?.Warning(),
+        Warning = status is null ? null : ProblemView.WarningOf(status, verdict),
     };
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
@@ -170,6 +153,6 @@ internal sealed record ShardMemberView(
     /// <summary>The name of the <see cref="ReplicaFault"/>; null if there is none.</summary>
     public string? FaultKind { get; init; }
 
-    /// <summary>See <see cref="ReplicaConditions.Warning"/>.</summary>
+    /// <summary>See <see cref="ProblemView.WarningOf"/>.</summary>
     public string? Warning { get; init; }
 }

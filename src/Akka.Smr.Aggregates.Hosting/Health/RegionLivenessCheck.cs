@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Health;
+using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Aggregates.Hosting.Health;

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Aggregates.Hosting.Health;
@@ -34,14 +35,15 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         var probe = new ReadinessProbe(system, cancellationToken);
         var hosted = plan.Groups.Where(group => local.HostsReplicas && Serves(group, local.Node))
             .Select(static group => group.Number).ToList();
-        var checks = hosted.Select(number => probe.FindProblem(RegionGroups.NameOf(region, number))).ToList();
+        var checks = hosted.Select(number => probe.Check(RegionGroups.NameOf(region, number), judgesQuiesced: number == 0)).ToList();
         if (!hosted.Contains(0))
-            checks.Insert(0, FindCoordinatorProblem(system, plan, cancellationToken));
-        var problems = (await Task.WhenAll(checks).ConfigureAwait(false)).OfType<string>().ToList();
-        return problems is [var first, ..]
-            ? new HealthCheckResult(failure, $"{problems.Count} of {checks.Count} groups of {region} are not ready. {first}")
-            : site is { HasNoMembers: true } ? HealthCheckResult.Healthy($"This node follows {region} of site {site.Other}.")
-            : HealthCheckResult.Healthy($"{region} has a leader, and the {hosted.Count} replicas on this node are up to date.");
+            checks.Insert(0, CheckCoordinator(system, plan, cancellationToken));
+        var groups = await Task.WhenAll(checks).ConfigureAwait(false);
+        var problems = groups.Select(static group => group.Problem).OfType<string>().ToList();
+        var description = problems is [var first, ..] ? $"{problems.Count} of {checks.Count} groups of {region} are not ready. {first}"
+            : site is { HasNoMembers: true } ? $"This node follows {region} of site {site.Other}."
+            : $"{region} has a leader, and the {hosted.Count} replicas on this node are up to date.";
+        return Readiness.Report(problems.Count == 0 ? HealthStatus.Healthy : failure, description, groups);
     }
 
     /// <summary>
@@ -50,17 +52,17 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
     /// </summary>
     private static bool Serves(RegionGroup group, string node) => group.Members.Contains(node) && group.Leaving != node && !group.IsUnused;
 
-    private async Task<string?> FindCoordinatorProblem(ActorSystem system, RegionPlan plan, CancellationToken cancellationToken)
+    private async Task<Readiness> CheckCoordinator(ActorSystem system, RegionPlan plan, CancellationToken cancellationToken)
     {
         var group = RegionGroups.NameOf(region, 0);
         var members = plan.AddressesOf(0)
             .Select(address => ReplicaStatusProbe.Ask(system, group, Address.Parse(address), cancellationToken));
         await foreach (var reply in Task.WhenEach(members).ConfigureAwait(false))
         {
-            if (await reply.ConfigureAwait(false) is { Role: "Leader" } or { Role: "Standby", IsHealthy: true })
-                return null;
+            if (await reply.ConfigureAwait(false) is { Role: RoleNames.Leader } or { Role: RoleNames.Standby, IsHealthy: true })
+                return new Readiness(group, null);
         }
 
-        return $"No leader of {group} answers: a majority of its members must be up.";
+        return new Readiness(group, $"No leader of {group} answers: a majority of its members must be up.");
     }
 }

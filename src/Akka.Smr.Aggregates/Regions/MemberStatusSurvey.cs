@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -8,9 +9,6 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <summary>Collects the status of all members of a group, which are queried concurrently.</summary>
 internal sealed class MemberStatusSurvey(int memberCount)
 {
-    private const string LeaderRole = "Leader";
-    private const string Voter = "voter";
-
     private readonly List<GroupStatus> _statuses = [];
     private int _pendingReplies = memberCount;
 
@@ -18,7 +16,7 @@ internal sealed class MemberStatusSurvey(int memberCount)
     public bool IsComplete => _pendingReplies == 0;
 
     /// <summary>The leader's status; null until a leader has replied.</summary>
-    public GroupStatus? Leader => _statuses.Where(static status => status.Role == LeaderRole).MaxBy(static status => status.Term);
+    public GroupStatus? Leader => _statuses.Where(RoleNames.IsLeader).MaxBy(static status => status.Term);
 
     /// <summary>
     /// Queries every member, because some may be down. The requester receives one <see cref="RequestCompleted"/> about this survey per
@@ -54,7 +52,7 @@ internal sealed class MemberStatusSurvey(int memberCount)
         Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAllEvents(node, leader);
 
     private IEnumerable<string> Voters =>
-        (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
+        (Leader?.Members ?? []).Where(static member => member.Kind == MemberKinds.Voter).Select(static member => member.Name);
 
     private bool OthersHaveAllEvents(string node, GroupStatus leader)
     {

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 
@@ -16,8 +17,6 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class ReplicaReconciler(
     IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef coordinator)
 {
-    private const string LeaderRole = "Leader";
-
     // The numbers of the groups that did not recognize the local replica. A newly added replica may not know its membership yet, so only a
     // second observation is reported.
     private readonly HashSet<int> _unrecognized = [];
@@ -49,9 +48,9 @@ internal sealed class ReplicaReconciler(
             return true;
         }
 
-        // A transfer that fails now is retried in the next round.
+        // The replica refuses the transfer while its target is down or still replaying. The next round repeats it.
         _unrecognized.Remove(check.Group);
-        if (status is { Role: LeaderRole, IntendedMembers.Count: 0 } && check.PreferredLeader != settings.NodeName && check.Group > 0)
+        if (status.IsLeader() && status.IntendedMembers.Count == 0 && check.PreferredLeader != settings.NodeName && check.Group > 0)
             SendToReplica(check, new TransferLeadership(check.PreferredLeader) { IsAutomatic = true });
         return true;
     }

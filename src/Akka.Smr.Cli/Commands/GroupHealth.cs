@@ -12,41 +12,33 @@ internal static class GroupHealth
     // The node answers at once for a member that was silent before, and asks it again in the background.
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Returns the response of the route <c>members</c>, with the additional field <c>health</c>.</summary>
-    public static async Task<JsonNode> Read(Invocation call, Target group)
-    {
-        var view = await call.Api.Get(group.Route("members"));
-        if (view.Items("members").Exists(static member => !member.Is("answers")))
-        {
-            await Task.Delay(SecondLook, call.Cancellation);
-            view = await call.Api.Get(group.Route("members"));
-        }
+    /// <summary>Returns the response of the route <c>members</c>, which includes the verdict.</summary>
+    public static async Task<JsonNode> Read(Invocation call, Target group) =>
+        OlderNodeVerdict.AddTo(await ReadTwiceIfSilent(call, group.Route("members"), NodesOf));
 
-        var isAvailable = IsAtStandby(view)
-            ? view.Items("members").Exists(static member => member.Is("answers") && member["said"].Is("healthy"))
-            : view.Text("leader") is not null && !(view.Number("may_fail") < 0) && SiteNoteOf(view) is null;
-        view["health"] = !isAvailable ? "unavailable"
-            : view.Items("members").TrueForAll(static member => StateOf(member) is null) ? Healthy
-            : "degraded";
-        return view;
+    /// <summary>Reads a route, and reads it again if one of the replicas in the response does not answer.</summary>
+    public static async Task<JsonNode> ReadTwiceIfSilent(Invocation call, string route, Func<JsonNode, IEnumerable<JsonNode>> replicasOf)
+    {
+        var view = await call.Api.Get(route);
+        if (replicasOf(view).All(static replica => replica.Is("answers")))
+            return view;
+        await Task.Delay(SecondLook, call.Cancellation);
+        return await call.Api.Get(route);
     }
 
-    /// <summary>Returns true if a group or region follows the other site, and so has no leader at this one.</summary>
-    public static bool IsAtStandby(JsonNode view) => view["site"].Text("role") == "standby";
+    /// <summary>Returns the members of a group or, while none is known, the nodes of its member list.</summary>
+    public static List<JsonNode> NodesOf(JsonNode view) => [.. view.Items("members"), .. view.Items("listed")];
 
     /// <summary>Explains the role of the site of a group or region; null at the primary, and without sites.</summary>
     public static string? SiteNoteOf(JsonNode view) => view["site"].Text("detail");
 
-    /// <summary>Says briefly why a member is not in full service; null if it is.</summary>
-    public static string? ProblemOf(JsonNode member) =>
-        !member.Is("answers") ? "does not answer"
-        : !member["said"].Is("healthy") ? FaultOf(member["said"])
-        : member.Text("becomes") is { } kind ? $"becomes {kind}"
-        : member["said"].Number("missing_events") is > 0 and var missing ? $"is fetching {missing} events"
-        : null;
+    /// <summary>Returns the problem that the verdict on a group or shard names for a member; null if there is none.</summary>
+    public static JsonNode? ProblemOf(JsonNode view, JsonNode member) =>
+        view.Items("problems").Find(problem => problem.Text("member") == member.Text("name"));
 
-    /// <summary>Says briefly what is wrong with a member, including a warning; null if nothing is.</summary>
-    public static string? StateOf(JsonNode member) => ProblemOf(member) ?? (WarningOf(member["said"]) is null ? null : "has a warning");
+    /// <summary>Lists the problems of a group or shard briefly.</summary>
+    public static IEnumerable<string> ProblemsOf(JsonNode view) => view.Items("problems").Select(static problem =>
+        problem.Text("member") is { } member ? $"{member}: {problem.Text("state")}" : problem.Text("state")!);
 
     /// <summary>Names the fault of a replica that is not healthy.</summary>
     public static string FaultOf(JsonNode? replica) =>
@@ -68,10 +60,12 @@ internal static class GroupHealth
         var mayFail = view.Number("may_fail");
         var state = SiteNoteOf(view)
             ?? $"Leader: {view.Text("leader") ?? "none"}. Term: {view.Number("term")}. Commit index: {view.Number("commit")}. "
-            + (mayFail < 0 ? "It has no healthy majority." : $"Members that may fail: {mayFail}.");
+            + (mayFail < 0 ? view.Text("summary") : $"Members that may fail: {mayFail}.");
         printer.Line($"Group {view.Text("group")} is {view.Text("health")}. {state}");
         if (ObstacleOf(view) is { } obstacle)
             printer.Line(obstacle);
+        else if (mayFail < 0 && SiteNoteOf(view) is null && view.Text("advice") is { Length: > 0 } advice)
+            printer.Line(advice);
         if (IsSuspended(view))
             printer.Line("Timers and effects are suspended until smr resume.");
         if (view.Items("members").Find(member => member.Text("name") == view.Text("leader"))?["said"] is { } leader
@@ -80,19 +74,20 @@ internal static class GroupHealth
         var hasZones = view.Items("members").Exists(static member => member["said"].Text("zone") is not null);
         printer.Table(
             ["Member", "Address", .. Zone("Zone"), "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],
-            view.Items("members").Select(object?[] (member) =>
+            NodesOf(view).Select(object?[] (member) =>
             [
                 member.Text("name"), member.Text("address"), .. Zone(member["said"].Text("zone")), member.Text("kind"),
                 member.Is("answers") ? member["said"].Text("role") : null,
                 member["said"].Number("applied"), member.Number("behind"),
                 member["said"].Number("log_bytes") is { } log ? Printer.Size(log) : null,
-                member["said"].Number("snapshot_index"), StateOf(member) is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
+                member["said"].Number("snapshot_index"),
+                ProblemOf(view, member).Text("state") is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
             ]));
 
         // These texts are too long for a cell.
         foreach (var member in view.Items("members"))
         {
-            if (member.Is("answers") && DetailOf(member["said"]) is { } detail)
+            if (member.Is("answers") && (DetailOf(member["said"]) ?? ProblemOf(view, member).Text("detail")) is { } detail)
                 printer.Line($"{member.Text("name")}: {detail}");
         }
 

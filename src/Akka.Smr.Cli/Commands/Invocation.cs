@@ -70,12 +70,15 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     /// Polls until a value satisfies a condition or <c>--timeout</c> elapses, and returns the last value. An unavailable node or group is
     /// polled again; if it is still unavailable at the end, that failure is thrown.
     /// </summary>
-    public async Task<T> Poll<T>(Func<Task<T>> read, Func<T, bool> isComplete)
+    /// <param name="read">Reads the value.</param>
+    /// <param name="isComplete">The condition.</param>
+    /// <param name="limit">Ends the polling before <c>--timeout</c>; null for no such limit.</param>
+    public async Task<T> Poll<T>(Func<Task<T>> read, Func<T, bool> isComplete, TimeSpan? limit = null)
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
-            var isLast = Stopwatch.GetElapsedTime(started) >= Timeout;
+            var isLast = Stopwatch.GetElapsedTime(started) >= (limit < Timeout ? limit : Timeout);
             try
             {
                 var value = await read();

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -8,6 +9,9 @@ namespace Akka.Smr.Cli.Commands;
 internal static class MembersCommands
 {
     private const string Route = "admin/members";
+
+    // Akka.Remote waits some seconds before it connects to a node that was down, and the node must then find its group.
+    private static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(20);
 
     public static Command Define(Verbs verbs) =>
         new("members", "List or change the members of a group.") { List(verbs), Add(verbs), Promote(verbs), Remove(verbs), Replace(verbs) };
@@ -91,7 +95,8 @@ internal static class MembersCommands
         return verbs.Create("replace", Description, [group, member, address], async call =>
         {
             var (target, name) = (Target.Group(call.Get(group)), call.Get(member));
-            var view = await GroupHealth.Read(call, target);
+            var hasMoved = call.Get(address) is not null;
+            var view = await call.Poll(() => GroupHealth.Read(call, target), seen => !IsSettling(seen, name, hasMoved), StartupGrace);
             var old = Require(view, name, " If a replacement was interrupted, finish it with smr members add.");
             CheckReplaceable(view, old, call.Get(address));
             var (at, kind) = (call.Get(address) ?? old.Text("address")!, old.Text("becomes") ?? old.Text("kind")!);
@@ -116,6 +121,10 @@ internal static class MembersCommands
         });
     }
 
+    /// <summary>Returns true while a refusal might only mean that the member's node has just started, or that an election is on.</summary>
+    private static bool IsSettling(JsonNode view, string name, bool hasMoved) => Find(view, name) is { } member
+        && (view.Number("may_fail") < 0 || (member.Is("answers") ? member["said"].Text("role") == RoleNames.Recovering : !hasMoved));
+
     private static void CheckReplaceable(JsonNode view, JsonNode member, string? address)
     {
         var name = member.Text("name");
@@ -128,13 +137,13 @@ internal static class MembersCommands
             throw new CommandException(
                 ExitCode.Refused,
                 $"{name} is healthy. To move it to another node, add that node under a new name, and then remove {name}.");
-        if (member.Is("answers") && member["said"].Text("role") == "Recovering")
+        if (member.Is("answers") && member["said"].Text("role") == RoleNames.Recovering)
             throw new CommandException(ExitCode.Unavailable, $"{name} is still reading its storage, which may be intact. Try again.");
         if (!member.Is("answers") && address is null)
             throw new CommandException(
                 ExitCode.Unavailable,
-                $"{name} does not answer at {member.Text("address")}. Start it with empty storage and bootstrap = join, "
-                + "or pass --address.");
+                $"{name} does not answer at {member.Text("address")}. If its node is still starting, try again. Otherwise start it with "
+                + "empty storage and bootstrap = join, or pass --address.");
     }
 
     /// <summary>Adds a member, and waits until it has its kind, the state and all events.</summary>
@@ -151,9 +160,10 @@ internal static class MembersCommands
 
         await call.Await(
             $"Adding {name}",
-            () => call.Api.Get(group.Route("members")),
+            async () => OlderNodeVerdict.AddTo(await call.Api.Get(group.Route("members"))),
             view => Find(view, name) is var member && member is not null && member.Text("kind") == kind
-                && GroupHealth.ProblemOf(member) is null && member["said"].Number("missing_events") == 0
+                && GroupHealth.ProblemOf(view, member).Text("kind") is null or "warning"
+                && member["said"].Number("missing_events") == 0
                 ? 0
                 : 1 + (member.Number("behind") ?? 0) + (member?["said"].Number("missing_events") ?? 0),
             $"Check that its node runs at {address} with bootstrap = join, and watch: smr members list {group.Name}");

@@ -48,7 +48,8 @@ internal static class StatusCommand
     {
         try
         {
-            return await call.Api.Get(region.Route("shards"));
+            return await GroupHealth.ReadTwiceIfSilent(
+                call, region.Route("shards"), static view => view.Items("shards").SelectMany(static shard => shard.Items("members")));
         }
         catch (CommandException failure) when (failure.Code == ExitCode.Unavailable)
         {
@@ -68,12 +69,11 @@ internal static class StatusCommand
 
     private static object?[] GroupRow(Report report)
     {
-        var members = report.View.Items("members");
+        var members = GroupHealth.NodesOf(report.View);
         return
         [
             report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
-            (object?)GroupHealth.ObstacleOf(report.View) ?? members.Where(static member => GroupHealth.StateOf(member) is not null)
-                .Select(static member => $"{member.Text("name")}: {GroupHealth.StateOf(member)}")
+            (object?)GroupHealth.ObstacleOf(report.View) ?? GroupHealth.ProblemsOf(report.View)
                 .Concat(GroupHealth.IsSuspended(report.View) ? ["timers and effects are suspended"] : []),
         ];
     }
@@ -85,7 +85,10 @@ internal static class StatusCommand
         var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
             .Concat(shards.SelectMany(static shard => shard.Items("members").Where(replica => !IsMoving(shard, replica)))
                 .Where(static replica => replica.Text("fault_kind") is not null)
-                .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}").Distinct())
+                .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}"))
+            .Concat(shards.SelectMany(static shard => shard.Items("problems"))
+                .Where(static problem => problem.Text("kind") is "cut_off" or "catching_up" or "replaying")
+                .Select(static problem => $"{problem.Text("member")}: {problem.Text("state")}")).Distinct()
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
             .Concat(CurrentPlanOf(report.View).Is("recovering") ? ["a recovery has not finished"] : [])
             .Concat(CurrentPlanOf(report.View).Is("suspended") ? ["timers and effects are suspended"] : []);
@@ -105,7 +108,8 @@ internal static class StatusCommand
             ? null
             : region["plan"];
 
-    private static string Answering(List<JsonNode> nodes) => $"{nodes.Count(static node => node.Is("answers"))} of {nodes.Count}";
+    private static string? Answering(List<JsonNode> nodes) =>
+        nodes.Count == 0 ? null : $"{nodes.Count(static node => node.Is("answers"))} of {nodes.Count}";
 
     private static void PrintOne(Printer printer, Report report)
     {
@@ -167,6 +171,7 @@ internal static class StatusCommand
         IsMoving(shard, replica) ? replica.Text("name") == shard.Text("joining") ? " (joining)" : " (leaving)"
         : !replica.Is("answers") ? " (down)"
         : !replica.Is("healthy") ? $" ({GroupHealth.FaultOf(replica)})"
+        : GroupHealth.ProblemOf(shard, replica) is { } problem && problem.Text("kind") != "warning" ? $" ({problem.Text("state")})"
         : replica.Text("warning") is null ? "" : " (warning)");
 
     private sealed record Report(Target Target, JsonNode View)

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Model.Health;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
@@ -21,7 +22,7 @@ internal sealed partial class ClusterService(EtcdServiceContext etcd) : Protos.C
                 Name = member.Name,
                 PeerUrls = { member.Address },
                 ClientUrls = { url is null ? [] : [UrlFor(context, url)] },
-                IsLearner = member.Kind == "learner",
+                IsLearner = member.IsLearner(),
             });
         }
 

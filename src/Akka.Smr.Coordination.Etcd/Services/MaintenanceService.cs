@@ -1,5 +1,6 @@
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Model.Health;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
@@ -25,7 +26,7 @@ internal sealed class MaintenanceService(EtcdServiceContext etcd) : Maintenance.
             RaftIndex = (ulong)replica.CommitIndex,
             RaftTerm = (ulong)replica.Term,
             RaftAppliedIndex = (ulong)replica.AppliedIndex,
-            IsLearner = replica.Members.Any(member => member.Name == replica.Node && member.Kind == "learner"),
+            IsLearner = replica.Members.Any(member => member.Name == replica.Node && member.IsLearner()),
         };
         if (replica.Fault is { } fault)
             answer.Errors.Add(fault);

@@ -1,6 +1,6 @@
 using System.Reflection;
-using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 
@@ -120,9 +120,7 @@ internal sealed record GroupSummary(string Name, string? Role, string? Leader, b
 /// <param name="Leader">The leader's name; null if none is known.</param>
 /// <param name="Term">The highest term that a member has reported.</param>
 /// <param name="Commit">The highest index that a member knows to be committed.</param>
-/// <param name="MayFail">
-/// The number of additional responding voters that may fail before the group stops accepting writes; negative if it has stopped.
-/// </param>
+/// <param name="MayFail">See <see cref="GroupVerdict.MayFail"/>.</param>
 /// <param name="Members">The members, sorted by name.</param>
 /// <param name="Lease">The parameters of lease reads; null if leases are off.</param>
 /// <param name="Sessions">The session limits; null if the group has no replicated limits.</param>
@@ -141,7 +139,22 @@ internal sealed record GroupView(
     TrafficView Traffic,
     IReadOnlyList<EventView> Events)
 {
-    /// <summary>While no member is known, the faults that the listed nodes report; otherwise null.</summary>
+    /// <summary>"healthy", "degraded" or "unavailable".</summary>
+    public required string Health { get; init; }
+
+    /// <summary>See <see cref="GroupVerdict.Summary"/>.</summary>
+    public required string Summary { get; init; }
+
+    /// <summary>See <see cref="GroupVerdict.Advice"/>.</summary>
+    public required string Advice { get; init; }
+
+    /// <summary>The reasons why the group is not healthy.</summary>
+    public required IReadOnlyList<ProblemView> Problems { get; init; }
+
+    /// <summary>While no member is known, the nodes of the member list; otherwise empty.</summary>
+    public IReadOnlyList<MemberReport> Listed { get; init; } = [];
+
+    /// <summary>While no member is known, the faults and the silence of the listed nodes; otherwise null.</summary>
     public string? Detail { get; init; }
 
     /// <summary>The role of this node's site; null if no site follows the group. At a standby, its replicas are the members.</summary>
@@ -170,7 +183,7 @@ internal sealed record ReplicaView(
     /// <summary>The name of the <see cref="ReplicaFault"/>; null if there is none.</summary>
     public string? FaultKind { get; init; }
 
-    /// <summary>See <see cref="ReplicaConditions.Warning"/>.</summary>
+    /// <summary>See <see cref="ProblemView.WarningOf"/>.</summary>
     public string? Warning { get; init; }
 
     /// <summary>See <see cref="ReplicaConditions.Replicates"/>.</summary>
@@ -188,7 +201,7 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.LeaderZoneWarning"/>.</summary>
     public string? LeaderZoneWarning { get; init; }
 
-    public static ReplicaView Of(GroupStatus status) => new(
+    public static ReplicaView Of(GroupStatus status, GroupVerdict verdict) => new(
         status.Role,
         status.Term,
         status.CommitIndex,
@@ -207,7 +220,7 @@ internal sealed record ReplicaView(
         status.SerializationLoss)
     {
         FaultKind = FaultKindOf(status),
-        Warning = status.Warning(),
+        Warning = ProblemView.WarningOf(status, verdict),
         Replicates = status.Replicates(),
         Suspended = status.IsScheduledWorkSuspended,
         Zone = NullIfEmpty(status.Zone),

@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Hosting.Health;

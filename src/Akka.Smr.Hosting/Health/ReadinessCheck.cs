@@ -1,14 +1,16 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Hosting.Health;
 
 /// <summary>
-/// The readiness check. It passes if this node can serve requests and another node may safely be stopped: there is a leader, and this
-/// replica has applied everything that the leader had committed when it was queried. It cannot pass before a majority is up, so no member's
-/// start may wait for another member's readiness. At a standby site it passes if the replica has applied the last cut.
+/// The readiness check. It passes if this node can serve requests and does its part for the group: there is a leader that reaches this
+/// replica, and the replica has applied everything that the leader had committed when it was queried. The problems of other members are
+/// reported, and do not fail it. It cannot pass before a majority is up, so no member's start may wait for another member's readiness. At a
+/// standby site it passes if the replica has applied the last cut.
 /// </summary>
 internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
 {
@@ -21,21 +23,17 @@ internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var problem = await FindProblem(context.ActorSystem, cancellationToken).ConfigureAwait(false);
-        if (problem is not null)
-            return new HealthCheckResult(context.Registration.FailureStatus, problem);
-        return HealthCheckResult.Healthy(SiteSummary.Of(context.ActorSystem, group) is { HasNoMembers: true } site
+        var system = context.ActorSystem;
+        if (system.WhenTerminated.IsCompleted || !system.TryGetExtension<Smr>(out var smr))
+            return new HealthCheckResult(context.Registration.FailureStatus, $"{group} has not started.");
+        var readiness = smr.HasReplica(group)
+            ? await new ReadinessProbe(system, cancellationToken).Check(group, judgesQuiesced: true).ConfigureAwait(false)
+            : new Readiness(group, await FindProblemAsProxy(smr, cancellationToken).ConfigureAwait(false));
+        var description = readiness.Problem ?? (SiteSummary.Of(system, group) is { HasNoMembers: true } site
             ? $"This node follows {group} of site {site.Other}."
             : $"{group} has a leader, and this node is up to date.");
-    }
-
-    private async Task<string?> FindProblem(ActorSystem system, CancellationToken cancellationToken)
-    {
-        if (system.WhenTerminated.IsCompleted || !system.TryGetExtension<Smr>(out var smr))
-            return $"{group} has not started.";
-        return smr.HasReplica(group)
-            ? await new ReadinessProbe(system, cancellationToken).FindProblem(group).ConfigureAwait(false)
-            : await FindProblemAsProxy(smr, cancellationToken).ConfigureAwait(false);
+        var status = readiness.Problem is null ? HealthStatus.Healthy : context.Registration.FailureStatus;
+        return Readiness.Report(status, description, [readiness]);
     }
 
     private async Task<string?> FindProblemAsProxy(Smr smr, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Hosting.Health;
@@ -14,60 +15,73 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
     // Quiesced groups share one request to each node.
     private readonly ConcurrentDictionary<string, Lazy<Task<GroupStatus?>>> _nodes = new(StringComparer.Ordinal);
 
-    /// <summary>Returns the reason why the local replica of a group is not ready; null if it is ready.</summary>
-    public async Task<string?> FindProblem(string group)
+    /// <summary>Tests the local replica of a group.</summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="judgesQuiesced">
+    /// False to spare a quiesced group the requests that a verdict needs, because a node may have hundreds of them.
+    /// </param>
+    public async Task<Readiness> Check(string group, bool judgesQuiesced)
     {
-        if (SiteSummary.Of(system, group) is { Kind: SiteRole.Halted } halted)
-            return halted.Detail;
+        var site = SiteSummary.Of(system, group);
+        if (site is { Kind: SiteRole.Halted })
+            return new Readiness(group, site.Detail);
         var status = await Ask(group, system.OwnAddress()).ConfigureAwait(false);
         if (status is null)
-            return $"The replica of {group} is busy.";
+            return new Readiness(group, $"The replica of {group} is busy.");
         if (status.Fault is { } fault)
-            return $"{status.Node} is {status.Role} in {group}: {fault}";
+            return new Readiness(group, $"{status.Node} is {status.Role} in {group}: {fault}");
         if (status.IsStandby())
-            return await FindLagOfStandby(status).ConfigureAwait(false);
+            return new Readiness(group, await FindLagOfStandby(status).ConfigureAwait(false));
         if (status.Leader is null)
-            return $"{status.Node} is {status.Role}, and knows no leader of {group}: a majority of the members must be up.";
+        {
+            return new Readiness(
+                group, $"{status.Node} is {status.Role}, and knows no leader of {group}: a majority of the members must be up.");
+        }
 
         // A quiesced replica has the whole log, but it does not notice that members are down.
-        if (status.IsAsleep && Reached(status) >= status.CommitIndex)
-        {
-            return await IsMajorityUp(status).ConfigureAwait(false)
-                ? null
-                : $"{status.Node} cannot reach a majority of the members of {group}.";
-        }
+        var isIdle = status is { IsAsleep: true, IsReplaying: false } && Reached(status) >= status.CommitIndex;
+        if (isIdle && !judgesQuiesced)
+            return new Readiness(group, await FindLostMajority(status).ConfigureAwait(false));
 
-        return await FindLag(status).ConfigureAwait(false);
+        var answers = status.Members.DistinctBy(static member => member.Name).ToDictionary(
+            static member => member.Name,
+            member => member.Name == status.Node ? Task.FromResult<GroupStatus?>(status) : Ask(group, Address.Parse(member.Address)));
+        var problem = await (isIdle ? FindLostMajority(status) : FindLag(status, answers)).ConfigureAwait(false);
+        var statuses = (await Task.WhenAll(answers.Values).ConfigureAwait(false)).OfType<GroupStatus>().ToList();
+        var verdict = HealthRules.Judge(new GroupObservation(status.Members, statuses) { Site = site?.Kind ?? SiteRole.None });
+
+        // Any other lag is measured directly, so that a node under load stays in service.
+        problem ??= verdict.ProblemOf(status.Node) is { Kind: ProblemKind.CutOff } cutOff ? cutOff.Text : null;
+        return new Readiness(group, problem, verdict);
     }
 
-    private async Task<bool> IsMajorityUp(GroupStatus status)
+    private async Task<string?> FindLostMajority(GroupStatus status)
     {
-        var voters = status.Members.Where(static member => member.Kind != "learner").ToList();
-        var missing = (voters.Count / 2) + 1 - voters.Count(member => member.Name == status.Node);
-        if (missing == 0)
-            return true;
-        var others = voters.Where(member => member.Name != status.Node)
-            .Select(member => _nodes.GetOrAdd(member.Address, at => new(() => Ask(status.Group, Address.Parse(at)))).Value);
-        await foreach (var reply in Task.WhenEach(others).ConfigureAwait(false))
+        HashSet<string> running = [status.Node];
+        var others = status.Members.Where(member => member.Votes() && member.Name != status.Node).Select(async member =>
+            await _nodes.GetOrAdd(member.Address, at => new(() => Ask(status.Group, Address.Parse(at)))).Value.ConfigureAwait(false) is null
+                ? status.Node
+                : member.Name);
+        await foreach (var reply in Task.WhenEach(others.Append(Task.FromResult(status.Node))).ConfigureAwait(false))
         {
-            if (await reply.ConfigureAwait(false) is not null && --missing == 0)
-                return true;
+            running.Add(await reply.ConfigureAwait(false));
+            if (status.Members.Margin(member => running.Contains(member.Name)) >= 0)
+                return null;
         }
 
-        return false;
+        return $"{status.Node} cannot reach a majority of the members of {status.Group}.";
     }
 
-    private async Task<string?> FindLag(GroupStatus status)
+    private async Task<string?> FindLag(GroupStatus status, Dictionary<string, Task<GroupStatus?>> answers)
     {
-        var group = status.Group;
-        if (status.Members.FirstOrDefault(member => member.Name == status.Leader) is not { } leader)
-            return $"{status.Node} does not know the address of {status.Leader}, the leader of {group}.";
-        var leaderStatus = leader.Name == status.Node ? status : await Ask(group, Address.Parse(leader.Address)).ConfigureAwait(false);
-        if (leaderStatus is null)
-            return $"{leader.Name}, the leader of {group}, does not answer.";
+        var (group, leader) = (status.Group, status.Leader!);
+        if (!answers.TryGetValue(leader, out var answer))
+            return $"{status.Node} does not know the address of {leader}, the leader of {group}.";
+        if (await answer.ConfigureAwait(false) is not { } leaderStatus)
+            return $"{leader}, the leader of {group}, does not answer.";
 
         // Under load a follower always lags slightly, so it only has to reach the commit index that the leader reported.
-        return await FindLag(status, leaderStatus.CommitIndex, $"{leader.Name}, the leader of {group}").ConfigureAwait(false);
+        return await FindLag(status, leaderStatus.CommitIndex, $"{leader}, the leader of {group}").ConfigureAwait(false);
     }
 
     /// <summary>A standby replica needs only its site's last cut, so that it stays ready when the primary is lost.</summary>
@@ -81,10 +95,18 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         for (var tries = MaxWait / Interval; ; tries--)
         {
             var reached = Reached(status);
-            if (reached >= index)
+
+            // The applied index of a restarted replica includes the snapshot that it is still loading.
+            var isLoading = status.IsReplaying && reached <= status.SnapshotIndex;
+            if (reached >= index && !isLoading)
                 return null;
             if (tries <= 0)
-                return $"{status.Node} is {index - reached} entries behind {source}.";
+            {
+                return reached < index
+                    ? $"{status.Node} is {index - reached} entries behind {source}."
+                    : $"{status.Node} is loading its snapshot of {status.Group}.";
+            }
+
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
             status = await Ask(status.Group, system.OwnAddress()).ConfigureAwait(false) ?? status;
         }
@@ -94,5 +116,5 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
 
     // A witness applies nothing.
     private static long Reached(GroupStatus status) =>
-        status.Members.Any(member => member.Name == status.Node && member.Kind == "witness") ? status.CommitIndex : status.AppliedIndex;
+        status.Members.Any(member => member.Name == status.Node && member.IsWitness()) ? status.CommitIndex : status.AppliedIndex;
 }

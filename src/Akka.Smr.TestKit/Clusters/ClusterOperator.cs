@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Remote;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 
@@ -24,7 +25,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
 
     /// <summary>The leader according to the events of the running nodes, or null if there is none.</summary>
     public string? Leader => _roles
-        .Where(role => role.Value.Role == "Leader" && world[role.Key].State == NodeState.Running)
+        .Where(role => role.Value.Role == RoleNames.Leader && world[role.Key].State == NodeState.Running)
         .OrderByDescending(role => role.Value.Term)
         .Select(role => role.Key)
         .FirstOrDefault();
@@ -108,7 +109,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
                 _roles[node.Name] = role;
                 break;
             case SmrMembershipChanged changed when node.Name == _lost && !_isUnknownMember:
-                if (changed.Members.Count == group.Members.Count && changed.Members.All(member => member.Kind == "voter"))
+                if (changed.Members.Count == group.Members.Count && changed.Members.All(member => member.Kind == MemberKinds.Voter))
                     (_lost, _nextLoss) = (null, world.Now + DelayAfterLoss);
                 break;
             case SmrReplicaRecovered when node.Name == _lost:

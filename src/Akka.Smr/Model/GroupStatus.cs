@@ -21,7 +21,10 @@ public sealed record GroupStatus
     /// <summary>For the leader: the reason why its <see cref="LeaderZone"/> cannot take effect; null if there is none.</summary>
     public string? LeaderZoneWarning { get; init; }
 
-    /// <summary>The replica's Raft role, or "Recovering", "Founding" (bootstrapping) or "Stopped".</summary>
+    /// <summary>
+    /// The replica's Raft role, or "Recovering" (reading its storage), "Founding" (bootstrapping), "Standby" (following the other site),
+    /// "Resting" (waiting to restart after a fault) or "Stopped".
+    /// </summary>
     public required string Role { get; init; }
 
     /// <summary>The replica's current term.</summary>
@@ -38,6 +41,24 @@ public sealed record GroupStatus
 
     /// <summary>The highest log index that its state machine has applied.</summary>
     public long AppliedIndex { get; init; }
+
+    /// <summary>
+    /// True while its state machine loads a snapshot, or has yet to apply an entry that is older than <c>raft.election-timeout-max</c>.
+    /// False if the member's version does not report it.
+    /// </summary>
+    public bool IsReplaying { get; init; }
+
+    /// <summary>
+    /// For the leader: the names of the members that have been silent, or have owed an acknowledgement, for an election timeout. Empty
+    /// while it is quiesced, and if its version does not report them.
+    /// </summary>
+    public IReadOnlyList<string> UnreachableMembers { get; init; } = [];
+
+    /// <summary>
+    /// For the leader: the names of the members that have not acknowledged an entry that is older than <c>raft.election-timeout-max</c>.
+    /// Witnesses are not listed. Empty if its version does not report them.
+    /// </summary>
+    public IReadOnlyList<string> LaggingMembers { get; init; } = [];
 
     /// <summary>The index of the last entry in its log.</summary>
     public long LastLogIndex { get; init; }
@@ -135,6 +156,12 @@ public sealed record GroupMember(string Name, string Address, string Kind)
     /// an election.
     /// </summary>
     public int Priority { get; init; }
+
+    /// <summary>
+    /// For a witness that is a learner or part of a joint configuration: the <see cref="Kind"/> that a member with data would have in its
+    /// place. Otherwise null.
+    /// </summary>
+    internal string? WitnessVote { get; init; }
 }
 
 /// <summary>The kinds of fault that a replica reports.</summary>

@@ -47,6 +47,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private readonly List<IActorRef> _waiting = [];
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
     private (string Group, IActorRef Actor)? _joinFallback;
+    private IActorRef _healthSurvey = ActorRefs.Nobody;
     private bool _isLeaving;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -55,6 +56,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
 
     protected override void PreStart()
     {
+        // A listener of the process's meter must not influence a simulation.
+        if (Context.System.Scheduler is not ISimulatedScheduler)
+            _healthSurvey = Context.ActorOnSameDispatcher(HealthSurveyActor.Props(), "health");
         if (_notStarted.Count > 0)
             Timers.StartSingleTimer(StartOverdue.Instance, StartOverdue.Instance, StartExpectedWithin);
     }
@@ -118,7 +122,11 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         }
 
         if (started.Replica is not null)
+        {
             Timers.StartSingleTimer(started.Settings.Name, new CheckStorage(started.Settings), StorageCheckDelay);
+            _healthSurvey.Tell(started);
+        }
+
         if (!_isInCluster)
             return;
         if (started.Settings.BootstrapExpect > 0)

@@ -30,7 +30,17 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
 
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
-    public void Transfer(TransferLeadership transfer, IActorRef requester) => Transfer(transfer.To, requester);
+    /// <summary>Starts a leadership transfer. With an empty name, the core chooses the member.</summary>
+    public void Transfer(string to, IActorRef requester) =>
+        incarnation.Step(Input.TransferRequested(Register(requester), to.Length == 0 ? MemberId.None : MemberNames.IdOf(to)));
+
+    /// <summary>Refuses a transfer because its target is not known to have applied its log.</summary>
+    public void RefuseUnfitSuccessor(TransferLeadership transfer, IActorRef requester)
+    {
+        var why = $"The transfer was refused: {(transfer.To.Length > 0 ? $"{transfer.To} has not" : "no other voter has")} confirmed that "
+            + "it is healthy and has applied its log; try again when it has caught up.";
+        requester.Tell(new AdministrationDone(false, false, why, null), _host.Me);
+    }
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
     public void RedirectToLeader()
@@ -112,9 +122,6 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
             lines.Add(new LogLine(entry.Index.Value, entry.Term.Value, entry.Kind.ToString(), entry.Hash));
         _host.Sender.Tell(new LogDescription(lines), _host.Me);
     }
-
-    private void Transfer(string to, IActorRef requester) =>
-        incarnation.Step(Input.TransferRequested(Register(requester), to.Length == 0 ? MemberId.None : MemberNames.IdOf(to)));
 
     private void ConfirmShutdown()
     {

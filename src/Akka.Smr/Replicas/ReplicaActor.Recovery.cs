@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
@@ -13,7 +14,7 @@ namespace Akka.Smr.Replicas;
 /// </content>
 internal sealed partial class ReplicaActor
 {
-    private const string StoppedState = "Stopped";
+    private const string StoppedState = RoleNames.Stopped;
 
     private DormantReplica? _dormant;
 

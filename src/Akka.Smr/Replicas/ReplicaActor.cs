@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
@@ -209,14 +210,14 @@ internal sealed partial class ReplicaActor : UntypedActor
     private void Starting(object message)
     {
         if (_startup?.Receive(message) != true)
-            WithoutIncarnation(message, _startup?.Stage ?? "Recovering");
+            WithoutIncarnation(message, _startup?.Stage ?? RoleNames.Recovering);
     }
 
     /// <summary>The behaviour after a recoverable fault, until the restart.</summary>
     private void BackingOff(object message)
     {
         _isBackoffOver |= message is ReplicaSignals.RestartIncarnation;
-        WithoutIncarnation(message, "Resting");
+        WithoutIncarnation(message, RoleNames.Resting);
 
         // Incarnations must never overlap, because each journal writer assumes that it is the only one.
         if (_isBackoffOver && _stoppingChildren.Count == 0)

@@ -30,7 +30,7 @@ internal sealed partial class ReplicaIncarnation
                 Feed.Trim();
                 break;
             case GetStatus:
-                var status = StatusReports.Of(Core, Host.Settings) with
+                var status = StatusReports.Of(Core, Host.Settings).WithLag(this) with
                 {
                     StateMachineVersion = Versions.ActiveVersion,
                     IsCountingEvents = Feed.IsCounting,

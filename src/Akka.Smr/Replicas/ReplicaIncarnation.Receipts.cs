@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -23,12 +22,6 @@ internal sealed partial class ReplicaIncarnation
     private FinalSnapshot FinalSnapshot { get; }
 
     private TransferGate Transfers { get; }
-
-    private void Transfer(TransferLeadership transfer, IActorRef requester) =>
-        Transfers.WhenRecorded(() => AdminRequests.Transfer(transfer, requester));
-
-    private void TransferBeforeShutdown(IActorRef requester) =>
-        Transfers.WhenRecorded(() => AdminRequests.TransferBeforeShutdown(requester, LeaderZone.ChooseSuccessor()));
 
     /// <summary>Handles the results of entries that the core already knows to be applied.</summary>
     private void OnResults(EntriesApplied applied)

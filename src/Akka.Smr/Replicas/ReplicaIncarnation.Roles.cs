@@ -64,7 +64,7 @@ internal sealed partial class ReplicaIncarnation
                     new AdministrationDone(false, false, "A command handler is running.", null) { IsRetryable = true }, Host.Me);
                 break;
             case TransferLeadership transfer:
-                Transfer(WithZoneRule(transfer), Host.Sender);
+                Transfer(transfer, Host.Sender);
                 break;
             case ResumeScheduledWork:
                 ScheduledWork.Resume(Host.Sender);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Standby;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Replicas;
 // Dispatches to the components that follow the primary site, or serve the standby.
 internal sealed partial class ReplicaIncarnation
 {
-    private const string StandbyRole = "Standby";
+    private const string StandbyRole = RoleNames.Standby;
 
     private StandbyFollower Follower { get; }
 

@@ -1,13 +1,16 @@
+using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Zones;
 
 namespace Akka.Smr.Replicas;
 
-// Connects the component that moves leadership into the preferred zone.
+// Connects the components that choose the next leader: by its zone, and by whether it has applied its log.
 internal sealed partial class ReplicaIncarnation
 {
     private LeaderZoneDriver LeaderZone { get; }
+
+    private SuccessorSurvey Successors { get; }
 
     private LeaderZoneDriver CreateLeaderZoneDriver() => new(
         this,
@@ -16,13 +19,37 @@ internal sealed partial class ReplicaIncarnation
 
     private ZoneReport? ReportZone() => LeaderZone.Report(hasState: _handled.Count > 0 && !Versions.IsCatchingUp && !Tables.AreUnusable);
 
-    /// <summary>Lets the zone rule note a requested transfer, and choose its target if it names none.</summary>
-    private TransferLeadership WithZoneRule(TransferLeadership transfer)
+    /// <summary>
+    /// Transfers leadership to a member that has applied its log. Without one, a region's request is refused, because the region repeats
+    /// it. An operator gets the member that the request names, or else the best one there is.
+    /// </summary>
+    private void Transfer(TransferLeadership transfer, IActorRef requester)
     {
+        var isNamed = transfer.To.Length > 0;
         if (!transfer.IsAutomatic)
             LeaderZone.OnOperatorsTransfer(transfer.To);
-        return transfer.To.Length > 0 ? transfer : transfer with { To = LeaderZone.ChooseSuccessor() };
+        if (isNamed && !transfer.IsAutomatic)
+        {
+            Start(transfer.To);
+            return;
+        }
+
+        Successors.Find(isNamed ? transfer.To : LeaderZone.ChooseSuccessor(), isOnlyChoice: isNamed, fit =>
+        {
+            if (fit is not null || !transfer.IsAutomatic)
+                Start(fit ?? "");
+            else
+                AdminRequests.RefuseUnfitSuccessor(transfer, requester);
+        });
+
+        void Start(string to) => Transfers.WhenRecorded(() => AdminRequests.Transfer(to, requester));
     }
+
+    /// <summary>A leaving node cannot wait. If no member is fit, the core's choice is still better than an election.</summary>
+    private void TransferBeforeShutdown(IActorRef requester) => Successors.Find(
+        LeaderZone.ChooseSuccessor(),
+        isOnlyChoice: false,
+        fit => Transfers.WhenRecorded(() => AdminRequests.TransferBeforeShutdown(requester, fit ?? "")));
 
     private bool TryHandleZoneMessage(object message)
     {
@@ -36,6 +63,12 @@ internal sealed partial class ReplicaIncarnation
                 return true;
             case LeaderPreference preference:
                 LeaderZone.OnPreference(preference);
+                return true;
+            case StatusReport report when IsOurs(report.Status.Group):
+                Successors.OnStatus(report.Status);
+                return true;
+            case SuccessorSurvey.Search overdue:
+                Successors.End(overdue);
                 return true;
             default:
                 return false;

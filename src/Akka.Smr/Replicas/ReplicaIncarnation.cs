@@ -102,6 +102,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Divergence = new DivergenceHandler(this, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
+        Successors = new SuccessorSurvey(this);
         LeaderZone = CreateLeaderZoneDriver();
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
         var pauses = new BackupPauses(this, Requests.Admission);
@@ -232,6 +233,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Divergence.Stop();
         Accepting.Stop();
         FinalSnapshot.Stop();
+        Successors.Stop();
         Transfers.Open();
         AdminRequests.FailPending();
         MemberChanges.FailPendingAdditions("The replica has stopped.", tryAgain: false);

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Membership;
@@ -28,7 +29,7 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
     public static string Describe(Raft.Membership.Configuration configuration) => string.Join(
         ", ",
         StatusReports.Of(configuration).OrderBy(static member => member.Name, StringComparer.Ordinal)
-            .Select(static member => member.Kind == "voter" ? member.Name : $"{member.Name} ({member.Kind})"));
+            .Select(static member => member.Kind == MemberKinds.Voter ? member.Name : $"{member.Name} ({member.Kind})"));
 
     /// <summary>Logs what has changed. Called after each step of the core.</summary>
     public void Check()

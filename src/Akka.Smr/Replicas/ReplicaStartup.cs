@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -66,7 +67,7 @@ internal sealed class ReplicaStartup
     public Identity Self => _self;
 
     /// <summary>The name of the current stage, for status reports.</summary>
-    public string Stage => IsBootstrapping ? "Founding" : "Recovering";
+    public string Stage => IsBootstrapping ? RoleNames.Founding : RoleNames.Recovering;
 
     /// <summary>Handles a start-up message. Returns false for any other message.</summary>
     public bool Receive(object message)

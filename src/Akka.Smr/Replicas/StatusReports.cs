@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
@@ -76,15 +77,17 @@ internal static class StatusReports
 
     private static GroupMember[] Of(IEnumerable<Member> members, bool isJoint) =>
         members.Select(member => new GroupMember(
-            MemberNames.NameOf(member), MemberNames.AddressOf(member), KindOf(member, isJoint))
-        { Priority = member.Priority }).ToArray();
+            MemberNames.NameOf(member), MemberNames.AddressOf(member), member.IsWitness ? MemberKinds.Witness : VoteOf(member, isJoint))
+        {
+            Priority = member.Priority,
+            WitnessVote = member.IsWitness && (isJoint || !member.IsVoter) ? VoteOf(member, isJoint) : null,
+        }).ToArray();
 
-    private static string KindOf(Member member, bool isJoint) => (member.IsIncomingVoter, member.IsOutgoingVoter) switch
+    private static string VoteOf(Member member, bool isJoint) => (member.IsIncomingVoter, member.IsOutgoingVoter) switch
     {
-        _ when member.IsWitness => "witness",
-        (true, false) when isJoint => "incoming",
-        (false, true) => "outgoing",
-        (false, false) => "learner",
-        _ => "voter",
+        (true, false) when isJoint => MemberKinds.Incoming,
+        (false, true) => MemberKinds.Outgoing,
+        (false, false) => MemberKinds.Learner,
+        _ => MemberKinds.Voter,
     };
 }

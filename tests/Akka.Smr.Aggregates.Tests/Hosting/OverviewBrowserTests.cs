@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
@@ -112,6 +113,8 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
 
         group["members"]![0]!["said"]!["warning"] = "Content is lost.";
         region["shards"]![2]!["members"]![0]!["warning"] = "A timer cannot run.";
+        (group["health"], group["summary"]) = ("degraded", "n1 leads. n1 has a warning.");
+        region["shards"]![2]!["problems"] = JsonNode.Parse("""[{"member":"n1","kind":"warning","detail":"A timer cannot run."}]""");
         Publish();
         await tab.Shows("2 replicas have a warning.");
         await tab.Shows("Shard 2 A timer cannot run.");

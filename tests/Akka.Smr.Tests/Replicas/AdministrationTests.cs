@@ -30,6 +30,21 @@ public sealed class AdministrationTests : PeeredTest
         AwaitStatus(replica, status => status.Leader == "n2");
     }
 
+    [Theory]
+    [InlineData(true, 2, true)]
+    [InlineData(false, 2, false)]
+    [InlineData(false, 1, true)]
+    public void Automatic_transfer_is_refused_unless_the_target_confirms_that_it_is_fit(bool isReplaying, long term, bool isHealthy)
+    {
+        var (replica, _) = StartReadyLeader();
+        var asker = Tell(replica, new TransferLeadership("n2") { IsAutomatic = true });
+
+        N2.Probe.FishForMessage(message => message is GetStatus, TimeSpan.FromSeconds(20));
+        N2.Tell(new StatusReport(Status(replica) with { Node = "n2", IsReplaying = isReplaying, Term = term, IsHealthy = isHealthy }));
+
+        Assert.Contains("n2 has not confirmed that it is healthy and has applied its log", Answer(asker).Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Leadership_transfer_times_out_if_the_target_does_not_take_over()
     {

@@ -62,10 +62,10 @@ public sealed class LeaderNotificationTests : PeeredTest
         var (replica, _) = StartReadyLeader();
         var node = CreateTestProbe();
         replica.Tell(PrepareToLeave.Instance, node.Ref);
+        N2.FishBody<TimeoutNow>(_ => true);
         var proxy = Send(replica, new Pay(1));
         Assert.Equal(RefusalReason.Transferring, ReplyTo(proxy).Reason);
 
-        N2.FishBody<TimeoutNow>(_ => true);
         N2.Send(3, new RequestVote(new EntryId(new LogIndex(1), new Term(2)), Force: true));
         Assert.True(N2.FishBody<RequestVoteResponse>(_ => true).Granted);
         Assert.False(node.HasMessages);

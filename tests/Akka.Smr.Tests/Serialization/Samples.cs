@@ -116,6 +116,16 @@ internal static class Samples
             },
         },
         new TransferLeadership("") { IsAutomatic = true },
+        new StatusReport(new GroupStatus
+        {
+            Group = "bank",
+            Node = "n1",
+            Role = "Leader",
+            Members = [new GroupMember("n3", "", "witness") { WitnessVote = "outgoing" }],
+            UnreachableMembers = ["n2", "n3"],
+            LaggingMembers = ["n2"],
+            IsReplaying = true,
+        }),
         new StatusReport(
             new GroupStatus { Group = "", Node = "", Role = "", Members = [], Zone = "a", LeaderZone = "b", LeaderZoneWarning = "none" }),
         new LeaderKnown("bank", 7, "akka.tcp://bank@n2:4051", "n2"),

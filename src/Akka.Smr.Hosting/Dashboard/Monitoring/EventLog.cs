@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
@@ -62,7 +63,8 @@ internal sealed class EventLog(TimeProvider time)
         _ => ("plain", smrEvent.ToString()),
     };
 
-    private static string Describe(GroupMember member) => member.Kind == "voter" ? member.Name : $"{member.Name} ({member.Kind})";
+    private static string Describe(GroupMember member) =>
+        member.Kind == MemberKinds.Voter ? member.Name : $"{member.Name} ({member.Kind})";
 
     private sealed class Listener(EventLog log) : UntypedActor
     {

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
@@ -9,11 +9,6 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
 {
     private readonly StatusPoller _local = new(() => client.Status(), time);
     private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
-    private readonly StatusPoller[] _listed =
-    [
-        .. client.ListedMembers.Select(
-            listed => new StatusPoller(() => client.StatusOf(new GroupMember(listed.Name, listed.Address, "voter")), time)),
-    ];
 
     // The member list comes from the most up-to-date report. A node that was removed long ago would list members that are gone.
     private volatile GroupStatus? _mostCurrent;
@@ -27,7 +22,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     public async Task<GroupSummary> Summarize()
     {
         await _local.Poll().ConfigureAwait(false);
-        var status = _local.IsResponding ? _local.LastStatus : null;
+        var status = _local.Answer;
         var isHealthy = status is { IsHealthy: true } && (status.Leader is not null || status.IsStandby());
         return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, isHealthy);
     }
@@ -36,82 +31,95 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     public async Task<GroupView> Poll()
     {
         var site = SiteSummary.Of(client.System, group.Name);
-        var view = site is { HasNoMembers: true } ? PollCopies(FindCopies() ?? client.ListedMembers) : PollMembers();
-        return await view.ConfigureAwait(false) with { Site = site };
+        return site is { HasNoMembers: true }
+            ? await PollCopies(FindCopies() ?? client.ListedMembers, site).ConfigureAwait(false)
+            : await PollMembers(site).ConfigureAwait(false);
     }
+
+    private static List<GroupMember> MembersAt(IEnumerable<MemberAddress> nodes, string kind) =>
+        [.. nodes.Select(node => new GroupMember(node.Name, node.Address, kind))];
 
     /// <summary>Polls the replicas of a site that is not the primary. The members in their logs are those of the other site.</summary>
-    private async Task<GroupView> PollCopies(IReadOnlyList<MemberAddress> nodes)
+    private async Task<GroupView> PollCopies(IReadOnlyList<MemberAddress> nodes, SiteSummary site)
     {
         _mostCurrent = null;
-        var copies = nodes.OrderBy(static node => node.Name, StringComparer.Ordinal)
-            .Select(static node => new GroupMember(node.Name, node.Address, "standby")).ToList();
-        await Task.WhenAll(copies.Select(copy => PollerOf(copy).Poll())).ConfigureAwait(false);
+        var copies = await PollListed(MembersAt(nodes, MemberKinds.Standby)).ConfigureAwait(false);
         var reported = copies.Select(copy => PollerOf(copy).LastStatus).OfType<GroupStatus>().ToList();
-        var known = reported.MaxBy(static status => status.CommitIndex);
-        var commit = known?.CommitIndex ?? 0;
-        var members = copies.ConvertAll(copy => Report(copy, [], commit));
-        var following = members.Count(static member => member is { Answers: true, Said.Healthy: true });
-        return new GroupView(
-            group.Name, group.Node, Leader: null, known?.Term ?? 0, commit, following - ((members.Count / 2) + 1), members,
-            LeaseView.Of(known?.Lease), SessionsView.Of(known?.Sessions), traffic.Read(), events.Of(group.Name));
+        var known = reported.MaxBy(static status => status.CommitIndex) is { } furthest ? furthest with { IntendedMembers = [] } : null;
+        return Describe(new GroupObservation(copies, AnswersOf(copies)), known, reported, site);
     }
 
-    private async Task<GroupView> PollMembers()
+    private async Task<GroupView> PollMembers(SiteSummary? site)
     {
         if (_mostCurrent is null)
             await _local.Poll().ConfigureAwait(false);
         await Task.WhenAll((_mostCurrent ?? _local.LastStatus)?.Members.Select(member => PollerOf(member).Poll()).Append(_local.Poll())
             ?? []).ConfigureAwait(false);
 
-        var reported = _members.Values.Append(_local).Select(each => (Status: each.LastStatus, each.IsResponding))
-            .Where(each => each.Status is not null).ToArray();
-        var mostCurrent = reported.OrderByDescending(each => each.IsResponding).ThenByDescending(each => each.Status!.Term)
-            .ThenByDescending(each => each.Status!.Role == "Leader")
-            .ThenByDescending(each => each.Status!.LastLogIndex).FirstOrDefault().Status;
+        var reported = _members.Values.Append(_local).Select(static each => (Status: each.LastStatus, Answers: each.Answer is not null))
+            .Where(static each => each.Status is not null).ToArray();
+        var mostCurrent = reported.OrderByDescending(static each => each.Answers).ThenByDescending(static each => each.Status!.Term)
+            .ThenByDescending(static each => each.Status!.IsLeader())
+            .ThenByDescending(static each => each.Status!.LastLogIndex).FirstOrDefault().Status;
         _mostCurrent = mostCurrent is { Members.Count: > 0 } ? mostCurrent : _mostCurrent;
         var known = _mostCurrent ?? mostCurrent;
-        foreach (var address in _members.Keys.Except(known?.Members.Select(member => member.Address) ?? []))
+        var members = known?.Members ?? [];
+
+        // Only the founder knows why a restore fails, and a bootstrap waits for every listed node.
+        var listed = members.Count == 0 ? await PollListed(MembersAt(client.ListedMembers, MemberKinds.Voter)).ConfigureAwait(false) : [];
+        foreach (var address in _members.Keys.Except(members.Concat(listed).Select(static member => member.Address)))
             _members.TryRemove(address, out _);
 
-        var commit = reported.Select(each => each.Status!.CommitIndex).DefaultIfEmpty().Max();
-        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal)
-            .Select(member => Report(member, known.IntendedMembers, commit)).ToArray() ?? [];
-        return new GroupView(
-            group.Name,
-            group.Node,
-            reported.Where(each => each.IsResponding).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(
-                status => status.Leader is not null)?.Leader,
-            reported.Select(each => each.Status!.Term).DefaultIfEmpty().Max(),
-            commit,
-            Quorum.MayFail(members),
-            members,
-            LeaseView.Of(known?.Lease),
-            SessionsView.Of(known?.Sessions),
-            traffic.Read(),
-            events.Of(group.Name))
-        {
-            Detail = members.Length == 0 ? await FindObstacle().ConfigureAwait(false) : null,
-        };
+        var answers = AnswersOf(members.Concat(listed));
+        if (_local.Answer is { } own && !answers.Exists(answer => answer.Node == own.Node))
+            answers.Add(own);
+        var seen = new GroupObservation(members, answers) { Listed = listed };
+        return Describe(seen, known, [.. reported.Select(static each => each.Status!)], site);
     }
 
-    /// <summary>Returns the faults of the listed nodes while no member is known. Only the founder knows why a restore fails.</summary>
-    private async Task<string?> FindObstacle()
+    /// <summary>Polls the nodes of a list, and returns them under the names that they report. An entry need not have a name.</summary>
+    private async Task<List<GroupMember>> PollListed(List<GroupMember> nodes)
     {
-        await Task.WhenAll(_listed.Select(static node => node.Poll())).ConfigureAwait(false);
-        var faults = _listed.Append(_local).Where(static node => node.IsResponding).Select(static node => node.LastStatus)
-            .Where(static status => status?.Fault is not null).Select(static status => $"{status!.Node}: {status.Fault}").Distinct();
-        return string.Join(' ', faults) is { Length: > 0 } text ? text : null;
+        await Task.WhenAll(nodes.Select(node => PollerOf(node).Poll())).ConfigureAwait(false);
+        return nodes.ConvertAll(node => node with { Name = PollerOf(node).LastStatus?.Node ?? node.Name });
+    }
+
+    private List<GroupStatus> AnswersOf(IEnumerable<GroupMember> members) =>
+        [.. members.Select(member => PollerOf(member).Answer).OfType<GroupStatus>()];
+
+    private GroupView Describe(GroupObservation seen, GroupStatus? known, List<GroupStatus> reported, SiteSummary? site)
+    {
+        var verdict = HealthRules.Judge(seen with { Site = site?.Kind ?? SiteRole.None });
+        var commit = reported.Select(static status => status.CommitIndex).DefaultIfEmpty().Max();
+        return new GroupView(
+            group.Name, group.Node, verdict.Leader, reported.Select(static status => status.Term).DefaultIfEmpty().Max(), commit,
+            verdict.MayFail, ReportsOf(seen.Members), LeaseView.Of(known?.Lease), SessionsView.Of(known?.Sessions), traffic.Read(),
+            events.Of(group.Name))
+        {
+            Health = verdict.Health,
+            Summary = verdict.Summary,
+            Advice = verdict.Advice,
+            Problems = ProblemView.Of(verdict),
+            Listed = ReportsOf(seen.Listed),
+            Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? verdict.Advice : null,
+            Site = site,
+        };
+
+        MemberReport[] ReportsOf(IReadOnlyList<GroupMember> members) =>
+        [
+            .. members.OrderBy(static member => member.Name, StringComparer.Ordinal)
+                .Select(member => Report(member, known?.IntendedMembers ?? [], commit, verdict)),
+        ];
     }
 
     private StatusPoller PollerOf(GroupMember member) =>
         _members.GetOrAdd(member.Address, static (_, asked) =>
             new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
 
-    private MemberReport Report(GroupMember member, IReadOnlyList<GroupMember> intendedMembers, long commit)
+    private MemberReport Report(GroupMember member, IReadOnlyList<GroupMember> intendedMembers, long commit, GroupVerdict verdict)
     {
         var asked = PollerOf(member);
-        var reported = asked.LastStatus;
+        var (reported, answers) = (asked.LastStatus, asked.Answer is not null);
         var intended = intendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind
             ?? (intendedMembers.Count > 0 ? "removed" : member.Kind);
         return new MemberReport(
@@ -120,9 +128,9 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             member.Kind,
             member.Priority,
             intended == member.Kind ? null : intended,
-            asked.IsResponding,
-            asked.IsResponding ? null : (long?)asked.SilentFor?.TotalMilliseconds,
+            answers,
+            answers ? null : (long?)asked.SilentFor?.TotalMilliseconds,
             reported is null ? null : Math.Max(0, commit - reported.AppliedIndex),
-            reported is null ? null : ReplicaView.Of(reported));
+            reported is null ? null : ReplicaView.Of(reported, verdict));
     }
 }

@@ -6,12 +6,23 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// </summary>
 internal sealed class StatusPoller(Func<Task<GroupStatus>> getStatus, TimeProvider time)
 {
-    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1);
-
     private readonly Lock _lock = new();
     private Task _request = Task.CompletedTask;
     private (GroupStatus Status, long At)? _last;
     private bool _isSilent;
+
+    /// <summary>The time for which a caller waits for the member.</summary>
+    public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The current status; null unless the last request was answered in time.</summary>
+    public GroupStatus? Answer
+    {
+        get
+        {
+            lock (_lock)
+                return _isSilent ? null : _last?.Status;
+        }
+    }
 
     /// <summary>The last reported status; null if there is none.</summary>
     public GroupStatus? LastStatus
@@ -20,16 +31,6 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> getStatus, TimeProvid
         {
             lock (_lock)
                 return _last?.Status;
-        }
-    }
-
-    /// <summary>True if the last request was answered in time.</summary>
-    public bool IsResponding
-    {
-        get
-        {
-            lock (_lock)
-                return !_isSilent && _last is not null;
         }
     }
 

@@ -1,41 +1,17 @@
 // Renders the group's status summary and statistics.
 
-/** A member lags if it has not applied what was committed half a second ago. A small backlog is normal. */
-function isLagging(member, view) {
-  const rate = view.traffic.commits_per_second.at(-1) ?? 0;
-  return member.answers && member.behind > Math.max(20, rate / 2);
-}
+/** The node judges the health of a group or shard. The page only shows the result. */
+const problemOfMember = (member, view) => view.problems.find(problem => problem.member === member.name);
+const hasProblem = (member, view, ...kinds) => kinds.includes(problemOfMember(member, view)?.kind);
+const isLagging = (member, view) => hasProblem(member, view, "catching_up", "replaying");
+const isOut = (member, view) => hasProblem(member, view, "silent", "fault", "starting", "cut_off");
+const textOf = problems => problems.map(problem => problem.text).join(" ");
 
-const isHealthy = member => member.answers && member.said.healthy;
-const needsAttention = member => !isHealthy(member) || Boolean(member.said.warning || member.said.missing_events);
-
+/** Returns a group's headline, the line below it, and their mood. */
 function summarize(view) {
-  const { members, leader } = view;
-  const votes = members.filter(member => member.kind !== "learner");
-  if (isAtStandby(view)) return summarizeCopies(view);
-  if (view.site?.detail) return ["This site takes no commands.", view.site.detail, "bad"];
-  if (!members.length) return ["No members are known yet.", view.detail ?? "The group is bootstrapping, or this node is waiting to be added to it.", view.detail ? "bad" : ""];
-  if (view.may_fail < 0) {
-    if (votes.every(member => member.answers && member.said.replicates) && !votes.some(isHealthy))
-      return ["The group can't write.", "Its members are running, but their state machines have stopped. See their faults.", "bad"];
-    const missing = votes.filter(member => !isHealthy(member)).map(member => member.name);
-    return ["The group can't write.", `It needs a majority, but only ${votes.length - missing.length} of ${count(votes.length, "voter")} can vote. Restart ${list(missing, "or")}. Local reads still work.`, "bad"];
-  }
-  if (!leader) return ["There is no leader at the moment.", "An election takes a second or two. Commands wait for it.", ""];
-
-  const silent = members.filter(member => !member.answers).map(member => member.name);
-  const ill = members.filter(member => member.answers && !isHealthy(member)).map(member => member.name);
-  const warned = members.filter(member => isHealthy(member) && member.said.warning).map(member => member.name);
-  const late = members.filter(member => isHealthy(member) && (isLagging(member, view) || member.said.missing_events)).map(member => member.name);
-  const rest = silent.length ? `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`
-    : ill.length ? `${list(ill)} ${ill.length === 1 ? "is" : "are"} unhealthy.`
-    : warned.length ? `${list(warned)} ${warned.length === 1 ? "has" : "have"} a warning.`
-    : late.length ? `${list(late)} ${late.length === 1 ? "is" : "are"} catching up.`
-    : members.length > 1 ? "All members are up to date." : "";
-  const margin = view.may_fail === 0
-    ? votes.length === 1 ? "The group has only one voter and stops if it fails." : "One more failure would stop its writes."
-    : `${view.may_fail === 1 ? "One more member" : `${view.may_fail} more members`} may fail without stopping writes.`;
-  return [`${leader} leads. ${rest}`.trim(), margin, view.may_fail === 0 && votes.length > 1 ? "warn" : ""];
+  const mood = { healthy: "", degraded: "warn", unavailable: "bad" }[view.health];
+  const follows = isAtStandby(view) && view.health !== "unavailable";
+  return [follows ? `Follows ${view.site.other}. ${textOf(view.problems)}`.trim() : view.summary, view.site?.detail ?? view.advice, mood];
 }
 
 function showHeadline(view) {

@@ -15,7 +15,7 @@ function nameOf({ kind, said }) {
 function behindOf(member, view) {
   if (!member.said) return "unknown";
   if (!member.answers) return `silent for ${duration(member.silent_ms)}`;
-  return isLagging(member, view) ? count(member.behind, "entry", "entries") : "up to date";
+  return isLagging(member, view) || isOut(member, view) ? count(member.behind, "entry", "entries") : "up to date";
 }
 
 function memberRow(first) {
@@ -43,7 +43,7 @@ function memberRow(first) {
       setText(name, member.name);
       setText(here, member.name === view.node ? " this node" : "");
       setText(where, [member.address, member.said?.zone, member.priority && `priority ${member.priority}`].filter(Boolean).join(", "));
-      dot.className = `dot ${!isHealthy(member) ? "off" : member.becomes ? "busy" : late || needsAttention(member) ? "late" : ""}`;
+      dot.className = `dot ${isOut(member, view) ? "off" : member.becomes ? "busy" : problemOfMember(member, view) ? "late" : ""}`;
       row.className = member.answers ? "" : "silent";
       setText(role, roleOf(member));
       role.className = leads ? "role leads" : "role";
@@ -61,9 +61,11 @@ function memberRow(first) {
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
       const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
         said?.suspended && "Timers and effects are suspended after a restore or recovery.",
-        said?.scheduled_work_fault, said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean).join(" ");
-      notes.hidden = !wrong;
-      setText(note, wrong);
+        said?.scheduled_work_fault, said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean);
+      const detail = problemOfMember(member, view)?.detail;
+      if (detail && !wrong.includes(detail)) wrong.unshift(detail);
+      notes.hidden = !wrong.length;
+      setText(note, wrong.join(" "));
     },
   };
 }

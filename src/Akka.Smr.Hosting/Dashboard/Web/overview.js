@@ -6,9 +6,6 @@ const linkTo = (group, ...content) => element("a", { href: `#${encodeURIComponen
 const sum = (items, valueOf) => items.reduce((total, item) => total + (valueOf(item) ?? 0), 0);
 const recentRate = view => sum(view.traffic.commits_per_second.slice(-3), rate => rate) / Math.min(3, view.traffic.commits_per_second.length || 1);
 
-const isAvailable = view => (isAtStandby(view) ? view.members.some(isHealthy) : Boolean(view.leader) && view.may_fail >= 0 && !view.site?.detail);
-const healthOf = view => (!isAvailable(view) ? "unavailable" : view.members.some(needsAttention) ? "degraded" : "healthy");
-
 /** Combines what the regions and groups know about each node. A node is identified by its address. */
 function nodesOf({ regions, groups, site }) {
   const nodes = new Map();
@@ -43,7 +40,7 @@ function nodesOf({ regions, groups, site }) {
       node.answers ||= member.answers;
       node.replicas++;
       node.leaders += member.answers && member.name === group.leader ? 1 : 0;
-      node.faults += member.answers && !isHealthy(member) ? 1 : 0;
+      node.faults += hasProblem(member, group, "fault", "starting") ? 1 : 0;
       node.warnings += member.answers && member.said.warning ? 1 : 0;
     }
   }
@@ -58,7 +55,7 @@ function summarizeAll({ regions, groups, site }, nodes) {
   if (!regions.length && !groups.length) return ["No group was started here.", "Groups and regions appear here as soon as they start.", ""];
   const those = health => {
     const shards = sum(regions, region => region.shards.filter(shard => shard.number > 0 && shard.slices > 0 && shard.health === health).length);
-    const others = groups.filter(group => healthOf(group) === health).length + regions.filter(region => region.shards[0]?.health === health).length;
+    const others = groups.filter(group => group.health === health).length + regions.filter(region => region.shards[0]?.health === health).length;
     return { many: shards + others > 1, text: list([shards && count(shards, "shard"), others && count(others, "group")].filter(Boolean)) };
   };
   const down = those("unavailable"), weak = those("degraded");
@@ -109,12 +106,12 @@ function groupRow({ group }) {
   return {
     node: element("li", {}, linkTo(group, dot, element("b", {}, group)), state, members, rate),
     update(view) {
-      dot.className = `dot ${healthOf(view)}`;
+      dot.className = `dot ${view.health}`;
       setText(state, summarize(view)[0]);
       setText(rate, commandRate(recentRate(view)));
-      keep(members, view.members.map(member => [member, view.leader]), ([member]) => member.name, ([{ name }]) => {
+      keep(members, view.members.map(member => [member, view]), ([member]) => member.name, ([{ name }]) => {
         const node = element("span", {}, name);
-        return { node, update: ([member, leader]) => (node.className = !isHealthy(member) ? "off" : name === leader ? "leads" : "") };
+        return { node, update: ([member, view]) => (node.className = isOut(member, view) ? "off" : name === view.leader ? "leads" : "") };
       });
     },
   };
@@ -123,7 +120,7 @@ function groupRow({ group }) {
 function showOverview(overview) {
   const nodes = nodesOf(overview);
   const [summary, margin, mood] = summarizeAll(overview, nodes);
-  document.title = `Akka.Smr · ${worstOf([...overview.regions.map(region => region.health), ...overview.groups.map(healthOf)])}`;
+  document.title = `Akka.Smr · ${worstOf([...overview.regions, ...overview.groups].map(each => each.health))}`;
   setHeadline("Overview", summary, margin, mood, "");
   byId("nodes").parentNode.hidden = !nodes.length;
   byId("groups").parentNode.hidden = !overview.groups.length;

@@ -22,15 +22,12 @@ const handlerWarningOf = shard => shard.members
   .find(member => member.handler_change_warning && (member.name === shard.leader || !(shard.joining || shard.leaving)))?.handler_change_warning;
 
 function problemOf(shard) {
-  const silent = shard.members.filter(member => !member.answers).map(member => member.name);
-  const faulty = shard.members.find(member => stateOf(shard, member) === "faulty");
-  const warning = shard.members.find(member => member.warning)?.warning;
-  const isFetching = shard.members.some(member => member.missing_events);
+  const silent = shard.problems.filter(({ kind }) => kind === "silent").map(({ member }) => member);
+  const others = shard.problems.filter(({ kind }) => kind !== "silent");
   return [
     shard.health === "unavailable" && (shard.members.some(member => member.role === "Standby") ? "No replica follows." : "Can't write."),
     silent.length && `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`,
-    faulty && `${faulty.name}: ${faulty.fault ?? `${faulty.role}.`}`,
-    warning ?? (!silent.length && !faulty && shard.health === "degraded" && (isFetching ? "A replica is fetching events." : "It has too few replicas.")),
+    ...new Set(others.map(({ kind, member, text, detail }) => (kind === "warning" ? detail : kind === "fault" && detail ? `${member}: ${detail}` : text))),
     handlerWarningOf(shard),
   ].filter(Boolean).join(" ");
 }

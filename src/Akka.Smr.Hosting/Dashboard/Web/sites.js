@@ -5,13 +5,6 @@ let isAskingSites = false;
 const isAtStandby = view => view.site?.role === "standby";
 const roleName = role => role.replaceAll("_", " ");
 
-/** Summarizes a group at a standby, where it has no leader and its replicas are not members. */
-function summarizeCopies({ members, site }) {
-  const others = members.filter(member => !isHealthy(member)).map(member => member.name);
-  if (others.length === members.length) return ["No replica follows the primary.", site.detail, "bad"];
-  return [`Follows ${site.other}. ${others.length ? `${list(others)} ${others.length === 1 ? "does" : "do"} not follow.` : ""}`.trim(), site.detail, others.length ? "warn" : ""];
-}
-
 function siteCard({ name }) {
   const dot = element("span"), role = element("span", { className: "quiet" }), nodes = element("span", { className: "chips" }), state = element("p");
   return {

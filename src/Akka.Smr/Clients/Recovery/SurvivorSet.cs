@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -100,7 +101,8 @@ internal sealed class SurvivorSet
     public static bool IsUsable(SurvivorReport report) => report.Stage is not (SurvivorStage.Starting or SurvivorStage.Unusable);
 
     public static GroupMember Describe(Member member) => new(
-        MemberNames.NameOf(member), MemberNames.AddressOf(member), member.IsWitness ? "witness" : member.IsVoter ? "voter" : "learner")
+        MemberNames.NameOf(member), MemberNames.AddressOf(member),
+        member.IsWitness ? MemberKinds.Witness : member.IsVoter ? MemberKinds.Voter : MemberKinds.Learner)
     {
         Priority = member.Priority,
     };

@@ -21,6 +21,9 @@ internal static class AdministrationCodec
             Term = status.Term,
             CommitIndex = status.CommitIndex,
             AppliedIndex = status.AppliedIndex,
+            IsReplaying = status.IsReplaying,
+            UnreachableMembers = { status.UnreachableMembers },
+            LaggingMembers = { status.LaggingMembers },
             LastLogIndex = status.LastLogIndex,
             FirstLogIndex = status.FirstLogIndex,
             SnapshotIndex = status.SnapshotIndex,
@@ -72,6 +75,9 @@ internal static class AdministrationCodec
             Leader = message.HasLeader ? message.Leader : null,
             CommitIndex = message.CommitIndex,
             AppliedIndex = message.AppliedIndex,
+            IsReplaying = message.IsReplaying,
+            UnreachableMembers = [.. message.UnreachableMembers],
+            LaggingMembers = [.. message.LaggingMembers],
             LastLogIndex = message.LastLogIndex,
             FirstLogIndex = message.FirstLogIndex,
             SnapshotIndex = message.SnapshotIndex,
@@ -198,9 +204,18 @@ internal static class AdministrationCodec
         };
     }
 
-    private static Proto.GroupMember ToProto(GroupMember member) =>
-        new() { Name = member.Name, Address = member.Address, Kind = member.Kind, Priority = (uint)member.Priority };
+    private static Proto.GroupMember ToProto(GroupMember member) => new()
+    {
+        Name = member.Name,
+        Address = member.Address,
+        Kind = member.Kind,
+        Priority = (uint)member.Priority,
+        WitnessVote = member.WitnessVote ?? "",
+    };
 
-    private static GroupMember ToMember(Proto.GroupMember member) =>
-        new(member.Name, member.Address, member.Kind) { Priority = Small(member.Priority, int.MaxValue) };
+    private static GroupMember ToMember(Proto.GroupMember member) => new(member.Name, member.Address, member.Kind)
+    {
+        Priority = Small(member.Priority, int.MaxValue),
+        WitnessVote = member.WitnessVote.Length > 0 ? member.WitnessVote : null,
+    };
 }

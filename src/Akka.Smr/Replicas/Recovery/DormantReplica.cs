@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
@@ -44,7 +45,7 @@ internal sealed class DormantReplica(
     };
 
     /// <summary>The name of the current stage, for status reports.</summary>
-    public string Stage => _report.Fence.IsSet && !IsBuilding ? "Stopped" : "Founding";
+    public string Stage => _report.Fence.IsSet && !IsBuilding ? RoleNames.Stopped : RoleNames.Founding;
 
     /// <summary>Reports the stored fence as the replica's fault.</summary>
     public void ReportFence()

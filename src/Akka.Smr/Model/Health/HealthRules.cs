@@ -1,0 +1,113 @@
+namespace Akka.Smr.Model.Health;
+
+/// <summary>
+/// The only definition of a group's health. The tool, the dashboard, the health checks and the metrics show its result. A member counts
+/// only if it answers, has no fault, follows the leader, and the leader confirms that. Missing evidence always lowers the verdict.
+/// </summary>
+internal static class HealthRules
+{
+    private const string CannotWrite = "The group can't write.";
+
+    private static readonly HealthProblem NoLeader = new(null, ProblemKind.NoLeader, "has no leader");
+
+    /// <summary>Judges a group. The result depends on nothing but the observation.</summary>
+    public static GroupVerdict Judge(GroupObservation seen) =>
+        seen.Site is not (SiteRole.None or SiteRole.Primary) && seen.Members.Count > 0 ? JudgeAtOtherSite(seen)
+        : seen.Members.Count == 0 ? JudgeWithoutMembers(seen)
+        : JudgeMembers(seen);
+
+    private static GroupVerdict JudgeWithoutMembers(GroupObservation seen)
+    {
+        var silent = seen.Listed.Where(node => seen.StatusOf(node) is null).Select(static node => new HealthProblem(
+            node.Name, ProblemKind.Silent, "does not answer",
+            $"No answer from {node.Address}. A new group waits for all listed members. Check that the node runs, that its host name "
+            + "resolves, and that its port is reachable."));
+        List<HealthProblem> problems =
+        [
+            .. seen.Statuses.DistinctBy(static status => status.Node).Where(static status => status.Fault is not null)
+                .Select(MemberProblems.OfReplica).OfType<HealthProblem>(),
+            .. silent,
+        ];
+        var advice = problems.Count == 0
+            ? "The group is bootstrapping, or this node is waiting to be added to it."
+            : string.Join(' ', problems.Select(static problem => $"{problem.Member}: {problem.Detail}"));
+        return new GroupVerdict(HealthLevel.Unavailable, -1, null, "No members are known yet.", advice, [.. problems, NoLeader]);
+    }
+
+    /// <summary>A standby's replicas have no leader, and each can serve reads. A site in any other role serves nothing.</summary>
+    private static GroupVerdict JudgeAtOtherSite(GroupObservation seen)
+    {
+        List<HealthProblem> problems = [.. seen.Members.Select(member => MemberProblems.OfCopy(member, seen)).OfType<HealthProblem>()];
+        var margin = seen.Members.Margin(member => seen.StatusOf(member) is { IsHealthy: true });
+        if (seen.Site != SiteRole.Standby)
+        {
+            return new GroupVerdict(
+                HealthLevel.Unavailable, Math.Min(margin, -1), seen.Leader?.Node, "This site takes no commands.", "", problems);
+        }
+
+        return seen.Members.Any(member => seen.StatusOf(member) is { IsHealthy: true })
+            ? new GroupVerdict(LevelOf(problems), margin, null, $"Follows the primary. {TextOf(problems)}".Trim(), "", problems)
+            : new GroupVerdict(HealthLevel.Unavailable, margin, null, "No replica follows the primary.", "", problems);
+    }
+
+    private static GroupVerdict JudgeMembers(GroupObservation seen)
+    {
+        var rules = new MemberProblems(seen);
+        var members = rules.Members;
+        List<HealthProblem> problems = [.. rules.List()];
+        if (rules.Leader is not { } leader)
+            return Unavailable(seen, rules, [.. problems, NoLeader]);
+        if (seen.Leader is { IsHealthy: false } || members.Margin(rules.Stores) < 0)
+            return Unavailable(seen, rules, problems);
+
+        if (seen.Placement is { } placement && problems.Count == 0
+            && members.Count(member => member.Votes() && rules.IsComplete(member)) < placement.TargetSize)
+            problems.Add(new HealthProblem(null, ProblemKind.TooFewReplicas, "has too few replicas"));
+        var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.Margin(rules.IsReliable)) : 0;
+        var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 ? "All members are up to date." : "";
+        var advice = mayFail switch
+        {
+            0 when members.Count(MemberKinds.Votes) == 1 => "The group has only one voter and stops if it fails.",
+            0 => "One more failure would stop its writes.",
+            _ => $"{(mayFail == 1 ? "One more member" : $"{mayFail} more members")} may fail without stopping writes.",
+        };
+        return new GroupVerdict(LevelOf(problems), mayFail, leader, $"{leader} leads. {rest}".Trim(), advice, problems);
+    }
+
+    /// <summary>Returns false if even one failure might stop writes, however many voters are reliable.</summary>
+    private static bool IsToleranceKnown(GroupObservation seen, IReadOnlyList<GroupMember> members)
+    {
+        // Only the leader knows whose acknowledgements arrive.
+        if (seen.Leader is not { } leader)
+            return false;
+
+        // Version 1.1.0 does not report in which half of a change a witness votes.
+        if (leader.IntendedMembers.Count > 0 && members.Any(static member => member.IsWitness() && member.WitnessVote is null))
+            return false;
+
+        // Such a voter can win the next election, and then applies no command.
+        return !members.Any(member => member.Votes()
+            && seen.StatusOf(member) is { IsReplaying: true, FaultKind: ReplicaFault.None } or { FaultKind: ReplicaFault.HandlerStuck });
+    }
+
+    private static GroupVerdict Unavailable(GroupObservation seen, MemberProblems rules, List<HealthProblem> problems)
+    {
+        var voters = rules.Members.Where(MemberKinds.Votes).ToList();
+        var running = rules.Members.Margin(IsRunning);
+        var missing = voters.Where(member => !IsRunning(member)).Select(static member => member.Name).ToList();
+        var (summary, advice) =
+            running < 0 ? (CannotWrite, $"It needs a majority, but only {voters.Count - missing.Count} of {voters.Count} voters can vote. "
+                + $"Restart {string.Join(" or ", missing)}. Local reads still work.")
+            : seen.Leader is { IsHealthy: false } || !voters.Exists(member => seen.StatusOf(member) is { IsHealthy: true })
+                ? (CannotWrite, "A majority is running, but no member with a working state machine leads. See their faults.")
+            : rules.Leader is null ? ("There is no leader at the moment.", "An election takes a second or two. Commands wait for it.")
+            : (CannotWrite, $"Too few members store the entries of {rules.Leader}. {TextOf(problems)}");
+        return new GroupVerdict(HealthLevel.Unavailable, Math.Min(running, -1), rules.Leader, summary, advice, problems);
+
+        bool IsRunning(GroupMember member) => seen.StatusOf(member) is { } status && (status.Replicates() || status.IsLeader());
+    }
+
+    private static HealthLevel LevelOf(List<HealthProblem> problems) => problems.Count == 0 ? HealthLevel.Healthy : HealthLevel.Degraded;
+
+    private static string TextOf(List<HealthProblem> problems) => string.Join(' ', problems.Select(static problem => problem.Text));
+}

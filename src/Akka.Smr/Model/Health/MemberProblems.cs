@@ -1,0 +1,107 @@
+namespace Akka.Smr.Model.Health;
+
+/// <summary>The part of <see cref="HealthRules"/> that judges single members, by their own statuses and by that of their leader.</summary>
+internal sealed class MemberProblems
+{
+    private readonly GroupObservation _seen;
+    private readonly GroupStatus? _leader;
+
+    // The status that names the leader: its own, or else that of a follower.
+    private readonly GroupStatus? _newest;
+
+    public MemberProblems(GroupObservation seen)
+    {
+        (_seen, _leader) = (seen, seen.Leader);
+        _newest = _leader ?? seen.Statuses
+            .Where(status => status.Leader is not null && status.Replicates() && seen.Statuses.All(other => other.Node != status.Leader))
+            .MaxBy(static status => status.Term);
+        Leader = _leader?.Node ?? _newest?.Leader;
+        Members = _leader is { Members.Count: > 0 } ? _leader.Members : seen.Members;
+    }
+
+    /// <summary>The leader's name; null if none is known. It may be a member that does not answer the observer.</summary>
+    public string? Leader { get; }
+
+    /// <summary>The current configuration.</summary>
+    public IReadOnlyList<GroupMember> Members { get; }
+
+    /// <summary>Returns the fault of a replica, or the reason why it has not started; null if it is in service.</summary>
+    public static HealthProblem? OfReplica(GroupStatus status) => status switch
+    {
+        { FaultKind: not ReplicaFault.None } => new(status.Node, ProblemKind.Fault, status.FaultKind.ToString(), status.Fault),
+        { Fault: not null } => new(status.Node, ProblemKind.Fault, "out of service", status.Fault),
+        { IsHealthy: false } => new(status.Node, ProblemKind.Starting, "is starting"),
+        _ => null,
+    };
+
+    /// <summary>Returns the problem of a replica at a site that is not the primary; null if it has none.</summary>
+    public static HealthProblem? OfCopy(GroupMember member, GroupObservation seen) =>
+        seen.StatusOf(member) is { } status ? OfReplica(status) ?? InService(status) : Silent(member);
+
+    /// <summary>Lists the most urgent problem of each member, by name.</summary>
+    public IEnumerable<HealthProblem> List() => Members.UnionBy(_seen.Placement is null ? [] : _seen.Members, static member => member.Name)
+        .OrderBy(static member => member.Name, StringComparer.Ordinal).Select(Of).OfType<HealthProblem>()
+        .Where(problem => !IsPartOfMove(problem));
+
+    /// <summary>Returns true if the member counts towards a commit now.</summary>
+    public bool Stores(GroupMember member) =>
+        _seen.StatusOf(member) is { } status && status.Replicates() && OfReplication(member, status) is null;
+
+    /// <summary>Returns true if the member also counts after the leader has failed.</summary>
+    public bool IsReliable(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status && OfReplica(status) is null;
+
+    /// <summary>Returns true if the member is reliable and has all events.</summary>
+    public bool IsComplete(GroupMember member) => IsReliable(member) && _seen.StatusOf(member) is { MissingEvents: 0 };
+
+    private static HealthProblem Silent(GroupMember member) => new(member.Name, ProblemKind.Silent, "does not answer");
+
+    private static HealthProblem? InService(GroupStatus status) =>
+        status.MissingEvents > 0 ? new(status.Node, ProblemKind.FetchingEvents, $"is fetching {status.MissingEvents} events")
+        : status.Warning() is { } warning ? new(status.Node, ProblemKind.Warning, "has a warning", warning)
+        : null;
+
+    private static HealthProblem? OfStateMachine(GroupStatus status) => status.IsReplaying
+        ? new(
+            status.Node, ProblemKind.Replaying, "is replaying its log",
+            "Its state machine has not caught up with its log. If it became the leader, commands would wait for that.")
+        : null;
+
+    private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
+        ? OfReplica(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfChange(member) ?? InService(status)
+        : Silent(member);
+
+    /// <summary>Both sides give evidence. A leader that is quiesced, or of version 1.1.0, lists no unreachable members.</summary>
+    private HealthProblem? OfReplication(GroupMember member, GroupStatus status)
+    {
+        if (_newest is null || member.Name == Leader)
+            return null;
+        if (status.Leader != Leader || status.Term != _newest.Term || _leader?.UnreachableMembers.Contains(member.Name) == true)
+        {
+            return new HealthProblem(
+                member.Name, ProblemKind.CutOff, "is cut off from the leader",
+                $"It runs, but does not acknowledge the entries of the leader, {Leader}. Unless it has just started, check the network "
+                + "and the name resolution between the two nodes, in both directions.");
+        }
+
+        // A witness gets entries only when a commit needs it.
+        return _leader is not null && !member.IsWitness()
+            && (_leader.LaggingMembers.Contains(member.Name) || status.LastLogIndex < _leader.FirstLogIndex - 1)
+            ? new HealthProblem(
+                member.Name, ProblemKind.CatchingUp, "is catching up",
+                $"It is still receiving older entries or a snapshot from the leader, {Leader}, and helps to commit nothing until then.")
+            : null;
+    }
+
+    private HealthProblem? OfChange(GroupMember member)
+    {
+        if (_seen.Placement is not null || _leader is not { IntendedMembers: [_, ..] intended })
+            return null;
+        var kind = intended.FirstOrDefault(other => other.Name == member.Name)?.Kind ?? "removed";
+        return kind == member.Kind ? null : new HealthProblem(member.Name, ProblemKind.Changing, $"becomes {kind}");
+    }
+
+    /// <summary>A replica that moves is absent or incomplete for a while. The shard's size shows whether the others suffice.</summary>
+    private bool IsPartOfMove(HealthProblem problem) =>
+        _seen.Placement is { } placement && (problem.Member == placement.Joining || problem.Member == placement.Leaving)
+        && problem is { Kind: not (ProblemKind.Fault or ProblemKind.Warning) } or { State: nameof(ReplicaFault.NotAMember) };
+}

@@ -1,0 +1,86 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>
+/// Finds a member that has applied its log, before the leader transfers leadership. The core knows only what a member has stored, and a
+/// leader that is still replaying answers no command. The members are asked for their status, which every version reports.
+/// </summary>
+internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation)
+{
+    // The members have this many heartbeat intervals to answer.
+    private const int Patience = 5;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<Search> _searches = [];
+
+    /// <summary>Finds a fit member, and reports its name, or null if there is none.</summary>
+    /// <param name="preferred">The name of the member to choose if it is fit; empty for no preference.</param>
+    /// <param name="isOnlyChoice">True if no other member will do.</param>
+    /// <param name="onFound">Called exactly once, at the latest when the incarnation ends.</param>
+    public void Find(string preferred, bool isOnlyChoice, Action<string?> onFound)
+    {
+        var core = incarnation.Core;
+        List<Member> candidates =
+        [
+            .. from member in core.Configuration?.Members.ToArray() ?? []
+               let isPreferred = MemberNames.NameOf(member) == preferred
+               where member is { IsIncomingVoter: true, IsWitness: false } && member.Identity != core.Self
+                   && (isPreferred || !isOnlyChoice) && (core.IsAsleep || core.IsLive(member.Identity))
+               orderby isPreferred descending, core.MatchOf(member.Identity).Value descending, member.Priority descending
+               select member,
+        ];
+        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onFound);
+        _searches.Add(search);
+        _host.Timers.StartSingleTimer(search, search, Patience * _host.Settings.Raft.HeartbeatInterval);
+        foreach (var member in candidates)
+            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
+        if (candidates.Count == 0)
+            End(search);
+    }
+
+    /// <summary>Records an answer. A search ends when its best remaining candidate is fit, or when none remains.</summary>
+    public void OnStatus(GroupStatus status)
+    {
+        var isFit = status is { IsHealthy: true, IsReplaying: false } && status.Term == incarnation.Core.Term.Value
+            && !LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
+        foreach (var search in _searches.ToArray())
+        {
+            if (isFit)
+                search.Fit.Add(status.Node);
+            else
+                search.Candidates.Remove(status.Node);
+            if (search.Candidates.Count == 0 || search.Fit.Contains(search.Candidates[0]))
+                End(search);
+        }
+    }
+
+    /// <summary>Ends a search with the best member that is known to be fit.</summary>
+    public void End(Search search)
+    {
+        if (!_searches.Remove(search))
+            return;
+        _host.Timers.Cancel(search);
+        search.OnFound(search.Candidates.Find(search.Fit.Contains));
+    }
+
+    /// <summary>Called when the incarnation ends.</summary>
+    public void Stop()
+    {
+        foreach (var search in _searches.ToArray())
+            End(search);
+    }
+
+    /// <summary>One search, with its candidates from best to worst. It is also the message of its timeout.</summary>
+    internal sealed class Search(List<string> candidates, Action<string?> onFound) : ILocalMessage
+    {
+        public List<string> Candidates => candidates;
+
+        public HashSet<string> Fit { get; } = new(StringComparer.Ordinal);
+
+        public Action<string?> OnFound => onFound;
+    }
+}
