@@ -166,6 +166,7 @@ public sealed class ChangedResultTests
 
         Assert.Equal(7120, wallets.Await(inFlight).Value);
         var follower = wallets.Group.Members.First(node => node != leader);
+        wallets.AwaitStatus(follower, status => status.CommitIndex > before.LastLogIndex + 1);
         var log = wallets.Await(wallets.Client(follower).Log(before.LastLogIndex + 1, long.MaxValue));
         Assert.Contains(log, line => line.Kind == "receipt" && line.Term == before.Term);
     });
