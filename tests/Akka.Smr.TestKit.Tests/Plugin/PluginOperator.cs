@@ -96,7 +96,8 @@ internal sealed class PluginOperator(PluginWorld plugin)
                 DamagesFound++;
                 _replaceAt = plugin.World.Now;
                 break;
-            case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups } faulted:
+            case SmrReplicaFaulted faulted when faulted.Kind
+                is ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups or ReplicaFault.TwoHistories:
                 Violation ??= $"{node} has stopped for no reason ({faulted.Kind}): {faulted.Detail}";
                 break;
             case ThisActorSystemQuarantinedEvent:
