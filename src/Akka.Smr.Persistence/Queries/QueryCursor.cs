@@ -97,7 +97,7 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
 
         if (_index == 0)
             await Start(cancellationToken).ConfigureAwait(false);
-        var page = await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
+        var page = await Read(cancellationToken).ConfigureAwait(false);
 
         // Members of release 1.1.0 have no marks, and lost sequence numbers are issued again. This read fails if the last page was lost.
         var isChecked = _next!.Known is not null && page.Value.Mark is not null;
@@ -109,6 +109,20 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
         if (_isCaughtUp && isLive)
             _pause = client.Delay(client.Settings.RefreshInterval);
         return page;
+    }
+
+    private async Task<Answer<Page>> Read(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotHandled && _next!.Known is not null)
+        {
+            // The log index was lost. The mark tells whether that concerns this query.
+            await Start(cancellationToken).ConfigureAwait(false);
+            return await client.Query<Page>(_next, _index, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Fixes the range at the start of the query, and checks after a failure that the journal still has what was read.</summary>

@@ -16,8 +16,11 @@ public sealed class ForkedWriterTests
     [Hazard(99)]
     [InlineData(Fork.Restore)]
     [InlineData(Fork.Recovery)]
+    [InlineData(Fork.Bootstrap)]
     public void Incarnation_whose_events_were_replaced_cannot_save_delete_or_write(Fork fork) => JournalForks.Run((journal, forks) =>
     {
+        // The session of p2 is the first one in both journals, so that a new journal does not give it the id of p1's old session.
+        journal.Await(journal.Start("p2", "other").Persist("event"));
         var (writer, reader) = (journal.Start("p1", "a"), default(Incarnation));
         forks.Lose(fork, () =>
         {

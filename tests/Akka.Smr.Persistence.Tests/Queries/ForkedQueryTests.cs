@@ -54,6 +54,7 @@ public sealed class ForkedQueryTests
 
     /// <summary>The readers' node is paused until the new history is longer than the old one, or the new history stays empty.</summary>
     [Theory]
+    [InlineData(Fork.Restore, 20)]
     [InlineData(Fork.Recovery, 20)]
     [InlineData(Fork.Bootstrap, 20)]
     [InlineData(Fork.Bootstrap, 0)]
