@@ -27,18 +27,26 @@ internal sealed class SnapshotClient(JournalClient client, bool whileClosed = fa
     /// <summary>Returns the snapshot with the highest number in a range, with its bytes; null if there is none.</summary>
     public async Task<FoundSnapshot?> Load(SnapshotRange range)
     {
-        for (var rest = range; ;)
+        // A snapshot may be deleted while it is read, usually because a later one was saved.
+        while (await Find(range).ConfigureAwait(false) is ({ } found, var index))
         {
-            var (reply, index) = await client.Query<object?>(new FindSnapshot { Range = rest, WhileClosed = whileClosed })
-                .ConfigureAwait(false);
-            if (reply is Remaining remaining)
-                rest = remaining.Range;
-            else if (reply is not FoundSnapshot found)
-                return null;
-            else if (await client.Blobs.TryLoad(found.Row.Payload, index, CancellationToken.None).ConfigureAwait(false))
+            if (await client.Blobs.TryLoad(found.Row.Payload, index, CancellationToken.None).ConfigureAwait(false))
                 return found;
-            else
-                rest = range; // The snapshot was deleted while it was read, usually because a later one was saved.
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the snapshot with the highest number in a range, without the bytes of its blob; null if there is none.</summary>
+    public async Task<Answer<FoundSnapshot?>> Find(SnapshotRange range)
+    {
+        while (true)
+        {
+            var (reply, index) = await client.Query<object?>(new FindSnapshot { Range = range, WhileClosed = whileClosed })
+                .ConfigureAwait(false);
+            if (reply is not Remaining remaining)
+                return new Answer<FoundSnapshot?>(reply as FoundSnapshot, index);
+            range = remaining.Range;
         }
     }
 

@@ -28,8 +28,14 @@ internal sealed class Writers(Func<long> siteTerm)
         _loaded.TryGetValue(actor, out var loaded) && _loaded.Remove(actor) && loaded.Range.PersistenceId == persistenceId ? loaded : null;
 
     /// <summary>Records the state that an actor's recovery saw.</summary>
-    public void Recovered(IActorRef actor, string persistenceId, Answer<StreamRow> stream) => _actors.AddOrUpdate(
-        actor, new Knowledge(persistenceId) { Seen = stream.Value.Highest, Mark = stream.Value.Mark, SiteTerm = siteTerm() });
+    public void Recovered(IActorRef actor, string persistenceId, Answer<StreamRow> stream, DateTimeOffset startedAt) =>
+        _actors.AddOrUpdate(actor, new Knowledge(persistenceId)
+        {
+            Seen = stream.Value.Highest,
+            Mark = stream.Value.Mark,
+            RecoveredAt = new RecoveredAt { Index = stream.Index, Ticks = startedAt.UtcTicks },
+            SiteTerm = siteTerm(),
+        });
 
     /// <summary>Records the highest number that an actor has stored, and the mark of that write if the journal has reported one.</summary>
     public void Wrote(IActorRef actor, string persistenceId, string writer, long highest, Mark? mark)
@@ -62,6 +68,7 @@ internal sealed class Writers(Func<long> siteTerm)
             Seen = known.Seen,
             Continues = known.LastWriter is not null,
             Mark = known.Mark,
+            RecoveredAt = known.RecoveredAt,
         }
         : null;
 
@@ -84,6 +91,8 @@ internal sealed class Writers(Func<long> siteTerm)
         public long Seen { get; init; }
 
         public Mark? Mark { get; init; }
+
+        public RecoveredAt? RecoveredAt { get; init; }
 
         public string? LastWriter { get; init; }
 

@@ -7,7 +7,8 @@ namespace Akka.Smr.Persistence;
 /// <summary>
 /// The journal refused a write because the stored history is not the one that the writer knows. Usually another incarnation of the actor
 /// has written since this one recovered. The write had no effect. The actor stops, and its next incarnation recovers the stored history.
-/// A snapshot or a deletion is refused in the same way if the journal has lost events that the actor knows.
+/// A snapshot or a deletion is refused in the same way if the journal has lost events that the actor knows, or if it would remove a later
+/// incarnation's snapshot of the same events.
 /// </summary>
 public sealed class WriterFencedException : AkkaException
 {
@@ -59,6 +60,10 @@ public sealed class WriterFencedException : AkkaException
             $"Cannot {action} {sequenceNr} of \"{persistenceId}\": events that this actor has recovered or written were lost when the "
             + "journal was restored, recovered or bootstrapped again, or a standby was promoted. The stored history ends at "
             + $"{reply.Highest}. Start the actor again."),
+        FenceReason.Superseded => new WriterFencedException(
+            persistenceId,
+            $"Cannot {action} {sequenceNr} of \"{persistenceId}\": an incarnation that recovered after this one has saved a snapshot of "
+            + "the same events, and that snapshot is kept. Stop this actor, and let only one actor write to a persistence id."),
         _ => new WriterFencedException(persistenceId, sequenceNr, reply.Highest),
     };
 }

@@ -13,12 +13,17 @@ internal sealed class JournalWrite
 {
     private readonly JournalClient _client;
     private readonly WriteMessages _request;
+    private readonly DefaultSerializer? _serializer;
     private readonly List<Serialized> _writes = [];
 
     /// <summary>Serializes the events at once, before the actor can change them. A write that cannot be stored is rejected.</summary>
-    public JournalWrite(JournalClient client, WriteMessages request, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)
+    public JournalWrite(
+        JournalClient client,
+        WriteMessages request,
+        Func<IPersistentRepresentation, IPersistentRepresentation> adapt,
+        DefaultSerializer? serializer)
     {
-        (_client, _request) = (client, request);
+        (_client, _request, _serializer) = (client, request, serializer);
         foreach (var message in request.Messages)
         {
             if (message is AtomicWrite write)
@@ -30,12 +35,14 @@ internal sealed class JournalWrite
     public string? PersistenceId => _writes.Count > 0 ? _writes[0].PersistenceId : null;
 
     /// <summary>Stores the events and replies to the actor. Any failure fails the whole request, which stops the actor.</summary>
-    public async Task Run(IActorRef journal, Lock replies)
+    /// <param name="journal">The sender of the replies.</param>
+    /// <param name="failure">The failure of an earlier request of the incarnation, after which no event may be stored; or null.</param>
+    /// <returns>The failure of this request or the earlier one; null if there is none.</returns>
+    public async Task<Exception?> Run(IActorRef journal, Exception? failure)
     {
-        Exception? failure = null;
         try
         {
-            for (var next = 0; next < _writes.Count;)
+            for (var next = 0; failure is null && next < _writes.Count;)
                 next = await Store(next).ConfigureAwait(false);
         }
         catch (Exception failed)
@@ -43,14 +50,14 @@ internal sealed class JournalWrite
             failure = failed;
         }
 
-        // The actor sends its next request when it receives the first reply. That request's replies must not overtake the remaining ones.
-        lock (replies)
-            Reply(failure, journal);
+        Reply(failure, journal);
+        return failure;
     }
 
     private Serialized Serialize(AtomicWrite write, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)
     {
-        var (rows, writer, bytes, maxBytes) = (new List<EventRow>(write.Size), "", 0L, _client.Settings.MaxWriteBytes);
+        var (rows, writer, bytes, maxBytes) = (new List<EventRow>(), "", 0L, _client.Settings.MaxWriteBytes);
+        var counted = (long)write.Size;
         try
         {
             Payloads.Storable(write.PersistenceId, "persistence id");
@@ -59,6 +66,12 @@ internal sealed class JournalWrite
                 writer = Payloads.Storable(message.WriterGuid, "writer id");
                 rows.Add(RowOf(adapt(message), maxBytes));
                 bytes += rows[^1].CalculateSize();
+                if ((counted += rows[^1].Tags.Count) > _client.Settings.MaxWriteEvents)
+                {
+                    throw new ArgumentException(
+                        $"The atomic write has at least {counted} events and tags, but the limit is {_client.Settings.MaxWriteEvents}. "
+                        + $"Write fewer at once, or raise {JournalSettings.Path}.max-write-events.");
+                }
             }
 
             return bytes <= maxBytes
@@ -83,7 +96,7 @@ internal sealed class JournalWrite
                 throw new ArgumentException($"The event's tags have {bytes} bytes, but the limit is {Limits.MetadataBytes}. Use fewer.");
         }
 
-        row.Payload = Payloads.Of(_client.System, value, maxBytes);
+        row.Payload = Payloads.Of(_client.System, value, maxBytes, _serializer);
         return row;
     }
 

@@ -1,38 +1,40 @@
 namespace Akka.Smr.Persistence.Plugins;
 
 /// <summary>
-/// Runs the requests of each persistence id one after another, and those of different ids concurrently. A recovery therefore sees the
-/// writes that the actor's previous incarnation on this node has started.
+/// Runs requests that share a key one after another, and all others concurrently. With the persistence id as a key, a recovery sees the
+/// writes that the actor's previous incarnation on this node has started. With the actor as a key, its replies keep their order.
 /// </summary>
 internal sealed class OrderedCalls
 {
-    private readonly Dictionary<string, Task> _last = new(StringComparer.Ordinal);
+    private readonly Dictionary<object, Task> _last = [];
 
-    /// <summary>Starts a call when the id's earlier calls have ended. The call must handle its own exceptions.</summary>
-    public void Run(string persistenceId, Func<Task> call) => _ = RunInOrder(persistenceId, call);
+    /// <summary>Starts a call when the earlier calls with any of its keys have ended. The caller must handle its exceptions.</summary>
+    public void Run(object[] keys, Func<Task> call) => _ = RunInOrder(keys, call);
 
-    private async Task RunInOrder(string persistenceId, Func<Task> call)
+    private async Task RunInOrder(object[] keys, Func<Task> call)
     {
-        var ended = new TaskCompletionSource();
-        Task? previous;
+        var (ended, previous) = (new TaskCompletionSource(), new Task[keys.Length]);
         lock (_last)
         {
-            _last.TryGetValue(persistenceId, out previous);
-            _last[persistenceId] = ended.Task;
+            for (var i = 0; i < keys.Length; i++)
+                (previous[i], _last[keys[i]]) = (_last.GetValueOrDefault(keys[i], Task.CompletedTask), ended.Task);
         }
 
         try
         {
-            if (previous is not null)
-                await previous.ConfigureAwait(false);
-            await call().ConfigureAwait(false);
+            foreach (var earlier in previous)
+                await earlier.ConfigureAwait(false);
+            await call().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         finally
         {
             lock (_last)
             {
-                if (_last[persistenceId] == ended.Task)
-                    _last.Remove(persistenceId);
+                foreach (var key in keys)
+                {
+                    if (_last[key] == ended.Task)
+                        _last.Remove(key);
+                }
             }
 
             ended.SetResult();

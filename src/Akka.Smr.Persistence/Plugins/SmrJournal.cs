@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
@@ -17,7 +18,11 @@ internal sealed class SmrJournal : WriteJournalBase
     private readonly JournalClient _client;
     private readonly EventReader _reader;
     private readonly OrderedCalls _calls = new();
-    private readonly Lock _replies = new();
+    private readonly DefaultSerializer? _serializer;
+
+    // Cancels the replays of an actor that has stopped.
+    private readonly Dictionary<IActorRef, CancellationTokenSource> _running = [];
+    private readonly ConditionalWeakTable<IActorRef, FailedWrite> _failed = [];
     private readonly Func<IActorRef, Props>? _replayFilter;
     private readonly IActorRef _self = Context.Self;
     private readonly bool _publishes = Akka.Persistence.Persistence.Instance.Apply(Context.System).Settings.Internal.PublishPluginCommands;
@@ -28,6 +33,7 @@ internal sealed class SmrJournal : WriteJournalBase
         _client = JournalGroups.Of(Context.System).Client(section.GetString("name", JournalPluginIds.DefaultName));
         _reader = new EventReader(_client);
         _replayFilter = ReplayFilterOf(section.GetConfig("replay-filter"));
+        _serializer = PluginSettings.Read(Context, section);
     }
 
     protected override bool Receive(object message)
@@ -35,15 +41,19 @@ internal sealed class SmrJournal : WriteJournalBase
         switch (message)
         {
             case WriteMessages request:
-                var write = new JournalWrite(_client, request, AdaptToJournal);
-                _calls.Run(write.PersistenceId ?? "", () => write.Run(_self, _replies));
+                var write = new JournalWrite(_client, request, AdaptToJournal, _serializer);
+                _calls.Run(
+                    write.PersistenceId is { } id ? [request.PersistentActor, id] : [request.PersistentActor], () => Write(request, write));
                 return true;
             case ReplayMessages request:
-                var target = _replayFilter is null ? request.PersistentActor : Context.ActorOf(_replayFilter(request.PersistentActor));
-                _calls.Run(request.PersistenceId, () => Recover(request, target));
+                StartRecovery(request);
+                return true;
+            case Terminated stopped:
+                if (_running.Remove(stopped.ActorRef, out var replays))
+                    replays.Cancel();
                 return true;
             case DeleteMessagesTo request:
-                _calls.Run(request.PersistenceId, () => Delete(request));
+                _calls.Run([request.PersistentActor, request.PersistenceId], () => Delete(request));
                 return true;
             case CheckJournalHealth request:
                 _ = PluginHealth.Check(_client, request.CancellationToken)
@@ -70,13 +80,37 @@ internal sealed class SmrJournal : WriteJournalBase
         return mode == ReplayFilterMode.Disabled ? null : actor => ReplayFilter.Props(actor, mode, window, writers, debug);
     }
 
-    private async Task Recover(ReplayMessages request, IActorRef target)
+    /// <summary>
+    /// After a restart, a reply to the previous incarnation makes an actor send a request before the one before it is answered. If that one
+    /// fails, storing the next would leave a gap.
+    /// </summary>
+    private async Task Write(WriteMessages request, JournalWrite write)
+    {
+        var (actor, instance) = (request.PersistentActor, request.ActorInstanceId);
+        var earlier = _failed.TryGetValue(actor, out var failed) && failed.Instance == instance ? failed.Cause : null;
+        if (await write.Run(_self, earlier).ConfigureAwait(false) is { } failure)
+            _failed.AddOrUpdate(actor, new FailedWrite(instance, failure));
+    }
+
+    /// <summary>Only the first read is ordered with the requests of other incarnations, so a long replay delays none of them.</summary>
+    private void StartRecovery(ReplayMessages request)
+    {
+        var actor = request.PersistentActor;
+        if (!_running.TryGetValue(actor, out var replays))
+            _running.Add(Context.Watch(actor), replays = new CancellationTokenSource());
+        var target = _replayFilter is null ? actor : Context.ActorOf(_replayFilter(actor));
+        Task<Answer<StreamRow>>? begun = null;
+        _calls.Run([actor, request.PersistenceId], () => begun = Begin(request));
+        _calls.Run([actor], () => Recover(request, begun!, target, replays.Token));
+    }
+
+    private async Task Recover(ReplayMessages request, Task<Answer<StreamRow>> begun, IActorRef target, CancellationToken stopped)
     {
         try
         {
-            var stream = await Begin(request).ConfigureAwait(false);
-            await Replay(request, stream, target).ConfigureAwait(false);
-            _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream);
+            var (stream, startedAt) = (await begun.ConfigureAwait(false), _client.System.Scheduler.Now);
+            await Replay(request, stream, target, stopped).ConfigureAwait(false);
+            _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream, startedAt);
             target.Tell(new RecoverySuccess(stream.Value.Highest), _self);
             Publish(request);
         }
@@ -99,10 +133,17 @@ internal sealed class SmrJournal : WriteJournalBase
             throw WriterFencedException.Of(lost, "recover from snapshot", loaded!.SequenceNr, id);
         }
 
+        // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load a later snapshot.
+        if (loaded is not null && stream.Value.DeletedTo > loaded.SequenceNr
+            && (await new SnapshotClient(_client).Find(loaded.Range).ConfigureAwait(false)).Value?.SequenceNr > loaded.SequenceNr)
+        {
+            throw DeletedDuringRecovery(id);
+        }
+
         return stream;
     }
 
-    private async Task Replay(ReplayMessages request, Answer<StreamRow> stream, IActorRef target)
+    private async Task Replay(ReplayMessages request, Answer<StreamRow> stream, IActorRef target, CancellationToken stopped)
     {
         var replayedTo = Math.Max(Math.Max(request.FromSequenceNr, 1) - 1, stream.Value.DeletedTo);
         var (until, left) = (Math.Min(request.ToSequenceNr, stream.Value.Highest), request.Max);
@@ -110,15 +151,16 @@ internal sealed class SmrJournal : WriteJournalBase
             return;
         var range = _reader.Range(Listing.Stream, request.PersistenceId, replayedTo, until);
         (range.MaxRows, range.Known) = ((int)Math.Min(range.MaxRows, left), stream.Value.Mark);
-        await foreach (var page in _reader.Pages(range, stream.Index).ConfigureAwait(false))
+        await foreach (var page in _reader.Pages(range, stream.Index, stopped).ConfigureAwait(false))
         {
             if (page.Value.DeletedTo > replayedTo)
                 throw DeletedDuringRecovery(request.PersistenceId);
             var unread = page.Value.Rows.Count;
-            await foreach (var batch in _reader.Events(page).ConfigureAwait(false))
+            await foreach (var batch in _reader.Events(page, stopped).ConfigureAwait(false))
             {
                 foreach (var (_, row) in batch)
                 {
+                    stopped.ThrowIfCancellationRequested();
                     Send(row, target);
                     if (--left == 0)
                         return;
@@ -133,7 +175,7 @@ internal sealed class SmrJournal : WriteJournalBase
 
     // The actor's state would lack the deleted events, although its snapshot does not cover them.
     private static InvalidOperationException DeletedDuringRecovery(string persistenceId) =>
-        new($"Events of \"{persistenceId}\" were deleted while this actor was replaying them. Start the actor again.");
+        new($"Events of \"{persistenceId}\" were deleted while this actor was recovering. Start the actor again.");
 
     private void Send(EventRow row, IActorRef target)
     {
@@ -167,4 +209,6 @@ internal sealed class SmrJournal : WriteJournalBase
         if (_publishes)
             _client.System.EventStream.Publish(request);
     }
+
+    private sealed record FailedWrite(int Instance, Exception Cause);
 }

@@ -15,6 +15,7 @@ internal sealed class SmrSnapshotStore : ActorBase
 {
     private readonly JournalClient _client;
     private readonly SnapshotClient _snapshots;
+    private readonly DefaultSerializer? _serializer;
     private readonly OrderedCalls _calls = new();
     private readonly IActorRef _self = Context.Self;
     private readonly bool _publishes = Akka.Persistence.Persistence.Instance.Apply(Context.System).Settings.Internal.PublishPluginCommands;
@@ -24,6 +25,7 @@ internal sealed class SmrSnapshotStore : ActorBase
     {
         _client = JournalGroups.Of(Context.System).Client(section.GetString("name", JournalPluginIds.DefaultName));
         _snapshots = new SnapshotClient(_client);
+        _serializer = PluginSettings.Read(Context, section);
     }
 
     protected override bool Receive(object message)
@@ -72,7 +74,7 @@ internal sealed class SmrSnapshotStore : ActorBase
     private void Run(string persistenceId, Func<Task<object>> request, Func<Exception, object> replyToFailure)
     {
         var sender = Sender;
-        _calls.Run(persistenceId, async () =>
+        _calls.Run([persistenceId], async () =>
         {
             try
             {
@@ -106,7 +108,7 @@ internal sealed class SmrSnapshotStore : ActorBase
         Payload payload;
         try
         {
-            payload = Payloads.Of(_client.System, request.Snapshot, _client.Settings.MaxWriteBytes);
+            payload = Payloads.Of(_client.System, request.Snapshot, _client.Settings.MaxWriteBytes, _serializer);
         }
         catch (Exception failure)
         {

@@ -13,11 +13,11 @@ internal static class Payloads
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
     /// <summary>Serializes an event or snapshot. Throws <see cref="ArgumentException"/> if it exceeds the limit.</summary>
-    public static Payload Of(ExtendedActorSystem system, object value, int maxBytes)
+    public static Payload Of(ExtendedActorSystem system, object value, int maxBytes, DefaultSerializer? chosen = null)
     {
-        var payload = AkkaSerialization.WithTransport(system, (system, value), static state =>
+        var payload = AkkaSerialization.WithTransport(system, (system, value, chosen), static state =>
         {
-            var serializer = state.system.Serialization.FindSerializerFor(state.value);
+            var serializer = state.chosen?.For(state.value) ?? state.system.Serialization.FindSerializerFor(state.value);
             return new Payload
             {
                 Serializer = serializer.Identifier,

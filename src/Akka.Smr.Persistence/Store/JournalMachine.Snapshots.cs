@@ -12,10 +12,21 @@ internal sealed partial class JournalMachine
     private static bool IsInTime(SnapshotRow row, SnapshotRange range) =>
         row.Timestamp >= range.MinTimestamp && row.Timestamp <= range.MaxTimestamp;
 
+    private static bool IsSavedAfter(SnapshotRow row, RecoveredAt? sender) =>
+        sender is not null && row.SavedBy is { } saver && (saver.Index, saver.Ticks).CompareTo((sender.Index, sender.Ticks)) > 0;
+
+    /// <summary>Returns the recovery of a command's sender. One after the end of the log read an earlier journal of this name.</summary>
+    private RecoveredAt? RecoveryOf(Fence? known) =>
+        !HasMarks || known?.RecoveredAt is not { } recovery ? null : recovery.Index < Apply.Index ? recovery : new RecoveredAt();
+
     private object? PutSnapshot(PutSnapshot put)
     {
         if (put.SequenceNr == long.MaxValue)
             return Fail($"A snapshot's sequence number must be below {long.MaxValue}.");
+        var (key, sender) = ((put.PersistenceId, put.SequenceNr), RecoveryOf(put.Known));
+        var replaced = _snapshots.Get(key) is { } bytes ? SnapshotRow.Parser.ParseFrom(bytes) : null;
+        if (replaced is not null && IsSavedAfter(replaced, sender))
+            return new Fenced { Reason = FenceReason.Superseded };
         if (put.Fence is { } fence && StreamOf(put.PersistenceId) is var stream
             && !(IsLastWriter(stream, fence) && stream.Highest >= put.SequenceNr))
         {
@@ -31,10 +42,8 @@ internal sealed partial class JournalMachine
 
         if (!TryClaim(put.Row.Payload.Blob))
             return Fail(UploadExpired);
-        var key = (put.PersistenceId, put.SequenceNr);
-        if (_snapshots.Get(key) is { } replaced)
-            DeleteBlob(SnapshotRow.Parser.ParseFrom(replaced).Payload.Blob);
-        _snapshots[key] = put.Row.ToByteArray();
+        DeleteBlob(replaced?.Payload.Blob);
+        _snapshots[key] = new SnapshotRow(put.Row) { SavedBy = sender }.ToByteArray();
         return null;
     }
 
@@ -52,10 +61,13 @@ internal sealed partial class JournalMachine
         return rows.Count < limit ? null : new Remaining { Range = new SnapshotRange(range) { MaxSequenceNr = rows[^1].Number - 1 } };
     }
 
-    /// <summary>Removes the first snapshots of a range. Returns the rest of the range, or null if it has no more.</summary>
-    private Remaining? RemoveSnapshots(SnapshotRange range)
+    /// <summary>Removes the first snapshots of a range. Returns the rest of the range, null if it has no more, or a refusal.</summary>
+    private object? RemoveSnapshots(RemoveSnapshots remove)
     {
+        var (range, sender) = (remove.Range, RecoveryOf(remove.Known));
         var rows = SnapshotsIn(range, SnapshotRows, descending: false);
+        if (rows.Exists(one => IsInTime(one.Row, range) && IsSavedAfter(one.Row, sender) && one.Number <= remove.Known.Seen))
+            return new Fenced { Reason = FenceReason.Superseded };
         foreach (var (number, row) in rows)
         {
             if (!IsInTime(row, range))

@@ -80,7 +80,7 @@ internal sealed partial class JournalMachine
         }
 
         if (rows.RemovedSnapshot is { } range)
-            RemoveSnapshots(range);
+            RemoveSnapshots(new RemoveSnapshots { Range = range });
         return rows.Snapshot is { } snapshot ? PutSnapshot(snapshot) : null;
     }
 

@@ -76,7 +76,7 @@ internal sealed partial class JournalMachine : TableStateMachine
         Change<PutSnapshot>(
             command => Refusal(command.WhileClosed) ?? LossOf(command.PersistenceId, command.Known) ?? PutSnapshot(command));
         Change<RemoveSnapshots>(command =>
-            Refusal(command.WhileClosed) ?? LossOf(command.Range.PersistenceId, command.Known) ?? RemoveSnapshots(command.Range));
+            Refusal(command.WhileClosed) ?? LossOf(command.Range.PersistenceId, command.Known) ?? RemoveSnapshots(command));
         Command<StagePart>(StagePart);
         Command<RunStaged>(RunStaged);
         Command<Sweep>(_ => Sweep());

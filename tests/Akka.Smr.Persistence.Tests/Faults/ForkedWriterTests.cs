@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests persistent actors and archivers that keep running while their journal loses events.</summary>
+[Trait("Category", "Slow")]
 public sealed class ForkedWriterTests
 {
     private const string FirstVersion = "akka.smr.groups.journal.state-machine-version-limit = 1";

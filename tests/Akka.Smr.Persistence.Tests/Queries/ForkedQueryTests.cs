@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Queries;
 
 /// <summary>Tests stored offsets and running queries while their journal loses events.</summary>
+[Trait("Category", "Slow")]
 public sealed class ForkedQueryTests
 {
     [Theory]

@@ -52,6 +52,33 @@ public sealed class ReadJournalTests
         "akka.smr.persistence.refresh-interval = 5 s");
 
     [Fact]
+    public void Write_wakes_only_the_live_queries_that_it_concerns() => JournalWorld.Run(journal =>
+    {
+        const int Writes = 10;
+        var actor = journal.Start("p1", "a");
+        var idle = Enumerable.Range(0, 20).SelectMany(number => new[]
+        {
+            journal.Follow("p2", queries => queries.EventsByPersistenceId($"id{number}", 0, long.MaxValue)).Elements,
+            journal.Follow("p2", queries => queries.EventsByTag($"tag{number}", Offset.NoOffset())).Elements,
+        }).ToList();
+        journal.World.RunFor(TimeSpan.FromSeconds(1));
+        using var reads = new QueryCounter();
+        for (var write = 0; write < Writes; write++)
+        {
+            journal.Await(actor.Persist("other"));
+            journal.World.RunFor(TimeSpan.FromMilliseconds(100));
+        }
+
+        Assert.InRange(reads.Count, Writes, 3 * Writes);
+        journal.Await(journal.Start("p1", "id0").Persist(new Tagged("few", ["tag0"])));
+        journal.Until(() => idle[0].Count == 1 && idle[1].Count == 1);
+
+        // The node does not read the names of this many events, and wakes all queries instead.
+        journal.Await(actor.Persist([.. Enumerable.Repeat("other", 1000), new Tagged("many", ["tag1"])]));
+        journal.Until(() => idle[3].Count == 1);
+    });
+
+    [Fact]
     public void Id_that_is_emptied_and_written_again_is_listed_once() => JournalWorld.Run(journal =>
     {
         var ids = journal.Follow("n1", queries => queries.PersistenceIds()).Elements;
