@@ -76,7 +76,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         defaults = defaults with { StorageName = "" };
         if (settings.SnapshotPluginId.Length > 0)
             defaults = defaults with { SnapshotPluginId = settings.SnapshotPluginId };
-        defaults = PluginInstances.DeclareAndValidateStore(system, defaults);
+        defaults = PluginInstances.DeclareAndValidateStore(system, SiteStorage.UseDataFolder(system, defaults));
         var actor = system.SystemActorOf(
             Props.Create(() => new SiteActor(defaults, node)).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Site);
         var anchor = new SmrClient(GroupPaths.Site, actor, system);
