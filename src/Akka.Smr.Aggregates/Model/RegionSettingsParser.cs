@@ -27,12 +27,17 @@ internal static class RegionSettingsParser
         var where = $"akka.smr.regions.{name}";
         var reader = new SettingsReader(section, where);
         var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group");
+        var groups = GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"));
+
+        // The file in the defaults of groups also applies to regions. An empty key in the region's own section overrides it.
+        var ownFile = reader.FilePath("restore-from");
+        var restoreFrom = ownFile.Length > 0 || whole.HasPath($"{path}.restore-from") ? ownFile : groups.RestoreFrom;
         return new RegionSettings
         {
             Name = name,
             Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
-            RestoreFrom = reader.FilePath("restore-from"),
+            RestoreFrom = restoreFrom,
             History = reader.Text("history"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),
@@ -49,7 +54,7 @@ internal static class RegionSettingsParser
             State = reader.Choice<AggregateStorage>("state"),
             Growth = Growth(reader.Section("growth")),
             Transactions = Transactions(reader.Section("transactions")),
-            Group = OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"))),
+            Group = OfRegion(groups) with { HasParsedRestoreFrom = restoreFrom.Length > 0 },
         };
     }
 

@@ -17,7 +17,7 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
-    private readonly RestoreSource _restore = new(settings, smr.System.Log);
+    private readonly RestoreSource _restore = new(settings, smr.System);
 
     // The shards whose replicas run, but take no part in a bootstrap, because this node cannot tell yet that they are new.
     private readonly HashSet<int> _awaitingPlan = [];

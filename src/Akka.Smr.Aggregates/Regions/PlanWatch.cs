@@ -37,7 +37,7 @@ internal sealed class PlanWatch
     {
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, hasAggregates);
         _log = context.System.Log;
-        _restore = new RestoreSource(settings, _log);
+        _restore = new RestoreSource(settings, context.System);
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         _mayBeCoordinator = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
@@ -91,7 +91,7 @@ internal sealed class PlanWatch
     {
         var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && Accept(found, plan) ? found : null;
         RecordError(completed.Result);
-        if (newer is not null && _hasAggregates && SendsHeartbeats)
+        if (newer is not null && _hasAggregates)
             _restore.Check(newer);
         if (completed.About is SmrQuery)
             _isRefreshing = false;

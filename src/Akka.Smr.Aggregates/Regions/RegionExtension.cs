@@ -9,6 +9,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -108,6 +109,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var settings = RegionNodeResolver.Complete(system, requested);
         RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
         RegionSettingsValidator.Check(settings, BootstrapValidator.IsInCluster(system));
+        RestoreAudit.Of(system).OnStarted(new RestoreTarget(settings.Name, IsRegion: true), settings.RestoreFrom);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))

@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
@@ -9,16 +10,21 @@ namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
 /// This node's <c>restore-from</c> for a region. An unreadable file does not stop the node, because the setting is ignored once the region
-/// exists. It does prevent a bootstrap, which would otherwise create an empty region.
+/// exists. It does prevent a bootstrap, which would otherwise create an empty region. So does a restore setting that has no effect.
 /// </summary>
-internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log)
+internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
 {
+    private readonly RestoreAudit _audit = RestoreAudit.Of(system);
+    private readonly RestoreTarget _region = new(settings.Name, IsRegion: true);
     private BackupSeed? _seed;
     private string? _fault;
+    private string? _unusedSetting;
     private string? _logged;
 
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
-    public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null : Seed();
+    public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null
+        : (_unusedSetting = FindUnusedSetting()) is null ? Seed()
+        : new BackupSeed("", []);
 
     /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
     public static string? ObstacleIn(RegionPlan plan) =>
@@ -31,21 +37,23 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
     public void Check(RegionPlan plan)
     {
         var own = plan.Find(settings.NodeName);
+        string? warning = null;
         if (plan.IsFounded && settings.RestoreFrom.Length > 0 && !MayBeOriginOf(plan))
         {
-            Log(
-                LogLevel.WarningLevel,
-                $"restore-from = \"{settings.RestoreFrom}\" is ignored, because the region already exists and was not restored from "
-                + "that backup. To restore it, stop all nodes, empty their storage, and start them again.");
+            warning = $"restore-from = \"{settings.RestoreFrom}\" is ignored, because the region already exists and was not restored from "
+                + "that backup. To restore it, stop all nodes, empty their storage, and start them again.";
+            Log(LogLevel.WarningLevel, warning);
         }
-        else if (!plan.IsFounded && own is { Backup: "" } && _fault is not null)
+        else if (!plan.IsFounded && own is { Backup: "" } && (warning = _unusedSetting ?? _fault) is not null)
         {
-            Log(LogLevel.ErrorLevel, _fault);
+            Log(LogLevel.ErrorLevel, warning);
         }
         else if (own is not null && ObstacleIn(plan) is { } obstacle)
         {
             Log(LogLevel.ErrorLevel, $"it cannot start, because {obstacle}");
         }
+
+        _audit.SetWarning(_region, warning);
     }
 
     /// <summary>Returns the settings of a local replica. A restored shard is bootstrapped from its backup or not at all.</summary>
@@ -77,6 +85,10 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
         var id => $"the backup {id}",
     };
 
+    private string? FindUnusedSetting() => settings.RestoreFrom.Length == 0
+        ? _audit.ObstacleFor(_region, settings.Group)
+        : _audit.ObstacleToInheritedFile(_region, settings.RestoreFrom);
+
     private BackupSeed? Seed()
     {
         if (settings.RestoreFrom.Length == 0 || _seed is not null)
@@ -97,7 +109,8 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException
             or SerializationException)
         {
-            _fault = $"it cannot be restored from \"{settings.RestoreFrom}\": {failure.Message} The region waits for a usable file.";
+            _fault = $"it cannot be restored from \"{settings.RestoreFrom}\": {failure.Message} The region waits for a usable file. "
+                + $"To start it empty, set {_region.Section}.restore-from = \"\".";
             return new BackupSeed("", []);
         }
     }
@@ -108,8 +121,8 @@ internal sealed class RestoreSource(RegionSettings settings, ILoggingAdapter log
             return;
         _logged = message;
         if (level == LogLevel.ErrorLevel)
-            log.Error("Region {0}: {1}", settings.Name, message);
+            system.Log.Error("Region {0}: {1}", settings.Name, message);
         else
-            log.Warning("Region {0}: {1}", settings.Name, message);
+            system.Log.Warning("Region {0}: {1}", settings.Name, message);
     }
 }

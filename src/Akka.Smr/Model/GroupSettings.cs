@@ -145,6 +145,9 @@ public sealed record GroupSettings
     /// </summary>
     public string RestoreFrom { get; init; } = "";
 
+    /// <summary>True if these settings were parsed with a <c>restore-from</c>, even if code has cleared it since.</summary>
+    internal bool HasParsedRestoreFrom { get; init; }
+
     /// <summary>The log index to restore, within the range that the backup covers; zero for the last index.</summary>
     public long RestoreAt { get; init; }
 

@@ -143,6 +143,21 @@ public sealed record GroupStatus
 
     /// <summary>For the leader: true while timers and effects wait for <c>ResumeAfterRestore</c>.</summary>
     public bool IsScheduledWorkSuspended { get; init; }
+
+    /// <summary>Tells whether the group was bootstrapped empty, restored, or recovered or promoted.</summary>
+    public GroupOriginKind Origin { get; init; }
+
+    /// <summary>The last index of the earlier group that the restore, recovery or promotion has kept; zero if unknown.</summary>
+    public long OriginIndex { get; init; }
+
+    /// <summary>
+    /// The first eight digits of the <see cref="BackupInfo.Id"/> of the backup from which the group was last restored. Null if it was never
+    /// restored, or by a version before 1.2.0.
+    /// </summary>
+    public string? RestoredFrom { get; init; }
+
+    /// <summary>The reason why a restore setting on this node has no effect on the group or its region; null if there is none.</summary>
+    public string? RestoreWarning { get; init; }
 }
 
 /// <summary>A member in a group's current configuration.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
@@ -48,6 +49,8 @@ internal sealed class RunningGroup
         ExtendedActorSystem system, GroupSettings requested, Props? stateMachine, Props? effects, IActorRef guardian)
     {
         var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
+        if (settings.Region.Length == 0)
+            RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom);
         IActorRef? effectExecutor = null;
         var replica = stateMachine is null ? null : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
         var proxy = system.SystemActorOf(

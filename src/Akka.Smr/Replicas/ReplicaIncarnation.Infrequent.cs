@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.HistoricalQueries;
@@ -33,6 +34,8 @@ internal sealed partial class ReplicaIncarnation
                 var status = StatusReports.Of(Core, Host.Settings).WithLag(this) with
                 {
                     StateMachineVersion = Versions.ActiveVersion,
+                    OriginIndex = IndexGap.After,
+                    RestoreWarning = RestoreAudit.Of(Host.Context.System).WarningOf(RestoreTarget.Of(Host.Settings)),
                     IsCountingEvents = Feed.IsCounting,
                     ReplicatesDecisions = Requests.Switch.IsOn,
                     HandlerChangeWarning = Requests.Switch.Warning,

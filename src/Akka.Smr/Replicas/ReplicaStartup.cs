@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -27,6 +26,7 @@ internal sealed class ReplicaStartup
     private readonly ReplicaContext _host;
     private readonly IActorRef _journal;
     private readonly StorageOwnerCheck _ownerCheck;
+    private readonly RestoreCheck _restoreCheck;
     private readonly Action<StartupResult> _onStarted;
     private readonly Action<ReplicaFault, string> _fail;
     private IReadOnlyList<MemberAddress>? _expected;
@@ -52,6 +52,7 @@ internal sealed class ReplicaStartup
         Action<ReplicaFault, string> fail)
     {
         _host = host;
+        _restoreCheck = new RestoreCheck(host);
         _expected = expected;
         _onStarted = onStarted;
         _fail = fail;
@@ -118,6 +119,8 @@ internal sealed class ReplicaStartup
             case ReplicaSignals.ResendHello when !_host.Site.TakesCommands:
                 AskPrimary();
                 return true;
+            case FetchedEntries { Kind: FetchAnswer.Described } found when _host.Site.HasCopies && _restoreCheck.RefusesToCopy(found.Group):
+                return true;
             case FetchedEntries { Kind: FetchAnswer.Described } found when _host.Site.HasCopies:
                 _ownerCheck.AcceptOtherOwners();
                 Complete(bootstrap, found.Group, RecoveredState.Blank());
@@ -160,7 +163,7 @@ internal sealed class ReplicaStartup
 
         _host.Announce(
             LogLevel.InfoLevel, $"member {_host.Settings.NodeName} has read its journal.", $"It has {found.Records} records of {group}.");
-        WarnIfRestoreIgnored(group);
+        _restoreCheck.WarnIfIgnored(group);
         _onStarted(new StartupResult(_self, group, state, _journal, _recordsActor, _ownerCheck)
         {
             Direct = _direct,
@@ -187,7 +190,10 @@ internal sealed class ReplicaStartup
 
     private void StartBootstrap()
     {
-        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.MayBootstrap);
+        _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.MayBootstrap)
+        {
+            FindMisplacedRestore = _restoreCheck.FindObstacle,
+        };
         if (_expected is not null)
             _bootstrap.Expect(_expected);
         _quietUntil = _host.IsFollowed ? _host.Clock + _host.SiteSettings.Timeout : TimeSpan.Zero;
@@ -203,7 +209,9 @@ internal sealed class ReplicaStartup
     /// <summary>Only the primary site bootstraps a group. A standby learns the group's id from it.</summary>
     private void AskPrimary()
     {
-        _host.ReportToSite(_host.ProgressOf(default) with { IsCopying = true, Problem = "It has not found the group at the primary." });
+        _restoreCheck.OnAskingPrimary();
+        var problem = _host.Health.Fault == ReplicaFault.RestoreFailed ? _host.Health.Detail : "It has not found the group at the primary.";
+        _host.ReportToSite(_host.ProgressOf(default) with { IsCopying = true, Problem = problem });
         if (_host.Site.HasCopies)
             SourceSelector.ProbePrimary(_host, _self, asksAll: true);
         var again = ReplicaSignals.ResendHello.Instance;
@@ -263,40 +271,13 @@ internal sealed class ReplicaStartup
         BootstrapProtocol bootstrap, GroupId group, RecoveredState state, bool isInvited = false, FoundingOrder? restore = null)
     {
         _host.Timers.Cancel(ReplicaSignals.ResendHello.Instance);
-        WarnIfRestoreIgnored(group);
+        _restoreCheck.WarnIfIgnored(group);
         _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck)
         {
             Direct = _direct,
             IsInvited = isInvited,
             Restore = restore,
         });
-    }
-
-    private void WarnIfRestoreIgnored(GroupId group)
-    {
-        if (_host.Settings.RestoreFrom.Length > 0 && !MayBeRestoredFromTheFile(group))
-        {
-            _host.Log.Warning(
-                "Group {0}: restore-from = \"{1}\" is ignored, because the group already exists as {2} and was not restored from that "
-                + "backup. To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.",
-                _host.Settings.Name, _host.Settings.RestoreFrom, group);
-        }
-    }
-
-    /// <summary>Each restore advances the epoch by one. A file that is gone or unreadable may have been the group's origin.</summary>
-    private bool MayBeRestoredFromTheFile(GroupId group)
-    {
-        var restores = GroupEpochs.RestoreCount(group.Epoch);
-        try
-        {
-            return restores > 0 && restores
-                == GroupEpochs.AfterRestore(BackupFile.Open(_host.Settings.RestoreFrom, _host.Settings.Name).Header.Snapshot.Group.Epoch);
-        }
-        catch (Exception unreadable)
-            when (unreadable is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
-        {
-            return true;
-        }
     }
 
     /// <summary>Reports a fault if no group was found and the storage's earlier use forbids bootstrapping one.</summary>

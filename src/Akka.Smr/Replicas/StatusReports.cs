@@ -1,5 +1,7 @@
 using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
@@ -30,6 +32,8 @@ internal static class StatusReports
         IntendedMembers = core.Configuration?.Intent is { } intent ? Of(intent.Members, isJoint: false) : [],
         Lease = core.Configuration?.Lease,
         Sessions = core.Configuration?.Sessions,
+        Origin = OriginOf(core.Group),
+        RestoredFrom = BackupMark.Of(core.Group),
     };
 
     /// <summary>Returns the status of a stored log on which no core runs.</summary>
@@ -74,6 +78,10 @@ internal static class StatusReports
             SerializationLoss = health.SerializationLoss,
             MissingEvents = health.MissingEvents,
         });
+
+    private static GroupOriginKind OriginOf(GroupId group) => GroupEpochs.IsRecovered(group.Epoch) ? GroupOriginKind.Recovery
+        : GroupEpochs.RestoreCount(group.Epoch) > 0 ? GroupOriginKind.Restore
+        : GroupOriginKind.Bootstrap;
 
     private static GroupMember[] Of(IEnumerable<Member> members, bool isJoint) =>
         members.Select(member => new GroupMember(

@@ -166,6 +166,18 @@ internal static class Samples
         new GroupExists("", default, LogIndex.Zero),
         new GroupExists("bank", Group, LogIndex.Zero) { IsMember = true },
         new BootstrapHello("bank", new Member(Bob, MemberRole.Voter), true, default) { Restores = true },
+        new BootstrapHello("bank", new Member(Bob, MemberRole.Voter), true, default) { BackupId = "f", RestoreAt = 7, RestoreRevision = 9 },
+        new StatusReport(new GroupStatus
+        {
+            Group = "",
+            Node = "",
+            Role = "",
+            Members = [],
+            Origin = GroupOriginKind.Restore,
+            OriginIndex = 7,
+            RestoredFrom = "1f0c44ab",
+            RestoreWarning = "ignored",
+        }),
         new RecoveryRequest("bank", RecoveryStep.Inspect),
         new RecoveryRequest("bank", RecoveryStep.Found)
         {

@@ -36,6 +36,7 @@ internal static class GroupSettingsParser
         Role = reader.Text("role"),
         StateMachine = reader.Text("state-machine"),
         RestoreFrom = reader.FilePath("restore-from"),
+        HasParsedRestoreFrom = reader.FilePath("restore-from").Length > 0,
         RestoreAt = reader.LongCount("restore-at"),
         RestoreRevision = reader.LongCount("restore-revision"),
         StateMachineVersionLimit = reader.Count("state-machine-version-limit"),

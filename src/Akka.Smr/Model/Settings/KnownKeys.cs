@@ -86,7 +86,7 @@ internal static class KnownKeys
             : $"The valid keys are: {string.Join(", ", known)}.";
 
     /// <summary>Returns the Levenshtein distance between two words.</summary>
-    private static int EditDistance(string from, string to)
+    public static int EditDistance(string from, string to)
     {
         var row = Enumerable.Range(0, to.Length + 1).ToArray();
         for (var i = 1; i <= from.Length; i++)

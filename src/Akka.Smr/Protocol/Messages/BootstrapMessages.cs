@@ -21,8 +21,17 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
     /// </summary>
     public int SupportedVersion { get; init; } = EntryCodec.Version;
 
-    /// <summary>True if the replica has <c>restore-from</c>, so that no empty group may be founded with it.</summary>
+    /// <summary>True if the replica has a restore setting for the group, so that no empty group may be founded with it.</summary>
     public bool Restores { get; init; }
+
+    /// <summary>The id of the backup that the replica's <c>restore-from</c> names; empty if it has none or cannot read it.</summary>
+    public string BackupId { get; init; } = "";
+
+    /// <inheritdoc cref="GroupSettings.RestoreAt" />
+    public long RestoreAt { get; init; }
+
+    /// <inheritdoc cref="GroupSettings.RestoreRevision" />
+    public long RestoreRevision { get; init; }
 }
 
 /// <summary>

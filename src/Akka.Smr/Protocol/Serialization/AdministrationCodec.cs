@@ -35,6 +35,10 @@ internal static class AdministrationCodec
             FaultKind = (uint)(status.FaultKind > ReplicaFault.Diverged ? ReplicaFault.MachineFailed : status.FaultKind),
             LaterFaultKind = status.FaultKind > ReplicaFault.Diverged ? (uint)status.FaultKind : 0,
             IsScheduledWorkSuspended = status.IsScheduledWorkSuspended,
+            Origin = (uint)status.Origin,
+            OriginIndex = status.OriginIndex,
+            RestoredFrom = status.RestoredFrom ?? "",
+            RestoreWarning = status.RestoreWarning ?? "",
             Lease = status.Lease?.ToProto(),
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
@@ -100,6 +104,10 @@ internal static class AdministrationCodec
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
             IsScheduledWorkSuspended = message.IsScheduledWorkSuspended,
+            Origin = message.Origin <= (uint)GroupOriginKind.Recovery ? (GroupOriginKind)message.Origin : GroupOriginKind.Unknown,
+            OriginIndex = message.OriginIndex,
+            RestoredFrom = message.RestoredFrom.Length > 0 ? message.RestoredFrom : null,
+            RestoreWarning = message.RestoreWarning.Length > 0 ? message.RestoreWarning : null,
         });
     }
 

@@ -35,6 +35,9 @@ internal static class BootstrapCodec
         Group = hello.Group == default ? null : hello.Group.ToProto(),
         SupportedVersion = (uint)hello.SupportedVersion,
         Restores = hello.Restores,
+        BackupId = hello.BackupId,
+        RestoreAt = hello.RestoreAt,
+        RestoreRevision = hello.RestoreRevision,
     }.ToByteArray();
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
@@ -45,6 +48,9 @@ internal static class BootstrapCodec
         {
             SupportedVersion = Small(message.SupportedVersion, int.MaxValue),
             Restores = message.Restores,
+            BackupId = message.BackupId,
+            RestoreAt = message.RestoreAt,
+            RestoreRevision = message.RestoreRevision,
         };
     }
 

@@ -41,6 +41,9 @@ internal sealed class BootstrapProtocol
         OnHello(CreateHello());
     }
 
+    /// <summary>Returns a restore setting that forbids the bootstrap, with the remedy; null if there is none.</summary>
+    public Func<string?>? FindMisplacedRestore { get; init; }
+
     /// <summary>This member.</summary>
     public Member Self { get; }
 
@@ -69,7 +72,13 @@ internal sealed class BootstrapProtocol
     private bool Restores => _settings.RestoreFrom.Length > 0;
 
     /// <summary>Creates this replica's hello.</summary>
-    public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default) { Restores = Restores };
+    public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default)
+    {
+        Restores = Restores || FindMisplacedRestore?.Invoke() is not null,
+        BackupId = Restores && !_settings.IsShard ? BackupMark.TryOpen(_settings.RestoreFrom)?.Id ?? "" : "",
+        RestoreAt = _settings.RestoreAt,
+        RestoreRevision = _settings.IsShard ? 0 : _settings.RestoreRevision,
+    };
 
     /// <summary>Sets the expected members to the oldest nodes of the cluster, once enough have joined.</summary>
     public void Expect(IReadOnlyList<MemberAddress> oldest)
@@ -100,6 +109,8 @@ internal sealed class BootstrapProtocol
     public SnapshotMeta? TryBootstrap(Func<Guid> newGuid)
     {
         BlockingReason = null;
+        var own = CreateHello();
+        OnHello(own);
         if (Restores && !_settings.IsShard && _expected.Count > 0 && _expected.All(HasNoGroup)
             && _expected.Where(IsAbstaining).Select(static member => member.Name).ToList() is [_, ..] abstaining)
         {
@@ -120,6 +131,12 @@ internal sealed class BootstrapProtocol
             members.Add(member);
         }
 
+        if (FindMisplacedRestore?.Invoke() is { } misplaced)
+        {
+            BlockingReason = misplaced;
+            return null;
+        }
+
         // A member that cannot read session limits could not read an initial configuration that contains them.
         var sessions = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.SessionLimitsVersion) ? _settings.Sessions : null;
         var founding = new Founding(members.Select(member => member.Self.Id), _settings.Lease, sessions);
@@ -135,6 +152,12 @@ internal sealed class BootstrapProtocol
             BlockingReason =
                 $"{MemberNames.NameOf(restoring.Self)} has restore-from, but {_settings.NodeName} does not, and would found an empty group. "
                 + "Set restore-from on all members, or on none.";
+            return null;
+        }
+
+        if (Restores && RestoreCheck.Disagreement(own, members) is { } disagreement)
+        {
+            BlockingReason = disagreement;
             return null;
         }
 
@@ -169,8 +192,9 @@ internal sealed class BootstrapProtocol
 
         try
         {
-            var old = BackupFile.Open(_settings.RestoreFrom, _settings.Name).Header.Snapshot.Group;
-            var group = new GroupId(GroupOrigin.Inherit(newGuid(), old), GroupEpochs.AfterRestore(old.Epoch));
+            var archive = BackupArchive.Open(_settings.RestoreFrom);
+            var old = archive.Group(_settings.Name).Header.Snapshot.Group;
+            var group = new GroupId(BackupMark.Apply(GroupOrigin.Inherit(newGuid(), old), archive.Id), GroupEpochs.AfterRestore(old.Epoch));
             return SnapshotMeta.Founding(group, configuration);
         }
         catch (Exception exception)
