@@ -41,6 +41,11 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// </summary>
     public AggregateStorage? State { get; set; }
 
+    /// <summary>
+    /// The backup file from which the region is bootstrapped if the storage of its nodes is empty. It is ignored once the region exists.
+    /// </summary>
+    public string? RestoreFrom { get; set; }
+
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
@@ -81,6 +86,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
 
     private protected override void WriteTo(HoconSection section)
     {
+        section.Add("restore-from", RestoreFrom);
         section.Add("zone", Zone);
         section.Add("leader-zone", LeaderZone);
         section.Add("shards", Shards);

@@ -42,6 +42,7 @@ internal static class SmrTool
             BackupCommand.Define(verbs),
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),
+            RestoredCommand.Define(verbs),
             RecoveryCommands.Resume(verbs),
             SiteCommands.Define(verbs),
             StorageCommands.Inspect(verbs),

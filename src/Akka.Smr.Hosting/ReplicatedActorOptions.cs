@@ -31,6 +31,11 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     public BootstrapMode? Bootstrap { get; set; }
 
     /// <summary>
+    /// The backup file from which the group is bootstrapped if the storage of its nodes is empty. It is ignored once the group exists.
+    /// </summary>
+    public string? RestoreFrom { get; set; }
+
+    /// <summary>
     /// The zone to which leadership moves while a member there is healthy. Use the same value on all members, and give each node its zone
     /// with <see cref="AkkaSmrHostingExtensions.WithSmrZone"/>.
     /// </summary>
@@ -91,6 +96,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     {
         base.WriteTo(section);
         section.Add("bootstrap", Bootstrap);
+        section.Add("restore-from", RestoreFrom);
         section.Add("leader-zone", LeaderZone);
         var (journal, snapshots) = (InMemory, DataFolder) switch
         {

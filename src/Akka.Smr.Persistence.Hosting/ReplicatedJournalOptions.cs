@@ -30,6 +30,9 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorOptions.Bootstrap"/>
     public BootstrapMode? Bootstrap { get; set; }
 
+    /// <inheritdoc cref="ReplicatedActorOptions.RestoreFrom" />
+    public string? RestoreFrom { get; set; }
+
     /// <inheritdoc cref="ReplicatedActorProxyOptions.BootstrapExpect"/>
     public int? BootstrapExpect { get; set; }
 
@@ -99,6 +102,7 @@ public sealed class ReplicatedJournalOptions
         NodeName = NodeName,
         LeaderZone = LeaderZone,
         Bootstrap = Bootstrap,
+        RestoreFrom = RestoreFrom,
         BootstrapExpect = BootstrapExpect,
         Role = Role,
         ServiceName = ServiceName,

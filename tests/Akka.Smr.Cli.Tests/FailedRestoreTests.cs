@@ -41,7 +41,11 @@ public sealed class FailedRestoreTests
 
         await Polling.Until("the group and the region warn", () => cluster.Log.Count(IsIgnored) >= 2);
         await smr.Json("status --wait");
-        (await smr.Run("resume orders --yes")).Expect(ExitCode.Success, "it was not restored");
+        foreach (var name in new[] { "accounts", "orders" })
+        {
+            await Polling.Until("status shows it", () => smr.Run($"status {name}"), static run => IsIgnored(run.Out));
+            (await smr.Run("restored", Path.Combine(cluster.Folder, $"{name}.backup"))).Expect(ExitCode.Unhealthy, "is not restored");
+        }
 
         async Task StartAndBackUp(string hocon)
         {
@@ -49,7 +53,7 @@ public sealed class FailedRestoreTests
             await smr.Json("status --wait");
             foreach (var name in new[] { "accounts", "orders" })
             {
-                await smr.Json($"resume {name} --yes");
+                (await smr.Run($"resume {name} --yes")).Expect(hocon.Length > 0 ? ExitCode.Success : ExitCode.Refused);
                 await smr.Json($"backup {name} --yes --output", Path.Combine(cluster.Folder, $"{name}.backup"));
             }
 

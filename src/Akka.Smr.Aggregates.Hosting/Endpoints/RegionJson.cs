@@ -34,6 +34,9 @@ internal sealed record PlanView(
     /// <summary>See <see cref="RegionPlan.IsSuspended"/>.</summary>
     public bool Suspended { get; init; }
 
+    /// <summary>See <see cref="RegionPlan.RestoredFrom"/>.</summary>
+    public string? RestoredFrom { get; init; }
+
     /// <summary>See <see cref="RegionPlan.IsRecovering"/>.</summary>
     public bool Recovering { get; init; }
 
@@ -48,6 +51,7 @@ internal sealed record PlanView(
         [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))])
     {
         Suspended = plan.IsSuspended,
+        RestoredFrom = plan.RestoredFrom,
         Recovering = plan.IsRecovering,
     };
 }

@@ -60,8 +60,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
         added.MapPost("/admin/recover", responder.HandleProtected(http =>
             RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
-        added.MapPost("/admin/resume", responder.HandleProtected(async http =>
-            Json.Of(await Region(http).ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false))));
+        added.MapPost("/admin/resume", responder.HandleProtected(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)

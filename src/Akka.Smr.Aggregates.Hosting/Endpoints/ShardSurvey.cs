@@ -143,12 +143,16 @@ internal sealed record ShardMemberView(
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,
+        Origin = OriginView.Of(status),
         FaultKind = ReplicaView.FaultKindOf(status),
         Warning = status is null ? null : ProblemView.WarningOf(status, verdict),
     };
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
     public string? HandlerChangeWarning { get; init; }
+
+    /// <summary>The origin of the shard; null if the replica does not know it.</summary>
+    public OriginView? Origin { get; init; }
 
     /// <summary>The name of the <see cref="ReplicaFault"/>; null if there is none.</summary>
     public string? FaultKind { get; init; }

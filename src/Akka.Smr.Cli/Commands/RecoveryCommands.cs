@@ -69,23 +69,42 @@ internal static class RecoveryCommands
 
     public static Command Resume(Verbs verbs)
     {
-        var name = Parameters.Target();
+        var name = new Argument<string?>("name") { Description = "A group or region; all if omitted.", Arity = ArgumentArity.ZeroOrOne };
+        name.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value.Length: 0 }])
+                result.AddError("The argument <name> is empty.");
+        });
         const string Description = "Wait until a restore is complete, and resume the suspended timers and effects. Needs confirmation.";
         return verbs.Create("resume", Description, [name], async call =>
         {
-            var target = await Target.Find(call.Api, call.Get(name));
+            var targets = call.Get(name) is { } given ? [await Target.Find(call.Api, given)] : await Target.All(call.Api);
+            if (targets.Count == 0)
+                throw new CommandException(ExitCode.Unavailable, "The node has not started any group yet.");
+            var all = string.Join(", the ", targets);
             await call.Confirm(
-                $"This resumes the timers and effects of the {target}. They may have run already before the restore or recovery.");
-            if (target.IsRegion && await call.Api.Get(target.Route("shards")) is var view
-                && view.Text("health") != "unavailable" && !view["plan"].Is("suspended"))
+                $"This resumes the timers and effects of the {all}. They may have run already before the restore or recovery.");
+            var refusals = new List<string>();
+            foreach (var target in targets)
             {
-                call.Printer.Warn(
-                    "Nothing is suspended. If you meant to restore a backup, it was not restored: a restore needs empty storage.");
+                try
+                {
+                    // The request is idempotent, and is not accepted until the restore is complete.
+                    await call.Poll(() => call.Api.Post(target, "admin/resume"), static _ => true);
+                }
+                catch (CommandException refused) when (refused.Code == ExitCode.Refused && targets.Count > 1)
+                {
+                    refusals.Add(refused.Message);
+                }
             }
 
-            // The request is idempotent, and is not accepted until the restore is complete.
-            await call.Poll(() => call.Api.Post(target, "admin/resume"), static _ => true);
-            call.Printer.Done($"The timers and effects of the {target} are running.");
+            if (refusals.Count > 0)
+            {
+                throw new CommandException(
+                    ExitCode.Refused, $"{targets.Count - refusals.Count} of {targets.Count} have resumed. {string.Join(' ', refusals)}");
+            }
+
+            call.Printer.Done($"The timers and effects of the {all} are running.");
         });
     }
 

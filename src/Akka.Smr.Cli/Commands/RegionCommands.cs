@@ -71,6 +71,8 @@ internal static class RegionCommands
                 plan = await Await(
                     call, target, $"Draining {name}", Replicas, "A node keeps its replicas if too few other nodes can take them.");
             var left = Replicas(plan);
+            if (left > 0)
+                await DrainCheck.ThrowIfBlocked(call, target, name);
             Done(call, plan, left > 0 ? $"Draining {name}: {left} replicas remain." : $"{name} is empty. You can stop it.");
 
             long Replicas(JsonNode current) => current.Items("groups")

@@ -27,6 +27,8 @@ internal static class StatusCommand
             else
                 call.Printer.Result(
                     new { Groups = ViewsOf(views, false), Regions = ViewsOf(views, true) }, () => PrintAll(call.Printer, views));
+            if (!call.Printer.IsJson)
+                Array.ForEach(views, report => Origins.Print(call.Printer, report.Target, report.View));
         });
     }
 

@@ -53,7 +53,8 @@ internal static class BackupFiles
     {
         printer.Line(
             $"Backup of {(backup.IsOfCluster ? "a cluster" : backup.Region is null ? "a group" : $"the region {backup.Region}")}, taken at "
-            + $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss'Z'}: format {backup.Format}, {Printer.Size(backup.FileBytes)}.");
+            + $"{backup.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss'Z'}: format {backup.Format}, {Printer.Size(backup.FileBytes)}. "
+            + $"Its id is {backup.Id}.");
         printer.Table(
             ["Group", "Snapshot index", "Last index", "Last term", "Last event", "State", "Log", "Events"],
             backup.Groups.Select(static group => new object?[]

@@ -41,7 +41,7 @@ internal static class GroupRoutes
             "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
         added.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
         added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
-        added.MapPost("/admin/resume", Protected(Resume));
+        added.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
 
         RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
 
@@ -50,9 +50,6 @@ internal static class GroupRoutes
     }
 
     private static Task<IResult> Backup(SmrClient client, HttpContext http) => BackupDownload.Serve(http, client.Group, client.Backup);
-
-    private static async Task<IResult> Resume(SmrClient client, HttpContext http) =>
-        Json.Of(await client.ResumeAfterRestore(http.RequestAborted).ConfigureAwait(false));
 
     private static async Task<IResult> Status(SmrClient client, HttpContext http) =>
         Json.Of(StatusView.Of(await client.Status(http.RequestAborted).ConfigureAwait(false)));

@@ -44,6 +44,9 @@ internal sealed record StatusView(
     /// <summary>The member's zone; null for none.</summary>
     public string? Zone { get; init; }
 
+    /// <summary>The origin of the group; null if the replica does not know it.</summary>
+    public OriginView? Origin { get; init; }
+
     public static StatusView Of(GroupStatus status) => new(
         status.Node,
         status.Role,
@@ -67,6 +70,7 @@ internal sealed record StatusView(
         ReplicaView.MissingOf(status))
     {
         Zone = ReplicaView.NullIfEmpty(status.Zone),
+        Origin = OriginView.Of(status),
     };
 }
 
@@ -192,6 +196,9 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
     public bool Suspended { get; init; }
 
+    /// <summary>The origin of the group; null if the replica does not know it.</summary>
+    public OriginView? Origin { get; init; }
+
     /// <summary>The member's zone; null for none.</summary>
     public string? Zone { get; init; }
 
@@ -223,6 +230,7 @@ internal sealed record ReplicaView(
         Warning = ProblemView.WarningOf(status, verdict),
         Replicates = status.Replicates(),
         Suspended = status.IsScheduledWorkSuspended,
+        Origin = OriginView.Of(status),
         Zone = NullIfEmpty(status.Zone),
         LeaderZone = NullIfEmpty(status.LeaderZone),
         LeaderZoneWarning = status.LeaderZoneWarning,

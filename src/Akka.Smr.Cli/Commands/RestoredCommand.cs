@@ -1,0 +1,51 @@
+using System.CommandLine;
+using Akka.Smr.Cli.Http;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The command <c>restored</c>.</summary>
+internal static class RestoredCommand
+{
+    public static Command Define(Verbs verbs)
+    {
+        var file = Parameters.Name("file", "The backup file.");
+        const string Description = "Check that every group and region in a backup was restored from it. Exits with 6 otherwise.";
+        return verbs.Create("restored", Description, [file], async call =>
+        {
+            var backup = SmrBackups.Describe(call.Get(file));
+            var running = await Task.WhenAll((await Target.All(call.Api)).Select(target => Check(call, target, backup)));
+            var parts = backup.Groups.Select(part => PartOf(part.Group, backup, running)).DistinctBy(static part => part.Target).ToList();
+            var isRestored = parts.TrueForAll(static part => part.IsRestored);
+            call.Result = isRestored ? ExitCode.Success : ExitCode.Unhealthy;
+            var document = new
+            {
+                Backup = backup.Id,
+                Restored = isRestored,
+                Parts = parts.Select(static part => new { part.Target.Name, Restored = part.IsRestored, part.Detail }),
+            };
+            call.Printer.Result(document, () =>
+            {
+                parts.ForEach(part => call.Printer.Line(part.Detail));
+                call.Printer.Line(isRestored
+                    ? $"The backup {backup.Id} is restored."
+                    : $"The backup {backup.Id} is not restored. A restore needs empty storage and restore-from on all nodes.");
+            });
+        });
+    }
+
+    private static async Task<Part> Check(Invocation call, Target target, BackupInfo backup)
+    {
+        var view = await call.Api.Get(target.Route(target.IsRegion ? "shards" : "members"));
+        var isRestored = Origins.BackupOf(target, view) is { } id && backup.Id.StartsWith(id, StringComparison.Ordinal);
+        var origin = $"The {target} {Origins.Describe(target, view) ?? "was not restored"}.";
+        return new Part(target, isRestored, string.Join(' ', Origins.Warnings(target, view).Prepend(origin)));
+    }
+
+    /// <summary>Finds the group or region for a group in the backup. The backup of a single group may be restored under any name.</summary>
+    private static Part PartOf(string group, BackupInfo backup, Part[] running) =>
+        (backup is { Region: null, Groups.Count: 1 } ? Array.Find(running, static part => part.IsRestored) : null)
+        ?? Array.Find(running, part => part.Target.IsRegion ? Target.IsShardOf(part.Target.Name, group) : part.Target.Name == group)
+        ?? new Part(Target.Group(group), IsRestored: false, $"This node has not started the group \"{group}\".");
+
+    private sealed record Part(Target Target, bool IsRestored, string Detail);
+}
