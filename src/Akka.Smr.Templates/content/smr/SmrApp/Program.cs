@@ -2,6 +2,7 @@ using Akka.Actor;
 #if (aggregates)
 using Akka.Cluster.Sharding;
 #endif
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Smr;
@@ -15,6 +16,12 @@ var builder = WebApplication.CreateBuilder(args);
 
 // appsettings.json lists the members and is the same for all nodes. Each launch profile selects one of them.
 var node = builder.Configuration.GetSection("Node");
+
+// app.conf has the HOCON settings of all nodes, and Node:Settings may name a file for this node alone. Both override the options below.
+var settings = ReadHocon("app.conf");
+if (node["Settings"] is { Length: > 0 } ownSettings)
+    settings = ReadHocon(ownSettings).WithFallback(settings);
+
 builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers =>
     {
@@ -31,7 +38,8 @@ builder.Services.AddAkka("bank", akka => akka
     {
         options.Members = builder.Configuration.GetSection("Members").Get<string[]>();
         options.DataFolder = node["DataFolder"];
-    }));
+    })
+    .AddHocon(settings, HoconAddMode.Prepend));
 
 builder.Services.AddHealthChecks();
 
@@ -53,6 +61,9 @@ app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> accou
 #endif
 app.MapHealthChecks("/health");
 
+// With a standby site, a load balancer finds the primary at /healthz/primary.
+app.MapSmrPrimaryProbe();
+
 // The dashboard, and the API that the smr tool uses. Outside development they stay closed until Smr:Token has 16 or more characters.
 var dashboard = app.MapSmr("/smr");
 if (app.Environment.IsDevelopment())
@@ -61,6 +72,8 @@ else
     dashboard.RequireBearerToken(app.Configuration["Smr:Token"]);
 
 app.Run();
+
+Config ReadHocon(string file) => SmrConfig.Parse(File.ReadAllText(Path.Combine(builder.Environment.ContentRootPath, file)));
 
 static async Task<IResult> Ask(IRequiredActor<Account> account, object message, CancellationToken stop)
 {

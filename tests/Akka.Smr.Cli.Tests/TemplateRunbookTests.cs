@@ -1,0 +1,51 @@
+using System.Text.RegularExpressions;
+using Akka.Smr.Cluster.Tests;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Smr.Cli.Tests;
+
+/// <summary>Follows the runbooks, with their printed commands and settings, on both applications of <c>dotnet new smr</c>.</summary>
+[Trait("Category", "Slow")]
+public sealed class TemplateRunbookTests(ITestOutputHelper output)
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Standby_is_added_with_the_printed_settings_and_promoted(bool hasAggregates)
+    {
+        await using var nodes = new TemplateNodes(hasAggregates, output);
+        await nodes.Start("e1");
+        await nodes.Deposit("e1", 10);
+
+        // Only the lists of nodes differ from the printed section.
+        var adding = Follow("Add a standby to a running system");
+        var settings = Regex.Replace(adding.Hocon, @"\[""([ew]1)=.*\]", list => $"[\"{nodes.EntryOf(list.Groups[1].Value)}\"]");
+        await nodes.Kill("e1");
+        await nodes.Start("e1", settings);
+        await adding.Done("smr status --wait --url $EAST");
+        await nodes.Start("w1", settings, own: "akka.smr.site.name = west");
+        await adding.Done("smr site status --wait --url $WEST");
+        await adding.Done("smr status --url $WEST");
+        adding.AssertComplete();
+        Assert.Equal(("primary", "standby"), (await nodes.Probe("e1"), await nodes.Probe("w1")));
+
+        await nodes.Kill("e1");
+        var (lost, west) = (Follow("The primary site is lost"), new Tool($"{nodes.UrlOf("w1")}/smr"));
+        await Polling.Until("west misses east", () => west.Run("site status"), static run => run.Code == ExitCode.Unhealthy);
+        (await lost.Next("smr site status --url $WEST")).Expect(ExitCode.Unhealthy);
+        await lost.Done("smr site promote --dry-run --url $WEST");
+        await lost.Done("smr site promote --other-site-is-stopped --url $WEST");
+        await lost.Done("smr status --wait --url $WEST");
+        await lost.Done("smr site resume --url $WEST");
+        lost.AssertComplete();
+        (await west.Run("status")).Expect(ExitCode.Success, "was recovered or promoted");
+        await west.Json("resume --yes");
+        Assert.Equal(15, await nodes.Deposit("w1", 5));
+
+        Runbook Follow(string heading) => new(heading, new Tool(), nodes.Folder, output, "site-runbooks.md")
+        {
+            Variables = new() { ["$EAST"] = $"{nodes.UrlOf("e1")}/smr", ["$WEST"] = $"{nodes.UrlOf("w1")}/smr" },
+        };
+    }
+}
