@@ -96,8 +96,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         await runbook.Done("smr status --wait");
         await runbook.Done("smr resume accounts");
         await runbook.Done("smr resume orders");
-        await runbook.Done("smr backup accounts --output accounts.backup");
-        await runbook.Done("smr backup orders --output orders.backup");
+        await runbook.Done("smr backup --all --output cluster.backup");
         runbook.AssertComplete();
 
         // The survivor is no longer needed. No shard has split, so an acknowledged index is one of its shard's log.
@@ -119,7 +118,6 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         await using var load = await StartUnderLoad("");
         await load.Progress();
         var beforeBackup = Load.Ids.Append(Load.Group).ToDictionary(static id => id, id => load.Acknowledged(id));
-        await backups.Done("smr backup accounts --output accounts.backup");
         await BackUpDuringASplit(backups);
         backups.AssertComplete();
         await load.Progress();
@@ -128,14 +126,14 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
         await _cluster.Kill(1, 2, 3);
         _cluster.LoseDisks(1, 2, 3);
 
-        var group = (await runbook.Done("smr verify accounts.backup")).Items("groups").Single();
-        var shards = (await runbook.Done("smr verify orders.backup")).Items("groups");
+        var parts = (await runbook.Done("smr verify cluster.backup")).Items("groups");
+        var group = parts.Single(static part => part.Text("group") == "accounts");
         _cluster.InitialMembers = 2;
         for (var node = 1; node <= 2; node++)
             _cluster.StartProcess(node, runbook.Hocon);
         await runbook.Done("smr status --wait");
-        await runbook.Done("smr resume accounts");
-        await runbook.Done("smr resume orders");
+        await runbook.Done("smr restored cluster.backup");
+        await runbook.Done("smr resume");
         runbook.AssertComplete();
 
         var accounts = await _cluster.Accounts(2);
@@ -144,7 +142,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
             load.Acknowledged(Load.Group).Except(load.Acknowledged(Load.Group, upTo: group.Number("index")!.Value)).Intersect(accounts));
 
         // The index of an aggregate that has moved is not one of its shard's log, so the old region's events give the positions.
-        var ends = shards.ToDictionary(static shard => shard.Text("group")!, static shard => shard.Number("last_event"));
+        var ends = parts.ToDictionary(static shard => shard.Text("group")!, static shard => shard.Number("last_event"));
         var covered = history.FindAll(line => line.Number("position") <= ends[$"orders.{line.Number("shard")}"]);
         Assert.InRange(covered.Count, 1, history.Count - 1);
         await Polling.Until(
@@ -207,7 +205,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Repeats the backup with more data to move, until a split has started before it and has not ended after it.</summary>
     private async Task BackUpDuringASplit(Runbook backups)
     {
-        const string Command = "smr backup orders --output orders.backup";
+        const string Command = "smr backup --all --output cluster.backup";
         for (var attempt = 0; ; attempt++)
         {
             await Parallel.ForAsync(

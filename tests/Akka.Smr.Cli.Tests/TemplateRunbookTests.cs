@@ -12,6 +12,46 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public async Task Backup_is_restored_on_an_empty_folder_and_a_forgotten_setting_fails_the_runbook(bool hasAggregates)
+    {
+        await using var nodes = new TemplateNodes(hasAggregates, output);
+        var smr = new Tool($"{nodes.UrlOf("n1")}/smr");
+        await nodes.Start("n1");
+        await nodes.Deposit("n1", 10);
+        var backups = new Runbook("Take backups", smr, nodes.Folder, output);
+        await backups.Done("smr backup --all --output cluster.backup");
+        backups.AssertComplete();
+        var file = Path.Combine(nodes.Folder, "cluster.backup");
+
+        await Wipe();
+        await nodes.Start("n1");
+        await smr.Json("status --wait");
+        (await smr.Run("restored", file)).Expect(ExitCode.Unhealthy, "was not restored");
+        (await smr.Run("resume --yes")).Expect(ExitCode.Refused, "never restored, recovered or promoted");
+
+        await Wipe();
+        var runbook = new Runbook("All nodes are lost", smr, nodes.Folder, output);
+        await runbook.Done("smr verify cluster.backup");
+        await nodes.Start("n1", runbook.Hocon);
+        await runbook.Done("smr status --wait");
+        await runbook.Done("smr restored cluster.backup");
+        var status = (await smr.Run("status")).Expect(ExitCode.Success, $"restored from the backup {SmrBackups.Describe(file).Id[..8]}");
+        status.Expect(ExitCode.Success, hasAggregates ? "It waits for smr resume." : "up to index");
+        await runbook.Done("smr resume");
+        runbook.AssertComplete();
+        await smr.Json("resume --yes");
+        Assert.Equal(15, await nodes.Deposit("n1", 5));
+
+        async Task Wipe()
+        {
+            await nodes.Kill("n1");
+            nodes.LoseDisk("n1");
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public async Task Standby_is_added_with_the_printed_settings_and_promoted(bool hasAggregates)
     {
         await using var nodes = new TemplateNodes(hasAggregates, output);

@@ -14,7 +14,7 @@ internal static class RestoredCommand
         {
             var backup = SmrBackups.Describe(call.Get(file));
             var running = await Task.WhenAll((await Target.All(call.Api)).Select(target => Check(call, target, backup)));
-            var parts = backup.Groups.Select(part => PartOf(part.Group, backup, running)).DistinctBy(static part => part.Target).ToList();
+            var parts = backup.Groups.Select(part => PartOf(part, backup, running)).DistinctBy(static part => part.Target).ToList();
             var isRestored = parts.TrueForAll(static part => part.IsRestored);
             call.Result = isRestored ? ExitCode.Success : ExitCode.Unhealthy;
             var document = new
@@ -42,10 +42,13 @@ internal static class RestoredCommand
     }
 
     /// <summary>Finds the group or region for a group in the backup. The backup of a single group may be restored under any name.</summary>
-    private static Part PartOf(string group, BackupInfo backup, Part[] running) =>
-        (backup is { Region: null, Groups.Count: 1 } ? Array.Find(running, static part => part.IsRestored) : null)
-        ?? Array.Find(running, part => part.Target.IsRegion ? Target.IsShardOf(part.Target.Name, group) : part.Target.Name == group)
-        ?? new Part(Target.Group(group), IsRestored: false, $"This node has not started the group \"{group}\".");
+    private static Part PartOf(GroupBackupInfo group, BackupInfo backup, Part[] running)
+    {
+        var target = group.Region is { } region ? Target.Region(region) : Target.Group(group.Group);
+        return (backup is { Region: null, IsOfCluster: false } ? Array.Find(running, static part => part.IsRestored) : null)
+            ?? Array.Find(running, part => part.Target == target)
+            ?? new Part(target, IsRestored: false, $"This node has not started the {target}.");
+    }
 
     private sealed record Part(Target Target, bool IsRestored, string Detail);
 }

@@ -63,7 +63,7 @@ internal sealed record Target(string Name, bool IsRegion)
 
     public override string ToString() => $"{(IsRegion ? "region" : "group")} {Name}";
 
-    public static bool IsShardOf(string region, string group) =>
+    private static bool IsShardOf(string region, string group) =>
         group.Split('.') is [var prefix, var number] && prefix == region && number.All(char.IsAsciiDigit);
 
     // Version 1.0.0 does not have the route.
