@@ -1,4 +1,4 @@
-using Akka.Smr.Hosting.Health;
+using Akka.Smr.Model.Health;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard.Api;
@@ -14,7 +14,7 @@ internal static class ResumeRoute
         var status = await client.Status(http.RequestAborted).ConfigureAwait(false);
         if (status is { Origin: GroupOriginKind.Bootstrap } && !status.IsStandby())
             return NeverRestored($"group {client.Group}", status.RestoreWarning);
-        if (status is { Origin: GroupOriginKind.Unknown, Role: "Founding" or "Recovering" })
+        if (status is { Origin: GroupOriginKind.Unknown, Role: RoleNames.Founding or RoleNames.Recovering })
         {
             return Json.Failed(
                 StatusCodes.Status503ServiceUnavailable,
