@@ -16,9 +16,14 @@ internal sealed class SessionManager : UntypedActor
     // Each id takes at most ten bytes, and the command must fit in a frame.
     private const int MaxSessionsPerKeepAlive = 4096;
 
+    // The store derives its own ids from log indexes, which a store that is bootstrapped again repeats. A keep-alive would then renew the
+    // session of another client, so this node chooses random ids. These bits keep them apart from the store's.
+    private const long ChosenIdBits = 3L << 61;
+
     private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<long, SessionState> _sessions = [];
+    private readonly RandomSource _random = RandomSource.For(Context.System, "coordination sessions");
     private readonly StoreClient _store;
     private readonly NodeTime _time;
     private readonly double _margin;
@@ -115,6 +120,7 @@ internal sealed class SessionManager : UntypedActor
     private void Open(SessionOpening opening) => _store.Execute<Protos.Sessions>(
         new Protos.OpenSession
         {
+            Id = ChosenIdBits | (_random.NextLong() & long.MaxValue),
             TimeToLiveMs = (long)opening.TimeToLive.TotalMilliseconds,
             LockDelayMs = (long)opening.LockDelay.TotalMilliseconds,
         },
