@@ -33,7 +33,8 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         })
         .WithAttributes(ActorAttributes.CreateSupervisionStrategy(Deciders.StoppingDecider));
 
-    private async Task<Option<(FeedPosition?, List<FeedEntry>)>> Next(FeedPosition? position)
+    /// <summary>Reads one page. Returns it with the position after it, which is null if the page ends with a failure.</summary>
+    public async Task<Option<(FeedPosition?, List<FeedEntry>)>> Next(FeedPosition? position)
     {
         if (position is null)
             return Option<(FeedPosition?, List<FeedEntry>)>.None;
@@ -43,7 +44,8 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            return CutAtUnreadable(await client.ReadEntries(position.After, options.Decode).ConfigureAwait(false), position);
+            var page = await client.ReadEntries(position.After, options.Decode).ConfigureAwait(false);
+            return CutAtUnreadable(page, page is [.., { Origin: not 0 and var origin }] ? WithOrigin(position, origin) : position);
         }
         catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {
@@ -99,6 +101,11 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         return false;
     }
 
+    /// <summary>Throws if a page comes from another group of the same name, whose feed may already have passed the position.</summary>
+    private FeedPosition WithOrigin(FeedPosition position, ulong origin) => position.Origin == 0 || position.Origin == origin
+        ? position with { Origin = origin }
+        : throw new SmrInvalidPositionException(client.Group, position.After ?? 0, "the group was bootstrapped again since the last event");
+
     /// <summary>Ends a page at its first unreadable event that must not be skipped. Returns no next position then.</summary>
     private (FeedPosition?, List<FeedEntry>) CutAtUnreadable(List<FeedEntry> page, FeedPosition position)
     {
@@ -111,7 +118,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (null, page[..(i + 1)]);
         }
 
-        return (page is [.., var last] ? new FeedPosition(last.Sequence) : position, page);
+        return (page is [.., var last] ? new FeedPosition(last.Sequence) { Origin = position.Origin } : position, page);
     }
 
     private Exception? FailureOf(SmrUnreadableEventException unreadable)

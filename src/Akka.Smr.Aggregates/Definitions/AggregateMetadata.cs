@@ -18,7 +18,13 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     /// <summary>True while the import is incomplete.</summary>
     public bool IsImporting { get; init; }
 
+    /// <summary>The <see cref="Protocol.SliceOffsets.Fork"/> of the aggregate's slice at its last event.</summary>
+    public long Fork { get; init; }
+
     public bool IsEmpty => PendingEffects == 0 && Timers is null;
+
+    /// <summary>Returns the metadata after an event in a slice with the given fork; zero changes nothing.</summary>
+    public AggregateMetadata AfterEvent(long fork) => fork == 0 ? this : this with { Fork = fork };
 
     /// <summary>Returns a copy with the given timer.</summary>
     public AggregateMetadata With(string timer) => this with { Timers = (Timers ?? NoTimers).Add(timer) };

@@ -69,4 +69,8 @@ internal sealed record SliceOffsets(
 {
     /// <summary>The value for a slice that has never moved.</summary>
     public static SliceOffsets None { get; } = new(0, 0, []);
+
+    /// <summary>Identifies the last restore, recovery or promotion of a shard that had the slice at the time; zero for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Fork { get; init; }
 }

@@ -21,6 +21,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   uint32 import = 12;           // 1: part of an import; 2: its last part
 ///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
 ///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
+///   uint64 fork = 100;            // of the slice, with the aggregate's first event after that fork
 /// }
 /// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
 /// </code>
@@ -45,6 +46,8 @@ internal sealed class AggregateChange(string id)
     public long Sequence { get; set; }
 
     public long CreatedAtIndex { get; set; }
+
+    public long Fork { get; set; }
 
     public List<ReadOnlyMemory<byte>> Events { get; } = new(1);
 
@@ -83,6 +86,8 @@ internal sealed class AggregateChange(string id)
         foreach (var timer in Timers)
             metadata = timer.Command.IsEmpty ? metadata.Without(timer.Key) : metadata.With(timer.Key);
         metadata = metadata with { PendingEffects = metadata.PendingEffects + Effects.Count };
+        if (Sequence > 0)
+            metadata = metadata.AfterEvent(Fork);
         if (Import != ImportStage.None)
             metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence };
         var after = new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state);
@@ -119,6 +124,7 @@ internal sealed class AggregateChange(string id)
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
         writer.UInt64(14, Summary);
+        writer.Int64(100, Sequence > 0 ? Fork : 0);
         return writer.ToArray();
     }
 
@@ -176,6 +182,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 14:
                 Summary = (uint)reader.UInt64();
+                break;
+            case 100:
+                Fork = reader.Count();
                 break;
         }
     }

@@ -20,6 +20,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   uint64 last_imported = 7;      // of an imported aggregate
 ///   bool is_importing = 8;
 ///   OpenTransactions transactions = 9;
+///   uint64 fork = 100;             // of its slice, at its last event
 /// }
 /// </code>
 /// A record with transactions starts with an impossible number of effects, so that a version without transactions refuses it instead of
@@ -67,6 +68,7 @@ internal sealed class AggregateRecordCodec
         writer.Int64(7, record.Metadata.LastImported);
         writer.Bool(8, record.Metadata.IsImporting);
         writer.Bytes(9, transactions);
+        writer.Int64(100, record.Metadata.Fork);
         return record.Bytes = writer.ToArray();
     }
 
@@ -127,6 +129,9 @@ internal sealed class AggregateRecordCodec
                     break;
                 case 9:
                     transactions = reader.Bytes();
+                    break;
+                case 100:
+                    metadata = metadata with { Fork = reader.Count() };
                     break;
             }
         }

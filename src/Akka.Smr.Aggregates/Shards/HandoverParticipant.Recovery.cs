@@ -64,9 +64,10 @@ internal sealed partial class HandoverParticipant
         var misdirected = Enumerable.Range(0, Slices.Count).Where(slice => IsElsewhere(slice) && ShardOf(slice) != owners[slice]
             && (ShardOf(slice) != 0 || owners[slice] != Slices.InitialShardOf(slice, options.InitialShards))).ToList();
         var missing = Enumerable.Range(0, Slices.Count).Where(slice => !IsElsewhere(slice) && !Serves(slice)).ToList();
+        var offsets = SliceOffsets.None with { Fork = shard.LastForkIndex };
         Ownership = Ownership with
         {
-            Received = Ownership.Received.SetItems(missing.Select(static slice => KeyValuePair.Create(slice, SliceOffsets.None))),
+            Received = Ownership.Received.SetItems(missing.Select(slice => KeyValuePair.Create(slice, offsets))),
             MovedOut = Ownership.MovedOut.RemoveRange(missing)
                 .SetItems(misdirected.Select(slice => KeyValuePair.Create(slice, owners[slice]))),
             IsUnconfirmed = false,

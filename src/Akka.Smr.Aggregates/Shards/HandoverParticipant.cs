@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -41,6 +40,24 @@ internal sealed partial class HandoverParticipant(
         : 0;
 
     public SliceOffsets OffsetsOf(int slice) => Ownership.Received.TryGetValue(slice, out var offsets) ? offsets : SliceOffsets.None;
+
+    /// <summary>Returns the <see cref="SliceOffsets.Fork"/> of a served slice. One that has never moved has the shard's own.</summary>
+    public long ForkOf(int slice) => Ownership.Received.TryGetValue(slice, out var offsets) ? offsets.Fork : shard.LastForkIndex;
+
+    /// <summary>Records a fork of the shard in the slices that it has received or is sending. They take it to their next shards.</summary>
+    public void MarkForked(Succession succession)
+    {
+        if (succession.ForkIndex == 0 || Ownership is { Received.IsEmpty: true, OutgoingBatch: null })
+            return;
+        Ownership = Ownership with
+        {
+            Received = Marked(Ownership.Received),
+            OutgoingBatch = Ownership.OutgoingBatch is { } batch ? batch with { Slices = Marked(batch.Slices) } : null,
+        };
+
+        ImmutableSortedDictionary<int, SliceOffsets> Marked(ImmutableSortedDictionary<int, SliceOffsets> slices) =>
+            slices.ToImmutableSortedDictionary(static slice => slice.Key, slice => slice.Value with { Fork = succession.ForkIndex });
+    }
 
     public HandoverProgress Advance(AdvanceHandover command)
     {
@@ -112,14 +129,13 @@ internal sealed partial class HandoverParticipant(
         var now = apply.ClusterTime.Ticks;
         var timers = shard.Timers.Where(timer => IsMoving(timer.Command)).ToList();
         var effects = shard.Effects.Where(effect => IsMoving(effect.Message)).ToList();
-        var prefix = IdempotencyKeys.PrefixOf(shard.Group);
         var batch = new TransferBatch(
             id,
             to,
-            slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(OffsetsOf(slice))),
+            slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(OffsetsOf(slice)) with { Fork = ForkOf(slice) }),
             [.. timers.Select(
                 timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
-            [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))])
+            [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, shard.KeyOf(effect.Id)))])
         {
             Stamp = Clock.Stamp,
             Fence = Clock.Fence,
@@ -152,9 +168,12 @@ internal sealed partial class HandoverParticipant(
             MovedOut = Ownership.MovedOut.RemoveRange(batch.Slices.Keys),
         };
 
-        SliceOffsets FromNow(SliceOffsets offsets) =>
-            new(offsets.Index - apply.Index, offsets.Ticks - apply.ClusterTime.Ticks,
-                [.. offsets.PreviousFeedOffsets.Where(position => position.Shard != options.Number && position.Offset > 0)]);
+        SliceOffsets FromNow(SliceOffsets offsets) => offsets with
+        {
+            Index = offsets.Index - apply.Index,
+            Ticks = offsets.Ticks - apply.ClusterTime.Ticks,
+            PreviousFeedOffsets = [.. offsets.PreviousFeedOffsets.Where(feed => feed.Shard != options.Number && feed.Offset > 0)],
+        };
     }
 
     private void FinishBatch(TransferBatch batch, bool isAccepted)

@@ -22,7 +22,7 @@ internal sealed partial class ShardActor
             foreach (var (sequence, @event, at) in batch.Events)
                 ApplyAndPublish(id, sequence, @event, at, isLast: false);
             metadata = metadata with { IsImporting = !import.IsComplete, LastImported = batch.Sequence };
-            _pending.Put(id, new AggregateRecord(batch.Sequence, metadata, _aggregate.State));
+            _pending.Put(id, new AggregateRecord(batch.Sequence, AfterEvent(id, metadata), _aggregate.State));
             return batch.Sequence;
         }
         finally

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
@@ -36,6 +37,7 @@ internal sealed partial class ShardActor
         DeclareShardCommand<AssignSlices>(_slices.Assign);
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
         _api.DeclareSuccession(_slices.OnSuccession);
+        _api.DeclareSuccession(_slices.MarkForked);
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
         _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));
     }
@@ -54,6 +56,8 @@ internal sealed partial class ShardActor
         Apply.Shift = (_offsets.Index, _offsets.Ticks);
         return Redirect(slice);
     }
+
+    private AggregateMetadata AfterEvent(string id, AggregateMetadata metadata) => metadata.AfterEvent(_slices.ForkOf(Slices.Of(id)));
 
     private ShardStats Measure()
     {

@@ -173,7 +173,9 @@ internal sealed partial class ShardActor : StateMachineBase
             var reply = decision.ReplyTo(_aggregate.State);
             if (decision.IsEnd)
                 EndAggregate(turn);
-            else if (decision.Events.Count > 0 || turn.Metadata != metadata)
+            else if (decision.Events.Count > 0)
+                _pending.Put(id, new AggregateRecord(sequence, AfterEvent(id, turn.Metadata), _aggregate.State));
+            else if (turn.Metadata != metadata)
                 _pending.Put(id, new AggregateRecord(sequence, turn.Metadata, _aggregate.State));
             return reply;
         }

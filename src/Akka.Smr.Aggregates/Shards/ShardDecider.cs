@@ -75,10 +75,12 @@ internal sealed partial class ShardDecider(
         if (((Prepared)prepared).IsForEnded)
             return new DecisionDraft([], Reply: null, prepared);
 
-        var offsets = slices.OffsetsOf(Slices.Of(change.Id));
+        var slice = Slices.Of(change.Id);
+        var (offsets, fork) = (slices.OffsetsOf(slice), slices.ForkOf(slice));
         apply.Shift = (offsets.Index, offsets.Ticks);
         var metadata = record?.Metadata ?? new AggregateMetadata(before?.Metadata.CreatedAtIndex ?? apply.Index, 0, null);
         change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
+        change.Fork = fork == metadata.Fork ? 0 : fork;
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, _eventSamples);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);

@@ -52,6 +52,8 @@ internal static class ShardParts
             Write(destination, id);
             Write(destination, record.Sequence);
             Write(destination, record.Metadata.CreatedAtIndex);
+            if (record.Metadata.Fork != 0)
+                Write(destination, record.Metadata.Fork);
             Write(destination, record.Metadata.PendingEffects);
             Write(destination, record.Metadata.LastImported);
             Write(destination, record.Metadata.IsImporting ? 1 : 0);

@@ -57,6 +57,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
         var request = Dequeue(_unnumbered);
         var sequence = session.Next();
         request.Wrap(session.Id, sequence, session.LowWater);
+        request.SessionOrigin = session.Origin;
         return request;
     }
 

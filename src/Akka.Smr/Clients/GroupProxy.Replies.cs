@@ -88,6 +88,8 @@ internal sealed partial class GroupProxy
         switch (RetryDecision.Decide(request, reply, batch, Decode, out var result))
         {
             case NextStep.Finish:
+                if (request == _opening)
+                    _session.Origin = batch.Origin;
                 Finish(request, result);
                 return;
             case NextStep.RetryInNewSession:
@@ -246,6 +248,7 @@ internal sealed partial class GroupProxy
             return;
         var id = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(id, _session.Id);
-        replica.Tell(new CommandBatch([new Request(_inflight.NextId(), EntryKind.CloseSession, id)]), ActorRefs.NoSender);
+        var request = new Request(_inflight.NextId(), EntryKind.CloseSession, id) { SessionOrigin = _session.Origin };
+        replica.Tell(new CommandBatch([request]), ActorRefs.NoSender);
     }
 }

@@ -61,8 +61,11 @@ internal sealed partial class GroupProxy
 
             var batch = queue.TakeBatch(_settings.MaxBatchRequests, _settings.MaxBatchBytes);
             var inflight = _inflight.Send(queue, target, batch, now + ReplyTimeoutOf(queue));
-            var requests = inflight.Attempts.ConvertAll(
-                static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
+            var requests = inflight.Attempts.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
+            {
+                Bound = sent.Request.Bound,
+                SessionOrigin = sent.Request.SessionOrigin,
+            });
             _metrics.BatchSent();
             _batcher.Tell(
                 replica,

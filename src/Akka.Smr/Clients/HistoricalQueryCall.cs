@@ -27,6 +27,9 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     private long _attempt;
     private bool _isWorthAnotherRound;
     private long? _oldestIndex;
+
+    // The error for an index from an abandoned part of the group's history.
+    private string? _lost;
     private SmrRejection _reason = SmrRejection.Unavailable;
     private string _fault = "";
 
@@ -113,6 +116,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         {
             case ReplyKind.PastGone:
                 _oldestIndex = Math.Min(_oldestIndex ?? long.MaxValue, reply.At.Index.Value);
+                _lost ??= reply.Payload.IsEmpty ? null : System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
                 break;
             case ReplyKind.PastUnreadable:
                 _fault = System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
@@ -157,7 +161,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
 
     private void GiveUp() => Finish(_oldestIndex is { } first
         ? Results.Rejected(SmrRejection.StateGone,
-            $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with
+            _lost ?? $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with
         { Index = first }
         : Results.Rejected(_reason, $"No replica answered the query on {_request.At}. {_fault}".TrimEnd()));
 

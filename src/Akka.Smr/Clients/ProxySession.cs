@@ -15,6 +15,9 @@ internal sealed class ProxySession(int window)
     /// <summary>The session's id in the group; zero while no session is open.</summary>
     public long Id { get; private set; }
 
+    /// <inheritdoc cref="Protocol.Messages.Request.SessionOrigin" />
+    public ulong Origin { get; set; }
+
     public bool IsOpen => Id != 0;
 
     /// <summary>Invariant: all numbers up to here are settled, and the next one above is not.</summary>

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 
@@ -33,6 +34,9 @@ internal interface IReplicaIncarnation
 
     /// <summary>The group of which this replica is a member. The default while it is not in the configuration, as after removal.</summary>
     GroupId OwnGroup { get; }
+
+    /// <summary>The group's forks. The state machine reports them before any result that comes from a snapshot.</summary>
+    ForkHistory Forks { get; }
 
     /// <summary>Whether this replica is at a standby site, and copies the log of the other site's group.</summary>
     bool IsCopy { get; }

@@ -106,7 +106,7 @@ internal sealed partial class ReplicaActor
             _incarnation?.MoveTo(target);
 
         // A deactivated replica does not run on this node, and so does not answer.
-        var report = Describe(isStopped);
+        var report = Describe(isStopped) with { ReadsForks = true };
         if (report.Stage == SurvivorStage.Unusable && _host.Health.Fault == ReplicaFault.None)
             return;
         Sender.Tell(report with { Fault = report.Fault ?? _host.Health.Detail, MissingEvents = _host.Health.MissingEvents }, Self);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Runtime;
@@ -18,6 +19,8 @@ namespace Akka.Smr.Replicas;
 /// <summary>The actor's behaviours, one per Raft role, which dispatch each message to a component.</summary>
 internal sealed partial class ReplicaIncarnation
 {
+    public ForkHistory Forks { get; private set; } = ForkHistory.None;
+
     private void Become(RoleKind role)
     {
         Role = role;
@@ -209,10 +212,10 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case MachineStarted started when IsFrom(Machine):
                 var hasChanged = started.Version != Versions.ActiveVersion || started.AwaitsBackup
-                    || started.IndexGap != Requests.Queries.IndexGap;
+                    || started.Forks.LastGap != IndexGap;
                 _handled = started.Handled;
                 Requests.Switch.CanDecide = started.CanDecide;
-                Requests.Queries.IndexGap = started.IndexGap;
+                Forks = started.Forks;
                 if (!started.AwaitsBackup)
                     Restoring.Finish();
                 Feed.OnMachineStarted(started);

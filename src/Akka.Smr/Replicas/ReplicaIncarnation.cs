@@ -178,7 +178,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
 
     /// <summary>The indexes that the group's last restore or recovery skipped.</summary>
-    public RestoreIndexGap IndexGap => Requests.Queries.IndexGap;
+    public RestoreIndexGap IndexGap => Forks.LastGap;
 
     public void Start()
     {

@@ -222,7 +222,8 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
 
         // The first effects of this leadership. Any earlier pending effects would have come with the full update.
         _hasStartedEffects = true;
-        executor.Tell(new StartEffects(IdempotencyKeys.PrefixOf(incarnation.Core.Group), update.Opened), _host.Me);
+        var prefix = IdempotencyKeys.PrefixOf(incarnation.Core.Group);
+        executor.Tell(new StartEffects(prefix, update.Opened) { Forks = incarnation.Forks }, _host.Me);
     }
 
     private void Tell(PendingTell pending)

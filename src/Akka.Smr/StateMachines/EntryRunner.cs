@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -20,6 +21,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
 
     /// <summary>The group that the entries belong to.</summary>
     public GroupId Group { get; set; }
+
+    /// <summary>The restores, recoveries and promotions that have led to that group.</summary>
+    public ForkHistory Forks { get; set; } = ForkHistory.None;
 
     public DigestChain Chain { get; } = new();
 
@@ -56,6 +60,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     public void Reset(Position position, SessionOptions? agreed)
     {
         Chain.Reset();
+        Forks = ForkHistory.None;
         Results.Reset(expectsReceipts: false);
         ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);

@@ -165,4 +165,7 @@ internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> C
 
     /// <summary>True if that snapshot replaces a diverged state, whose stored chunks may hold other events.</summary>
     public bool ReplacesDivergedState { get; init; }
+
+    /// <summary>The group's <see cref="ForkHistory.OriginOf"/>, which the replica adds.</summary>
+    public ulong Origin { get; init; }
 }

@@ -18,15 +18,11 @@ internal sealed partial class MachineHost
 {
     private SessionOptions? _agreedSessions;
 
-    /// <summary>The range of indexes that the restore skipped, and that this group never has.</summary>
-    private RestoreIndexGap _indexGap;
-
     /// <summary>Waits for a backup if the group's log does not start at the first index.</summary>
     private void AwaitBackup(SnapshotMeta initialSnapshot)
     {
         _mode = initialSnapshot.Id.Index > LogIndex.Zero ? new MachineMode.AwaitingBackup(new MemoryStream()) : new MachineMode.Running();
         _agreedSessions = initialSnapshot.Configuration.Sessions;
-        _indexGap = default;
         ReportBackupProgress(fault: null);
     }
 
@@ -105,7 +101,7 @@ internal sealed partial class MachineHost
         _entries.ScheduledWork.Feed.Load(_entries.ScheduledWork.Feed.State.ResetAfterRestore());
         _versions.Current.Commands.ClearLastCommand();
         _entries.ScheduledWork.ClearLastCommand();
-        (_mode, _indexGap) = (new MachineMode.Running(), new RestoreIndexGap(last, entry.Index.Value));
+        (_mode, _entries.Forks) = (new MachineMode.Running(), ForkHistory.OfGap(new RestoreIndexGap(last, entry.Index.Value)));
         BeginRollbackLog(TakeRollbackBase(entry.Index));
         _log.Info("Group {0} was restored to index {1} of its backup, and continues at index {2}.", _settings.Name, last, entry.Index);
         ReportVersion();
@@ -130,8 +126,7 @@ internal sealed partial class MachineHost
 
         var restorer = new SnapshotRestorer(snapshot, ActorRefs.Nobody, _versions, _settings);
         restorer.Apply(new SnapshotRead(snapshot.Id, 0, backup.State, IsLast: true));
-        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
-        _entries.Results.Reset(restorer.Header.ExpectsReceipts);
+        Adopt(restorer);
     }
 
     private void RunRestored(Entry old)

@@ -119,7 +119,7 @@ internal sealed partial class MachineHost
     {
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
         _entries.Results.Reset(restorer.Header.ExpectsReceipts);
-        _indexGap = restorer.Header.IndexGap;
+        _entries.Forks = restorer.Header.Forks;
     }
 
     private void OnSnapshotUnreadable(SnapshotUnreadable unreadable)

@@ -44,7 +44,7 @@ internal sealed partial class MachineHost
 
         try
         {
-            _taker = new SnapshotTaker(request, _entries, _versions, _settings, _indexGap);
+            _taker = new SnapshotTaker(request, _entries, _versions, _settings);
         }
         catch (Exception thrown)
         {

@@ -17,6 +17,9 @@ internal sealed record PrepareSuccessor(
 {
     /// <summary>The index of the snapshot on which the earlier group's log builds, if that log has no commands; otherwise null.</summary>
     public LogIndex? UnchangedSince { get; init; }
+
+    /// <inheritdoc cref="Protocol.Messages.RecoveryRequest.RecordsFork" />
+    public bool RecordsFork { get; init; }
 }
 
 /// <summary>The reply to <see cref="PrepareSuccessor"/>.</summary>
@@ -31,6 +34,8 @@ internal sealed partial class MachineHost
         if (_mode is not MachineMode.Running)
             throw new InvalidOperationException("The log ends before the restore from a backup was complete. Restore the backup again.");
         var (succession, work) = (request.Succession, _entries.ScheduledWork);
+        _entries.Forks = ForksAfter(request);
+        succession.ForkIndex = _entries.Forks.LastForkIndex;
         succession.SuspendsScheduledWork |= work.HasPendingWork;
         _versions.CurrentOrNull?.Definition.OnSuccession?.Invoke(succession);
         _versions.Rows?.Accept();
@@ -38,18 +43,26 @@ internal sealed partial class MachineHost
         work.Feed.Load(work.Feed.State.ContinueAfterRestore(request.IsAvailable, succession.UtcMicroseconds, out var closed));
         if (request.Configuration.Sessions is { } agreed)
             _entries.Sessions.Adopt(agreed);
-
-        // A successor that is replaced before it has run a command has nothing to add to the position that it had recovered.
-        var isUnused = _indexGap != default && request.UnchangedSince?.Value == _indexGap.UpTo + 1;
-        var last = _entries.Position.At;
-        _indexGap = isUnused
-            ? _indexGap with { UpTo = request.At.Index.Value - 1 }
-            : new RestoreIndexGap(last.Index.Value, request.At.Index.Value - 1) { AfterTerm = last.Term.Value };
         _entries.SkipTo(request.At);
         _foundsGroup = true;
 
         // The receipts for the last commands may be lost with the earlier group. The snapshot makes their results final.
         _entries.Results.Reset(expectsReceipts: false);
         _replica.Tell(new SuccessorPrepared(closed), _self);
+    }
+
+    private ForkHistory ForksAfter(PrepareSuccessor request)
+    {
+        var (before, last) = (_entries.Forks, _entries.Position.At);
+        var gap = new RestoreIndexGap(last.Index.Value, request.At.Index.Value - 1) { AfterTerm = last.Term.Value };
+
+        // A successor that is replaced before it has run a command has nothing to add to the position that it had recovered.
+        var isIdle = before.Forks.Count > 0 && request.UnchangedSince?.Value == before.LastGap.UpTo + 1;
+        var after = before.Add(
+            new Fork(_entries.Group, gap) { IsAfterIdleGroup = isIdle },
+            [.. _entries.ScheduledWork.Effects.Select(static effect => effect.Id.Index)]);
+
+        // A member that cannot read a recorded history could not read the earlier group's snapshots either.
+        return request.RecordsFork || before.IsRecorded ? after : ForkHistory.OfGap(after.LastGap);
     }
 }

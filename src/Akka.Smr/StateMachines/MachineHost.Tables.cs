@@ -97,7 +97,7 @@ internal sealed partial class MachineHost
         byte[] root;
         try
         {
-            root = SnapshotTaker.TakeWhole(at, Enum.GetValues<PayloadFormatVersion>().Max(), _entries, _versions, _settings, _indexGap);
+            root = SnapshotTaker.TakeWhole(at, Enum.GetValues<PayloadFormatVersion>().Max(), _entries, _versions, _settings);
         }
         catch (Exception thrown) when (thrown is not TableFileException)
         {

@@ -57,7 +57,7 @@ internal sealed partial class MachineHost
     public void ReportVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
-        var current = (_versions.ActiveVersion, awaitsBackup, _indexGap, UsesTables);
+        var current = (_versions.ActiveVersion, awaitsBackup, _entries.Forks.LastGap, UsesTables);
         if (_reported == current)
             return;
         _reported = current;
@@ -72,7 +72,7 @@ internal sealed partial class MachineHost
                 HasTables = _versions.Rows is not null,
                 UsesTables = current.UsesTables,
                 AwaitsBackup = awaitsBackup,
-                IndexGap = _indexGap,
+                Forks = _entries.Forks,
             },
             _self);
     }

@@ -150,8 +150,8 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     /// <summary>True if the group has yet to be restored from a backup.</summary>
     public bool AwaitsBackup { get; init; }
 
-    /// <summary>The range of indexes that a restore skipped, and that this group never has.</summary>
-    public RestoreIndexGap IndexGap { get; init; }
+    /// <summary>The restores, recoveries and promotions that have led to the group.</summary>
+    public ForkHistory Forks { get; init; } = ForkHistory.None;
 }
 
 /// <summary>The first message to the state machine. The reply is <see cref="MachineStarted"/>.</summary>

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
@@ -22,8 +21,8 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 {
     private readonly MachineDefinition _definition = machine.Definition;
 
-    /// <summary>The id of the group. Available once the state machine has started.</summary>
-    public GroupId Group => _definition.Runner!.Group;
+    /// <inheritdoc cref="ForkHistory.LastForkIndex" />
+    public long LastForkIndex => _definition.Runner?.Forks.LastForkIndex ?? 0;
 
     /// <summary>The group's client sessions. Available once the state machine has started.</summary>
     public SessionTable Sessions => _definition.Runner!.Sessions;
@@ -170,6 +169,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Starts an effect that was taken from <see cref="Effects"/>, possibly of another group.</summary>
     public void ImportEffect(ReadOnlyMemory<byte> message) => ScheduledWork.AddEffect(message);
+
+    /// <summary>Returns the idempotency key of one of the <see cref="Effects"/>.</summary>
+    public string KeyOf(WorkId effect) =>
+        IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_definition.Runner!.Group), _definition.Runner.Forks, effect);
 
     /// <summary>Removes an effect, so that its result is ignored. This is not undone if the command fails.</summary>
     public void RemoveEffect(WorkId id) => ScheduledWork.Close(id);

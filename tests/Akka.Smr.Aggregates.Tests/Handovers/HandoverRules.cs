@@ -44,6 +44,21 @@ public sealed class HandoverRules
     }
 
     [Fact]
+    public void Slice_that_is_in_transit_at_a_fork_takes_the_fork_to_a_shard_that_has_none()
+    {
+        _one.Run("a", new Deposit(5));
+        var protocol = RunUntilOutOfService("a");
+        _one.MarkRestored(7000);
+        Finish(protocol);
+        Assert.Equal(0, _two.StoredFork());
+
+        _two.Run("a", new Deposit(1));
+        _two.Restart();
+
+        Assert.Equal(7000, _two.StoredFork());
+    }
+
+    [Fact]
     public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
     {
         _one.Run(

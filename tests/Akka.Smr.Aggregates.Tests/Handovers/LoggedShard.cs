@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -48,7 +49,8 @@ internal sealed class LoggedShard
     [
         .. from open in Inner.Agenda.Effects
            let call = (AggregateEffect)UserPayload.Decode(_system.Serialization, open.Message)!
-           select (open.Id, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Id)),
+           let key = IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), _runner.Forks, open.Id)
+           select (open.Id, call, call.Key.Length > 0 ? call.Key : key),
     ];
 
     /// <summary>The rows that have been written to the table.</summary>
@@ -105,6 +107,34 @@ internal sealed class LoggedShard
     public void Answer((WorkId Origin, AggregateEffect Call, string Key) open, object answer) =>
         Apply(EntryKind.EffectAnswer,
             EffectResult.Encode(open.Origin, Inner.Encode(new AggregateEffectResult(open.Call.Id, answer, open.Call.CreatedAtIndex))));
+
+    /// <summary>Records a restore that has lost nothing, under the given number.</summary>
+    public void MarkRestored(long forkIndex)
+    {
+        _runner.Forks = _runner.Forks.Add(new Fork(_runner.Group, new RestoreIndexGap(_runner.Position.At.Index.Value, forkIndex - 1)), []);
+        Inner.Versions.Current.Definition.OnSuccession!(new Succession
+        {
+            IsRecovery = false,
+            Members = [],
+            ClusterTimeTicks = 0,
+            UtcMicroseconds = 0,
+            Revision = 0,
+            ForkIndex = forkIndex,
+        });
+    }
+
+    /// <summary>Returns the fork in the stored record of the shard's only aggregate.</summary>
+    public long StoredFork()
+    {
+        var parts = Inner.Copy.Declared.Take(part => Inner.Encode(part!)).Select(bytes => UserPayload.Decode(_system.Serialization, bytes));
+        for (var reader = new ProtoReader(parts.OfType<ShardPart>().Single().Aggregates.Single().Record); reader.Next();)
+        {
+            if (reader.Field == 100)
+                return reader.Count();
+        }
+
+        return 0;
+    }
 
     /// <summary>Restarts from a snapshot, like another replica that has no other data.</summary>
     public void Restart() => RestartFrom(this);

@@ -11,8 +11,8 @@ public sealed class FeedGapTests
     [Fact]
     public void Feed_that_is_restored_twice_keeps_its_events_and_continues_after_both_gaps()
     {
-        var once = Published(FeedState.Empty, 5).ContinueAfterRestore(_ => true, above: 0, out var closed);
-        var twice = once.ContinueAfterRestore(_ => true, above: 1L << 50, out var none);
+        var once = Published(FeedState.Empty, 5).ContinueAfterRestore(_ => true, utcMicroseconds: 0, out var closed);
+        var twice = once.ContinueAfterRestore(_ => true, utcMicroseconds: 1L << 50, out var none);
         Assert.Equal((5, null), (closed!.Value.Chunk.Last, none));
         Assert.Equal((5, 0), (twice.LastPublished, twice.CountAfter(5)));
 
@@ -27,7 +27,7 @@ public sealed class FeedGapTests
     [Fact]
     public void Unavailable_chunk_is_trimmed_with_all_older_ones()
     {
-        var feed = Published(FeedState.Empty, 7).ContinueAfterRestore(chunk => chunk.Number != 2, above: 0, out _);
+        var feed = Published(FeedState.Empty, 7).ContinueAfterRestore(chunk => chunk.Number != 2, utcMicroseconds: 0, out _);
 
         Assert.Equal((5, false), (feed.First, feed.StartsAfterGap));
         Assert.Equal(feed.Closed.Sum(chunk => chunk.Length), feed.ClosedBytes);
@@ -36,7 +36,7 @@ public sealed class FeedGapTests
     [Fact]
     public void Feed_without_events_gets_a_gap_that_does_not_count_as_trimmed()
     {
-        var feed = FeedState.Empty.ContinueAfterRestore(_ => true, above: 0, out _);
+        var feed = FeedState.Empty.ContinueAfterRestore(_ => true, utcMicroseconds: 0, out _);
 
         Assert.True(feed.StartsAfterGap && feed.GapAt(1) is not null && feed.LastPublished == 0);
     }

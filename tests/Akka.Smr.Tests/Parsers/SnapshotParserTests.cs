@@ -22,7 +22,10 @@ public sealed class SnapshotParserTests
         {
             HasScheduledWork = hasAgenda,
             MachineVersion = version,
-            IndexGap = new RestoreIndexGap(lost[0], lost[1]) { AfterTerm = lost[0] % 3 },
+            Forks = Enumerable.Range(1, version - 1).Aggregate(
+                ForkHistory.OfGap(new RestoreIndexGap(lost[0], lost[1]) { AfterTerm = lost[0] % 3 }),
+                (forks, epoch) => forks.Add(
+                    new Fork(new(Guid.AllBitsSet, epoch), new RestoreIndexGap(times[0], times[1])) { IsAfterIdleGroup = hasAgenda }, [])),
         });
 
     private static readonly Gen<Outcome> Outcomes =

@@ -20,8 +20,12 @@ internal sealed class StepRunner(
     // The commit adds the transaction's id and stamp to each event, and the positions in the feeds of the slice's earlier shards.
     private const int MaxEventBytes = EventBytes.MaxPayloadBytes - (16 * 1024);
 
-    public static AggregateVersion VersionOf(AggregateRecord? record) =>
-        record is { Sequence: > 0 } ? new AggregateVersion(record.Metadata.CreatedAtIndex, record.Sequence) : AggregateVersion.None;
+    /// <summary>
+    /// Returns a record's version. A fork issues the lost sequence numbers again, so the first event after it changes the incarnation.
+    /// </summary>
+    public static AggregateVersion VersionOf(AggregateRecord? record) => record is { Sequence: > 0, Metadata: var metadata }
+        ? new AggregateVersion(metadata.CreatedAtIndex + metadata.Fork, record.Sequence)
+        : AggregateVersion.None;
 
     /// <summary>Returns the aggregate's only command if its handler is asynchronous; otherwise null.</summary>
     public AggregateCommand? AsyncCommandOf(Participant participant)
@@ -110,7 +114,7 @@ internal sealed class StepRunner(
         else if (step.Kind == StepKind.Query)
             reply = Query(outcome.Part.Id, step.Message!, outcome.After, out refusal);
         else if (step.Kind == StepKind.Expect && VersionOf(before) != step.Expected)
-            refusal = $"The aggregate \"{outcome.Part.Id}\" has the version {VersionOf(before)}, and not {step.Expected}. Read it again.";
+            refusal = Conflict(outcome.Part.Id, VersionOf(before), step.Expected);
         if (refusal is not null)
             return refusal;
         if (reply is Task)
@@ -118,6 +122,14 @@ internal sealed class StepRunner(
         var bytes = reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
         outcome.Results.Add(new StepResult(step.Index, bytes, VersionOf(outcome.After)));
         return null;
+    }
+
+    private string Conflict(string id, AggregateVersion actual, AggregateVersion expected)
+    {
+        var mayBeLost = slices.ForkOf(Slices.Of(id)) != 0 && expected != AggregateVersion.None
+            && (expected.Incarnation != actual.Incarnation || expected.Sequence > actual.Sequence);
+        return $"The aggregate \"{id}\" has the version {actual}, and not {expected}"
+            + (mayBeLost ? ", which a restore, a recovery or a promotion may have lost" : "") + ". Read it again.";
     }
 
     private object? Decide(Step step, IAsyncDecision? started, StepsOutcome outcome, out string? refusal)

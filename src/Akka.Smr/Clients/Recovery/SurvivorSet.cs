@@ -228,6 +228,12 @@ internal sealed class SurvivorSet
                     : "");
         }
 
+        if (Participants.FirstOrDefault(static report => !report.ReadsForks) is { } older)
+        {
+            yield return $"{NameOf(older)} runs a version before 1.2.0. With it as a member, the successor may issue a lost version of an "
+                + "aggregate again, and detects only the log indexes that this recovery loses. Upgrade it first to prevent that.";
+        }
+
         if (source.MissingEvents > 0)
             yield return $"{name} lacks {source.MissingEvents} published events. They are lost unless another survivor has them.";
         if (Participants.FirstOrDefault(report => report.Fence.IsSuperseded && report.Fence.Epoch > Epoch) is { } superseded)

@@ -32,6 +32,9 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
 
     /// <inheritdoc cref="GroupSettings.RestoreRevision" />
     public long RestoreRevision { get; init; }
+
+    /// <summary>True if the replica can read a <see cref="Records.ForkHistory"/> in a snapshot, as versions from 1.2.0 on can.</summary>
+    public bool ReadsForks { get; init; }
 }
 
 /// <summary>

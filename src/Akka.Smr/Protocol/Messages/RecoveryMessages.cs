@@ -49,6 +49,9 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
 
     /// <summary>Identifies one call, so that the founder repeats a failed attempt only when the operator repeats the call.</summary>
     public ulong Attempt { get; init; }
+
+    /// <summary>True if all members of the successor can read a <see cref="ForkHistory"/> in its snapshots.</summary>
+    public bool RecordsFork { get; init; }
 }
 
 /// <summary>The stages of a replica that matter to a recovery.</summary>
@@ -108,6 +111,9 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     public string? Fault { get; init; }
 
     public bool IsLeader { get; init; }
+
+    /// <inheritdoc cref="BootstrapHello.ReadsForks" />
+    public bool ReadsForks { get; init; }
 
     /// <summary>True if the replica holds any part of a group's log.</summary>
     public bool HasData => Configuration is not null || Last.Index > LogIndex.Zero;

@@ -19,6 +19,12 @@ internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<
     /// linearizable batches. A replica without support for bounds then serves them as linearizable, which satisfies any bound.
     /// </summary>
     public ReadBound? Bound { get; init; }
+
+    /// <summary>
+    /// For a request in the proxy's own session, the <see cref="ReplyBatch.Origin"/> of the group that has opened it; otherwise zero. A
+    /// group that was bootstrapped again gives the same session ids to other proxies.
+    /// </summary>
+    public ulong SessionOrigin { get; init; }
 }
 
 /// <summary>

@@ -89,12 +89,12 @@ internal sealed record FeedState
     /// position is in the gap gets an error.
     /// </summary>
     /// <param name="isAvailable">Returns true if a chunk's events exist. Any other chunk is trimmed, with all older ones.</param>
-    /// <param name="above">The minimum for the end of the gap.</param>
+    /// <param name="utcMicroseconds">The time of the fork, from which the end of the gap is derived.</param>
     /// <param name="closed">The formerly open chunk, which must be stored; null if it was empty.</param>
-    public FeedState ContinueAfterRestore(Func<FeedChunk, bool> isAvailable, long above, out FilledChunk? closed)
+    public FeedState ContinueAfterRestore(Func<FeedChunk, bool> isAvailable, long utcMicroseconds, out FilledChunk? closed)
     {
         var kept = Closed.FindLastIndex(chunk => !isAvailable(chunk)) is >= 0 and var lost ? Trim(Closed[lost].Last) : this;
-        var gap = new RestoreIndexGap(Last, Math.Max(RestoreIndexGap.StartIndexAfter(Last), above));
+        var gap = new RestoreIndexGap(Last, RestoreIndexGap.StartAfter(Last, utcMicroseconds));
         closed = Open.Count > 0 ? Open.Close() : null;
         if (closed is { Chunk: var full })
             kept = kept with { Closed = kept.Closed.Add(full), ClosedBytes = kept.ClosedBytes + full.Length };

@@ -24,6 +24,14 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
     public static long StartIndexAfter(long last) => ((last >> GapBits) + 2) << GapBits;
 
     /// <summary>
+    /// Returns the number at which a fork continues a counter, such as the log index. It is far above the last number that is known. It
+    /// also depends on the clock, so that two forks from the same state do not use the same numbers. That must hold while the counter is
+    /// ahead of the clock too, as it is for hours after two forks in a row.
+    /// </summary>
+    public static long StartAfter(long last, long utcMicroseconds) =>
+        Math.Max(utcMicroseconds, StartIndexAfter(last) + (utcMicroseconds & ((1L << GapBits) - 1)));
+
+    /// <summary>
     /// Returns true if the restored log includes a committed entry of the old group. An entry of an older group does not count.
     /// </summary>
     public bool Includes(Raft.Log.EntryId entry) =>

@@ -38,6 +38,7 @@ internal static class BootstrapCodec
         BackupId = hello.BackupId,
         RestoreAt = hello.RestoreAt,
         RestoreRevision = hello.RestoreRevision,
+        ReadsForks = hello.ReadsForks,
     }.ToByteArray();
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
@@ -51,6 +52,7 @@ internal static class BootstrapCodec
             BackupId = message.BackupId,
             RestoreAt = message.RestoreAt,
             RestoreRevision = message.RestoreRevision,
+            ReadsForks = message.ReadsForks,
         };
     }
 

@@ -101,13 +101,18 @@ internal static class FeedCodec
         First = page.First,
         Events = UnsafeByteOperations.UnsafeWrap(page.Events),
         StartsAfterGap = page.StartsAfterGap,
+        Origin = page.Origin,
     }.ToByteArray();
 
     public static EventsPage ReadPage(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.EventsPage.Parser.Read(bytes);
         var kind = (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotRestored);
-        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory) { StartsAfterGap = message.StartsAfterGap };
+        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory)
+        {
+            StartsAfterGap = message.StartsAfterGap,
+            Origin = message.Origin,
+        };
     }
 
     public static byte[] Write(AwaitIndex request) =>

@@ -20,6 +20,7 @@ internal static class RecoveryCodec
         Revision = request.Revision,
         KeepsMissingEvents = request.KeepsMissingEvents,
         Attempt = request.Attempt,
+        RecordsFork = request.RecordsFork,
         UpToIndex = request.UpTo?.Index.Value ?? 0,
         UpToTerm = request.UpTo?.Term.Value ?? 0,
     }.ToByteArray();
@@ -35,6 +36,7 @@ internal static class RecoveryCodec
             Revision = Count(message.Revision),
             KeepsMissingEvents = message.KeepsMissingEvents,
             Attempt = message.Attempt,
+            RecordsFork = message.RecordsFork,
             UpTo = message.UpToIndex == 0 ? null : new EntryId(new LogIndex(Count(message.UpToIndex)), new Term(Count(message.UpToTerm))),
         };
     }
@@ -57,6 +59,7 @@ internal static class RecoveryCodec
             GapAfter = report.Gap.After,
             GapUpTo = report.Gap.UpTo,
             GapAfterTerm = report.Gap.AfterTerm,
+            ReadsForks = report.ReadsForks,
             IsLeader = report.IsLeader,
         };
         if (report.Fault is { } fault)
@@ -78,6 +81,7 @@ internal static class RecoveryCodec
             Configuration = ReadConfiguration(message.Configuration),
             MissingEvents = Count(message.MissingEvents),
             Gap = new RestoreIndexGap(Count(message.GapAfter), Count(message.GapUpTo)) { AfterTerm = Count(message.GapAfterTerm) },
+            ReadsForks = message.ReadsForks,
             Fault = message.HasFault ? message.Fault : null,
             IsLeader = message.IsLeader,
         };

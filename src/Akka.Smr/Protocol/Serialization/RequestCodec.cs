@@ -100,6 +100,7 @@ internal static class RequestCodec
         writer.Int64(6, NumberOf(batch.PayloadFormat));
         foreach (var request in batch.Deferred)
             writer.Present(7, (ulong)request);
+        writer.Fixed64(100, batch.Origin);
         return writer.ToArray();
     }
 
@@ -112,6 +113,7 @@ internal static class RequestCodec
         List<long>? deferred = null;
         string? fault = null;
         var format = PayloadFormatVersion.First;
+        var origin = 0UL;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -137,6 +139,9 @@ internal static class RequestCodec
                 case 7:
                     (deferred ??= []).Add(reader.Int64());
                     break;
+                case 100:
+                    origin = reader.Fixed64();
+                    break;
             }
         }
 
@@ -144,6 +149,7 @@ internal static class RequestCodec
         {
             Fault = fault,
             PayloadFormat = format,
+            Origin = origin,
             Deferred = deferred ?? (IReadOnlyList<long>)[],
         };
     }
@@ -176,6 +182,7 @@ internal static class RequestCodec
                 writer.Int64(5, bound.Age?.Ticks ?? 0);
             }
 
+            writer.Fixed64(100, request.SessionOrigin);
             writer.End(start);
         }
     }
@@ -235,6 +242,9 @@ internal static class RequestCodec
                     break;
                 case 5:
                     age = reader.Count();
+                    break;
+                case 100:
+                    request = request with { SessionOrigin = reader.Fixed64() };
                     break;
             }
         }

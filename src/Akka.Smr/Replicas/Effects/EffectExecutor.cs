@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
@@ -29,6 +30,7 @@ internal sealed class EffectExecutor : UntypedActor
     private readonly Dictionary<long, EffectExecution> _proposed = [];
     private IActorRef _replica = ActorRefs.Nobody;
     private string _keyPrefix = "";
+    private ForkHistory _forks = ForkHistory.None;
     private long _lastProposal;
     private int _running;
 
@@ -56,7 +58,7 @@ internal sealed class EffectExecutor : UntypedActor
             case StartEffects all:
                 DropAll();
                 _replica = Sender;
-                _keyPrefix = all.KeyPrefix;
+                (_keyPrefix, _forks) = (all.KeyPrefix, all.Forks);
                 Add(all.Effects);
                 break;
             case EffectsChanged changed when Sender.Equals(_replica):
@@ -151,7 +153,7 @@ internal sealed class EffectExecutor : UntypedActor
         }
 
         _running++;
-        var effectCall = new EffectCall(call.Message!, IdempotencyKeys.Of(_keyPrefix, call.Pending.Id), call.Attempts);
+        var effectCall = new EffectCall(call.Message!, IdempotencyKeys.Of(_keyPrefix, _forks, call.Pending.Id), call.Attempts);
         call.Worker = Context.ActorOnSameDispatcher(
             EffectAttempt.Props(_worker, effectCall, call.Pending.Id, _settings.Effects.AttemptTimeout));
     }

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -6,7 +7,11 @@ namespace Akka.Smr.Replicas.Effects;
 /// <summary>From a replica that has become the leader: execute exactly these effects from now on.</summary>
 /// <param name="KeyPrefix">The prefix of their idempotency keys.</param>
 /// <param name="Effects">The effects, in the order in which they were requested.</param>
-internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffect> Effects) : ILocalMessage;
+internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffect> Effects) : ILocalMessage
+{
+    /// <summary>The group's forks, which determine the prefixes of the effects that earlier groups have started.</summary>
+    public ForkHistory Forks { get; init; } = ForkHistory.None;
+}
 
 /// <summary>From the replica: effects were started or completed.</summary>
 /// <param name="Opened">The new effects to execute.</param>

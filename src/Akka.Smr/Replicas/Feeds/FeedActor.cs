@@ -39,6 +39,7 @@ internal sealed class FeedActor : UntypedActor
     private readonly List<ServeEvents> _waiting = [];
     private readonly List<SnapshotMeta> _confirming = [];
     private FeedState _state = FeedState.Empty;
+    private ulong _origin;
     private long _pinnedFrom = long.MaxValue;
 
     // The number of a fetched chunk that is being stored.
@@ -118,7 +119,7 @@ internal sealed class FeedActor : UntypedActor
     private void OnFeedUpdated(FeedUpdated update)
     {
         var isTrimmed = update.State.First != _state.First;
-        _state = update.State;
+        (_state, _origin) = (update.State, update.Origin);
         DeleteTrimmed();
         if (update.ReplacesDivergedState)
         {
@@ -259,7 +260,11 @@ internal sealed class FeedActor : UntypedActor
     private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events)
     {
         var bytes = EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes);
-        var page = new EventsPage(reader.Request.Id, EventsAnswer.Events, next, bytes) { StartsAfterGap = _state.StartsAfterGap };
+        var page = new EventsPage(reader.Request.Id, EventsAnswer.Events, next, bytes)
+        {
+            StartsAfterGap = _state.StartsAfterGap,
+            Origin = _origin,
+        };
 
         // A missing chunk is requested by the feed actor of another replica of this group.
         var traffic = reader.ReplyTo.Path.Parent?.Name == _replica.Path.Name ? Traffic.Feed : Traffic.Events;

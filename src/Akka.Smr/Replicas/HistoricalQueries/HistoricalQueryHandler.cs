@@ -35,7 +35,7 @@ internal sealed class HistoricalQueryHandler(
         else if (IndexOf(request.At) is not { } index)
             RequestRetry(requester);
         else
-            Start(requester, index, request.Request.Payload);
+            Start(requester, index, request.Request.Payload, incarnation.Forks.ErrorFor(request.At.Index));
         incarnation.SendAnswers();
     }
 
@@ -90,16 +90,16 @@ internal sealed class HistoricalQueryHandler(
                 requester.Request, ReplyKind.TooOld, new EntryId(incarnation.Core.AppliedIndex, Term.Zero), RefusalReason.None, default));
     }
 
-    private void Start(Waiter requester, LogIndex index, ReadOnlyMemory<byte> query)
+    private void Start(Waiter requester, LogIndex index, ReadOnlyMemory<byte> query, string? lost)
     {
         var kept = snapshots.Kept;
         kept.DropBefore(incarnation.Core.LogBase.Index);
         if (kept.Before(index) is not { } snapshot)
         {
-            var first = kept.First ?? LogIndex.Zero;
+            var (first, reason) = (kept.First ?? LogIndex.Zero, Encoding.UTF8.GetBytes(lost ?? ""));
             _host.Replies.Add(
                 requester.Proxy,
-                new Reply(requester.Request, ReplyKind.PastGone, new EntryId(first, Term.Zero), RefusalReason.None, default));
+                new Reply(requester.Request, ReplyKind.PastGone, new EntryId(first, Term.Zero), RefusalReason.None, reason));
             return;
         }
 

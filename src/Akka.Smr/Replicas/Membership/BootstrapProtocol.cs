@@ -78,6 +78,7 @@ internal sealed class BootstrapProtocol
         BackupId = Restores && !_settings.IsShard ? BackupMark.TryOpen(_settings.RestoreFrom)?.Id ?? "" : "",
         RestoreAt = _settings.RestoreAt,
         RestoreRevision = _settings.IsShard ? 0 : _settings.RestoreRevision,
+        ReadsForks = true,
     };
 
     /// <summary>Sets the expected members to the oldest nodes of the cluster, once enough have joined.</summary>
@@ -184,7 +185,7 @@ internal sealed class BootstrapProtocol
     private SnapshotMeta? BootstrapFromBackup(
         Func<Guid> newGuid, Raft.Membership.Configuration configuration, List<BootstrapHello> members)
     {
-        if (members.Find(static member => member.SupportedVersion < EntryCodec.DecisionVersion) is { } older)
+        if (members.Find(static member => !member.ReadsForks) is { } older)
         {
             BlockingReason = $"{MemberNames.NameOf(older.Self)} runs a version of Akka.Smr that can't read the restored state. Upgrade it.";
             return null;

@@ -95,6 +95,7 @@ internal sealed class DormantReplica(
             Survivor = (stored.Group, stored.State),
             KeepsMissingEvents = request.KeepsMissingEvents,
             UpTo = request.UpTo,
+            RecordsFork = request.RecordsFork,
         });
     }
 

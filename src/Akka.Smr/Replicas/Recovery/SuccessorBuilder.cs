@@ -219,7 +219,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         // The clock keeps two groups that are founded from the same log from using the same indexes, which are also session ids.
         var now = (Context.System.Scheduler.Now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        var index = Math.Max(RestoreIndexGap.StartIndexAfter(source.Highest.Index.Value), now);
+        var index = RestoreIndexGap.StartAfter(source.Highest.Index.Value, now);
         var term = ((Math.Max(lastTerm.Value, source.Highest.Term.Value) / RestoreIndexGap.TermGap) + 1) * RestoreIndexGap.TermGap;
         var succession = new Succession
         {
@@ -236,7 +236,10 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         HashSet<long>? restored = source.Backup is null ? null : [.. _restoredChunks];
         return new PrepareSuccessor(
             new EntryId(new LogIndex(index), new Term(term)), order.Configuration, succession,
-            chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number));
+            chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number))
+        {
+            RecordsFork = order.RecordsFork,
+        };
     }
 
     private Predicate<object> Store(IReadOnlyList<FilledChunk> chunks)

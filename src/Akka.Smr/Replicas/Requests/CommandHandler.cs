@@ -44,6 +44,8 @@ internal sealed class CommandHandler
 
     public DecisionSwitch Switch { get; }
 
+    private ulong Origin => _incarnation.Forks.OriginOf(_incarnation.Core.Group);
+
     public void OnBatch(CommandBatch batch)
     {
         if (!_host.Site.TakesCommands && _incarnation.Role == RoleKind.Leader)
@@ -55,10 +57,13 @@ internal sealed class CommandHandler
         }
 
         var lacksLease = _incarnation.Role == RoleKind.Leader && _replies.MustWithhold();
+        var origin = _incarnation.Role == RoleKind.Leader ? Origin : 0;
         foreach (var request in batch.Requests)
         {
             if (lacksLease && IsForUsers(request.Kind))
                 _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.Halted);
+            else if (origin != 0 && request.SessionOrigin != 0 && request.SessionOrigin != origin)
+                _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.SessionExpired, EntryId.Zero, RefusalReason.None, default));
             else if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
                 Admission.Add(
                     new Proposal(
@@ -110,6 +115,7 @@ internal sealed class CommandHandler
     public void OnApplied(EntriesApplied applied)
     {
         Switch.OnApplied(applied.Decisions);
+        _replies.SetOrigin(Origin);
         var waiters = applied.Waiters.Span;
         for (var i = 0; i < waiters.Length; i++)
         {

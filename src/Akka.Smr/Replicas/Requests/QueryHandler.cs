@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -48,8 +47,8 @@ internal sealed class QueryHandler
     /// <summary>The long polls that wait for the next applied entry.</summary>
     public AppliedIndexWaiters Progress { get; }
 
-    /// <summary>The range of indexes that a restore skipped. A request for one of them got its index from the old group.</summary>
-    public RestoreIndexGap IndexGap { get; set; }
+    /// <inheritdoc cref="ForkHistory.LastGap" />
+    public RestoreIndexGap IndexGap => _incarnation.Forks.LastGap;
 
     private readonly record struct Query(Waiter Waiter, ReadOnlyMemory<byte> Payload)
     {
@@ -61,6 +60,9 @@ internal sealed class QueryHandler
 
         /// <summary>The minimum index, if that is the query's only requirement; zero if the leader's read index decides.</summary>
         public long MinIndex { get; init; }
+
+        /// <summary>The index of the query's bound; zero for none.</summary>
+        public long BoundIndex { get; init; }
 
         /// <summary>True if the query promises nothing about the age of the state, so that it needs no site lease.</summary>
         public bool MayBeStale { get; init; }
@@ -92,12 +94,7 @@ internal sealed class QueryHandler
         List<PendingQuery> answerable = [];
         foreach (var request in batch.Requests)
         {
-            if (request.Bound is { } old && IndexGap.Contains(old.Index))
-                _replies.Add(
-                    _host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(
-                    $"Index {old.Index} is not in this group: it was recovered or restored from a backup as of index {IndexGap.After}, "
-                    + $"and later entries were lost.")));
-            else if (request.Bound is { } bound && IsWithin(bound))
+            if (request.Bound is { } bound && IsWithin(bound))
                 answerable.Add(new PendingQuery(Register(request), request.Payload));
             else if (request.Bound is not null && batch.AnswerImmediately)
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.TooOld, EntryId.Zero, RefusalReason.None, default));
@@ -214,7 +211,10 @@ internal sealed class QueryHandler
                 continue;
             }
 
-            if (!query.MayBeStale && _replies.MustWithhold())
+            // The forks are known only now if the query has arrived before the state machine had read its snapshot.
+            if (_incarnation.Forks.ErrorFor(query.BoundIndex) is { } lost)
+                _replies.Add(query.Waiter, CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, lost));
+            else if (!query.MayBeStale && _replies.MustWithhold())
                 _replies.Refuse(query.Waiter, RefusalReason.Halted);
             else
                 _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
@@ -249,7 +249,9 @@ internal sealed class QueryHandler
         var number = _incarnation.NextNumber();
         var minIndex = request.Bound is { Age: null } bound && bound.Index > _dispatchedIndex.Value ? bound.Index : 0;
         var (waiter, mayBeStale) = (new Waiter(_host.Sender, request.Id), isLocal || request.Bound is { Age: null });
-        _queries.Add(number, new Query(waiter, request.Payload) { MinIndex = minIndex, MayBeStale = mayBeStale });
+        _queries.Add(
+            number,
+            new Query(waiter, request.Payload) { MinIndex = minIndex, BoundIndex = request.Bound?.Index ?? 0, MayBeStale = mayBeStale });
         if (minIndex > 0)
             _awaiting.Add((minIndex, number));
         return number;

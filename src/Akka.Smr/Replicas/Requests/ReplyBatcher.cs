@@ -17,6 +17,9 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     /// <summary>True if there is nothing to send.</summary>
     public bool IsEmpty => _used == 0;
 
+    /// <inheritdoc cref="ReplyBatch.Origin" />
+    public ulong Origin { get; set; }
+
     /// <summary>Adds a reply for a proxy.</summary>
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
@@ -32,7 +35,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
         string? fault,
         PayloadFormatVersion formatVersion = PayloadFormatVersion.First)
     {
-        var header = new BatchHeader(leader, leaderName, retryAfter, fault, formatVersion);
+        var header = new BatchHeader(leader, leaderName, retryAfter, fault, formatVersion, Origin);
         for (var i = 0; i < _used; i++)
         {
             var page = _pages[i];
@@ -93,10 +96,10 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
 
     /// <summary>The fields that all batches of one send share.</summary>
     private readonly record struct BatchHeader(
-        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion FormatVersion)
+        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion FormatVersion, ulong Origin)
     {
         public ReplyBatch ToBatch(List<Reply> replies) =>
-            new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, PayloadFormat = FormatVersion };
+            new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, PayloadFormat = FormatVersion, Origin = Origin };
     }
 
     private sealed class ProxyReplies

@@ -25,6 +25,9 @@ internal sealed class ReplySender(ReplicaContext host)
     /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
     public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
 
+    /// <summary>Sets the <see cref="ReplyBatch.Origin"/> of the following batches.</summary>
+    public void SetOrigin(ulong origin) => _replies.Origin = origin;
+
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 
     /// <summary>

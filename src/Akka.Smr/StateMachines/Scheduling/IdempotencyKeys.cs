@@ -1,17 +1,20 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>
 /// Builds <see cref="StateMachines.EffectCall.Key"/>. External systems store these keys, so the format must never change.
 /// </summary>
-[ExtensionApi]
 internal static class IdempotencyKeys
 {
-    /// <summary>Returns the prefix that all keys of a group share. A recovery does not change it.</summary>
+    /// <summary>Returns the prefix of the keys of the effects that a group starts. A recovery does not change it.</summary>
     public static string PrefixOf(GroupId group) => $"{group.Id:N}-{GroupEpochs.RestoreCount(group.Epoch)}";
 
-    public static string Of(string prefix, WorkId effectId) => $"{prefix}-{effectId}";
+    /// <summary>Returns an effect's key. An effect that was pending at a fork keeps the prefix of the group that started it.</summary>
+    /// <param name="prefix">The prefix of the current group.</param>
+    /// <param name="forks">The forks that have led to that group.</param>
+    /// <param name="effectId">The effect.</param>
+    public static string Of(string prefix, ForkHistory forks, WorkId effectId) =>
+        $"{(forks.EarlierGroupAt(effectId.Index) is { } earlier ? PrefixOf(earlier) : prefix)}-{effectId}";
 }

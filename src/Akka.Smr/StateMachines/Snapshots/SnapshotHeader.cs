@@ -9,7 +9,8 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// length (int32): the header, the session table, the scheduled work if there is any, and one
 /// <see cref="Protocol.Serialization.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
 /// little-endian, and a reader rejects unknown versions. Format version 2 adds flags for optional frames and the active state machine
-/// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64).
+/// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64),
+/// and flag 16 then adds all forks; see <see cref="ForkHistoryCodec"/>.
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
@@ -18,6 +19,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte ScheduledWorkFlag = 1;
     private const byte ReceiptsFlag = 4;
     private const byte GapTermFlag = 8;
+    private const byte ForksFlag = 16;
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
     // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
@@ -32,13 +34,15 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>The state machine version that was active.</summary>
     public int MachineVersion { get; init; } = 1;
 
-    /// <summary>The range of indexes that a restore skipped, and that the group never has.</summary>
-    public RestoreIndexGap IndexGap { get; init; }
+    /// <summary>The restores, recoveries and promotions that have led to the group.</summary>
+    public ForkHistory Forks { get; init; } = ForkHistory.None;
 
     public byte[] Encode()
     {
-        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || IndexGap != default;
-        var head = FixedBytes + (isExtended ? ExtensionBytes : 0) + (IndexGap.AfterTerm != 0 ? sizeof(long) : 0);
+        var gap = Forks.LastGap;
+        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0;
+        var forksAt = FixedBytes + (isExtended ? ExtensionBytes : 0) + (gap.AfterTerm != 0 ? sizeof(long) : 0);
+        var head = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
         var bytes = new byte[head + Chain.Length];
         bytes[0] = isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
@@ -50,14 +54,20 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             bytes[FixedBytes] = HasScheduledWork ? ScheduledWorkFlag : (byte)0;
             bytes[FixedBytes] |= ExpectsReceipts ? ReceiptsFlag : (byte)0;
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FixedBytes + 1), MachineVersion);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), IndexGap.After);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), IndexGap.UpTo);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), gap.After);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), gap.UpTo);
         }
 
-        if (IndexGap.AfterTerm != 0)
+        if (gap.AfterTerm != 0)
         {
             bytes[FixedBytes] |= GapTermFlag;
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + ExtensionBytes), IndexGap.AfterTerm);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + ExtensionBytes), gap.AfterTerm);
+        }
+
+        if (Forks.IsRecorded)
+        {
+            bytes[FixedBytes] |= ForksFlag;
+            ForkHistoryCodec.Write(Forks, bytes.AsSpan(forksAt));
         }
 
         Chain.CopyTo(bytes, head);
@@ -77,21 +87,22 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag)) != 0)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
-        var chainAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
-        if (rest.Length < chainAt)
+        var forksAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
+        if (rest.Length < forksAt)
             throw new InvalidDataException("The snapshot's header is truncated.");
-        return new SnapshotHeader(position, rest[chainAt..].ToArray())
+        var gap = new RestoreIndexGap(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..]))
+        {
+            AfterTerm = forksAt > ExtensionBytes ? BinaryPrimitives.ReadInt64LittleEndian(rest[ExtensionBytes..]) : 0,
+        };
+        var forks = (rest[0] & ForksFlag) != 0 ? ForkHistoryCodec.Read(rest[forksAt..]) : null;
+        return new SnapshotHeader(position, rest[(forksAt + (forks is null ? 0 : ForkHistoryCodec.SizeOf(forks)))..].ToArray())
         {
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             ExpectsReceipts = (rest[0] & ReceiptsFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
-            IndexGap = new RestoreIndexGap(
-                BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..]))
-            {
-                AfterTerm = chainAt > ExtensionBytes ? BinaryPrimitives.ReadInt64LittleEndian(rest[ExtensionBytes..]) : 0,
-            },
+            Forks = forks ?? ForkHistory.OfGap(gap),
         };
     }
 }

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
@@ -23,8 +22,7 @@ internal sealed class SnapshotTaker
     // The checks of the parts that were serialized since the last piece was sent.
     private List<Func<StateLoss?>> _unverified = [];
 
-    public SnapshotTaker(
-        TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap indexGap)
+    public SnapshotTaker(TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings)
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
         var losses = versions.Current.Definition.Losses;
@@ -42,7 +40,7 @@ internal sealed class SnapshotTaker
             HasScheduledWork = !runner.ScheduledWork.IsEmpty,
             ExpectsReceipts = runner.Results.ExpectsReceipts,
             MachineVersion = versions.ActiveVersion,
-            IndexGap = indexGap
+            Forks = runner.Forks
         };
         var sessions = new ArrayBufferWriter<byte>();
         runner.Sessions.Save(sessions);
@@ -68,11 +66,10 @@ internal sealed class SnapshotTaker
 
     /// <summary>Takes and verifies a snapshot of the current state in one piece, as the root of a checkpoint.</summary>
     public static byte[] TakeWhole(
-        EntryId at, PayloadFormatVersion format, EntryRunner runner, StateMachineVersions versions, GroupSettings settings,
-        RestoreIndexGap indexGap)
+        EntryId at, PayloadFormatVersion format, EntryRunner runner, StateMachineVersions versions, GroupSettings settings)
     {
         var request = new TakeSnapshot(SnapshotMeta.Founding(runner.Group, null!) with { Id = at }, ActorRefs.Nobody);
-        var taker = new SnapshotTaker(request with { FormatVersion = format }, runner, versions, settings, indexGap);
+        var taker = new SnapshotTaker(request with { FormatVersion = format }, runner, versions, settings);
         using var bytes = new MemoryStream();
         try
         {
