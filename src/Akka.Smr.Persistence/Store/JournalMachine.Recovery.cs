@@ -1,4 +1,5 @@
 using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
 using Google.Protobuf;
 
@@ -11,9 +12,6 @@ namespace Akka.Smr.Persistence.Store;
 internal sealed partial class JournalMachine
 {
     private const string SkippedKey = "skipped";
-
-    // The least number of offsets that is skipped if the clock is behind the offsets.
-    private const long MinSkippedOffsets = 1L << 32;
 
     private SkippedOffsets Skipped => SkippedOffsets.Parser.ParseFrom(_meta.Get(SkippedKey) ?? []);
 
@@ -36,11 +34,7 @@ internal sealed partial class JournalMachine
     private void SkipOffsets(long utcMicroseconds)
     {
         var (head, skipped) = (Head, Skipped);
-
-        // Both results depend on the time, so that two restores of one backup continue at different offsets.
-        var next = utcMicroseconds > Math.Max(head.LastOffset, MinSkippedOffsets)
-            ? utcMicroseconds
-            : head.LastOffset + MinSkippedOffsets + (Math.Max(utcMicroseconds, 0) % MinSkippedOffsets);
+        var next = RestoreIndexGap.StartAfter(head.LastOffset, utcMicroseconds);
         skipped.Ranges.Add(new OffsetRange { After = head.LastOffset, Before = next });
         head.LastOffset = next;
         (Head, _meta[SkippedKey]) = (head, skipped.ToByteArray());
