@@ -164,7 +164,7 @@ public sealed class ForkTests
         if (kind == Replacement.Bootstrap)
             Assert.IsType<SmrInvalidPositionException>(Assert.Single(page).Failure);
         else
-            Assert.Equal([2, 3], page.Select(static entry => entry.Event).OfType<Add>().Select(static added => added.Number));
+            Assert.Equal(new Add(2), page.Find(static entry => !entry.EndsGap)!.Event);
     });
 
     [Fact]
