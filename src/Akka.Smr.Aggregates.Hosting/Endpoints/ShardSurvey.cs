@@ -37,10 +37,11 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
 
         // A shard that was created for a split may still be bootstrapping. It serves nothing yet.
         var used = plan.Groups.Zip(judged).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Level);
-        var health = GroupVerdict.NameOf(plan.IsFounded ? used.DefaultIfEmpty().Max() : HealthLevel.Unavailable);
+        var loss = BootstrapRecords.LossIn(plan, name);
+        var health = GroupVerdict.NameOf(plan.IsFounded && loss is null ? used.DefaultIfEmpty().Max() : HealthLevel.Unavailable);
         return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
         {
-            Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : null,
+            Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : loss,
             Site = site,
         };
     }

@@ -31,6 +31,8 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
             return new HealthCheckResult(failure, site.Detail);
         if (!plan.IsFounded)
             return new HealthCheckResult(failure, $"This node has no plan of {region} yet: the region's first nodes must be up.");
+        if (BootstrapRecords.LossIn(plan, region) is { } loss)
+            return new HealthCheckResult(failure, loss);
 
         var probe = new ReadinessProbe(system, cancellationToken);
         var hosted = plan.Groups.Where(group => local.HostsReplicas && Serves(group, local.Node))
