@@ -37,6 +37,22 @@ public sealed class SettingsOrderTests
         var defaults = Leaves(SmrDefaults.Config.Root, "").ToList();
         Assert.NotEmpty(defaults);
         Assert.Equal(defaults, defaults.Select(leaf => (leaf.Path, config.GetString(leaf.Path))));
+        Assert.Equal(["check-address"], config.GetStringList("akka.remote.dot-netty.tcp.applied-adapters"));
+    }
+
+    [Theory]
+    [InlineData(HoconAddMode.Append)]
+    [InlineData(HoconAddMode.Prepend)]
+    public void Application_HOCON_overrides_a_default_list(HoconAddMode mode)
+    {
+        var config = ConfigOf(akka =>
+        {
+            Ours(akka);
+            akka.AddHocon("akka.remote.dot-netty.tcp.applied-adapters = [trttl]", mode);
+        });
+
+        Assert.Equal(["trttl"], config.GetStringList("akka.remote.dot-netty.tcp.applied-adapters"));
+        Assert.True(config.HasPath("akka.remote.adapters.check-address"));
     }
 
     [Theory]

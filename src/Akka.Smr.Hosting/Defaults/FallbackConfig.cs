@@ -23,7 +23,10 @@ internal static class FallbackConfig
         var overridable = new HoconValue();
         if (value.GetObject() is not { } section)
         {
-            overridable.AppendValue(new OverridableValue(builder, path, value.GetString()));
+            overridable.AppendValue(
+                value.IsString()
+                    ? new OverridableValue(builder, path, value.GetString())
+                    : new OverridableList(builder, path, value.GetArray()));
             return overridable;
         }
 

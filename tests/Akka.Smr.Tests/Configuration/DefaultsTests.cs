@@ -35,7 +35,7 @@ public sealed class DefaultsTests : IAsyncLifetime
     {
         var filter = (Plugin: "journal", Key: InstanceDefaults.ReplayFilterMode, Value: "fail");
         var expected = Leaves(SmrDefaults.Config.Root, "")
-            .Select(key => Row(key, AkkaDefaults.GetString(key), SmrDefaults.Config.GetString(key)))
+            .Select(key => Row(key, Text(AkkaDefaults, key), Text(SmrDefaults.Config, key)))
             .Concat(InstanceDefaults.Breakers.Append(filter).Select(setting => Row(
                 $"akka.persistence.smr.NAME.{setting.Plugin}.{setting.Key}",
                 AkkaDefaults.GetString($"akka.persistence.{setting.Plugin}-plugin-fallback.{setting.Key}"),
@@ -49,7 +49,10 @@ public sealed class DefaultsTests : IAsyncLifetime
             .Select(line => string.Join('|', line.Split('|')[1..4]).Trim());
         Assert.Equal(expected.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
 
-        static string Row(string key, string? akka, string own) => $"`{key}` | {Cell(akka)} | {Cell(own)}";
+        static string Row(string key, string? akka, string? own) => $"`{key}` | {Cell(akka)} | {Cell(own)}";
+        static string? Text(Config config, string key) => SmrDefaults.Config.GetValue(key).IsString()
+            ? config.GetString(key)
+            : $"[{string.Join(", ", config.GetStringList(key))}]";
         static string Cell(string? value) => value switch { null => "none", "" => "empty", _ => $"`{value}`" };
     }
 

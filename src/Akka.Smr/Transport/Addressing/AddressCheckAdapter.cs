@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote.Transport;
+using RemoteTransport = Akka.Remote.Transport.Transport;
+
+namespace Akka.Smr.Transport.Addressing;
+
+/// <summary>
+/// The transport adapter <c>check-address</c>, which closes a connection that has reached another node than the intended one. Akka.Remote
+/// does not compare the two. It would keep the connection, drop every message on it, and take the uid of that node for the intended one's.
+/// The adapter adds nothing to the scheme of addresses, so nodes with and without it can connect.
+/// </summary>
+internal sealed class AddressCheckAdapter : ITransportAdapterProvider
+{
+    public RemoteTransport Create(RemoteTransport wrappedTransport, ExtendedActorSystem system) =>
+        new CheckedTransport(wrappedTransport, system);
+
+    private sealed class CheckedTransport : RemoteTransport
+    {
+        private const int MaxRememberedWarnings = 256;
+
+        private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+        private readonly RemoteTransport _inner;
+        private readonly ConcurrentDictionary<string, TimeSpan> _warnedAt = new(StringComparer.Ordinal);
+
+        public CheckedTransport(RemoteTransport inner, ActorSystem system) => (_inner, System, Config) = (inner, system, inner.Config);
+
+        public override string SchemeIdentifier => _inner.SchemeIdentifier;
+
+        public override long MaximumPayloadBytes => _inner.MaximumPayloadBytes;
+
+        public override bool IsResponsibleFor(Address remote) => _inner.IsResponsibleFor(remote);
+
+        public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _inner.Listen().Then(bound =>
+        {
+            var (own, upstream) = (Handshakes.NameOf(bound.Item1), new TaskCompletionSource<IAssociationEventListener>());
+            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, Warn)));
+            return (bound.Item1, upstream);
+        });
+
+        public override Task<AssociationHandle> Associate(Address remoteAddress) => _inner.Associate(remoteAddress)
+            .Then<AssociationHandle, AssociationHandle>(handle => CheckedHandle.Outbound(handle, Handshakes.NameOf(remoteAddress), Warn));
+
+        public override Task<bool> Shutdown() => _inner.Shutdown();
+
+        public override Task<bool> ManagementCommand(object message) => _inner.ManagementCommand(message);
+
+        private void Warn(string intended, string reached)
+        {
+            var text = $"Closed a connection that was meant for {intended}, because it has reached {reached}. It is retried, which "
+                + "suffices if a DNS record is outdated. Otherwise use the address that the node advertises, or set its public-hostname "
+                + "and public-port.";
+            var now = System.Scheduler.MonotonicClock;
+            if (_warnedAt.TryGetValue(text, out var last) && now - last < WarningInterval)
+                return;
+            if (_warnedAt.Count >= MaxRememberedWarnings)
+                _warnedAt.Clear();
+            _warnedAt[text] = now;
+            System.Log.Warning("{0}", text);
+        }
+    }
+
+    private sealed class Acceptor(IAssociationEventListener upstream, string own, Action<string, string> warn) : IAssociationEventListener
+    {
+        public void Notify(IAssociationEvent ev) => upstream.Notify(
+            ev is InboundAssociation inbound ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn)) : ev);
+    }
+}
