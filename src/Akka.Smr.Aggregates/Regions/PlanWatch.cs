@@ -28,6 +28,10 @@ internal sealed class PlanWatch
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
     private bool _isRefreshing;
+    private string? _readError;
+
+    // False at the start and after a failed heartbeat. Another node may have this name by then, so the plan is read before a heartbeat.
+    private bool _knowsOwnEntry;
 
     // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
     // bootstrap it until then.
@@ -40,11 +44,15 @@ internal sealed class PlanWatch
         _restore = new RestoreSource(settings, context.System);
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
+        CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, settings);
         _mayBeCoordinator = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
-    public string? LastError { get; private set; }
+    public string? LastError => CopyCheck.Refusal ?? _readError;
+
+    /// <summary>The check that this node is the only one of its name. A reply about it is the plan that precedes a heartbeat.</summary>
+    public NodeCopyCheck CopyCheck { get; }
 
     /// <summary>The reason why the region must serve nothing; null unless group 0 was bootstrapped a second time.</summary>
     public string? Loss { get; private set; }
@@ -91,6 +99,11 @@ internal sealed class PlanWatch
     {
         var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && Accept(found, plan) ? found : null;
         RecordError(completed.Result);
+        if ((newer is not null || completed.About is NodeCopyCheck) && _hasAggregates && SendsHeartbeats
+            && !CopyCheck.Admits(newer ?? plan))
+            newer = null;
+        if (completed.About is NodeHeartbeat or NodeCopyCheck)
+            _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
         if (newer is not null && _hasAggregates)
             _restore.Check(newer);
         if (completed.About is SmrQuery)
@@ -103,7 +116,9 @@ internal sealed class PlanWatch
             Ask(new EnableDecisions(OnlyIfNew: true), MessageKind.Command);
         else if (completed.About is EnableDecisions)
             OnDecisionsRequested(completed.Result, plan);
-        else if (completed.About is NodeHeartbeat or RecordBootstraps or PollDue || !_hasAggregates)
+        else if (completed.About is NodeCopyCheck && _knowsOwnEntry)
+            Poll(newer ?? plan);
+        else if (completed.About is NodeHeartbeat or NodeCopyCheck or RecordBootstraps or PollDue || !_hasAggregates)
             SchedulePoll(newer ?? plan);
         return newer;
     }
@@ -146,13 +161,13 @@ internal sealed class PlanWatch
     private void RecordError(in SmrResult<object?> result)
     {
         if (result.Value is PlanUpdate)
-            LastError = null;
+            _readError = null;
         if (!PlanRequest.IsUnreadable(result))
             return;
-        var isNew = LastError is null;
-        LastError = $"The plan of the region \"{_settings.Name}\" could not be read on this node; retrying. Last result: {result.Detail}";
+        var isNew = _readError is null;
+        _readError = $"The plan of the region \"{_settings.Name}\" could not be read on this node; retrying. Last result: {result.Detail}";
         if (isNew)
-            _log.Warning("{0}", LastError);
+            _log.Warning("{0}", _readError);
     }
 
     /// <summary>
@@ -170,6 +185,19 @@ internal sealed class PlanWatch
 
     private void SendHeartbeat(RegionPlan plan, bool isCoordinator)
     {
+        if (CopyCheck.IsBlocking)
+        {
+            SchedulePoll(plan);
+            return;
+        }
+
+        if (!_knowsOwnEntry)
+        {
+            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+            PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, CopyCheck));
+            return;
+        }
+
         // Other nodes must not complete the node count while a coordinator member is missing: that member would be a voter that the plan
         // does not list.
         var coordinatorCount = (plan.Find(0)?.Members ?? []).Union(isCoordinator ? [_settings.NodeName] : []).Count();

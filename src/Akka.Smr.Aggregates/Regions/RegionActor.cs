@@ -168,6 +168,8 @@ internal sealed partial class RegionActor : UntypedActor
             case Overdue:
                 RejectOverdue();
                 break;
+            case var _ when _watch.CopyCheck.TryHandle(message, Sender):
+                break;
             case ISmrMessage or Status:
                 // These are not user messages. Rejecting a failure with another failure could loop.
                 Unhandled(message);
@@ -253,7 +255,7 @@ internal sealed partial class RegionActor : UntypedActor
             _log.Tell(new RegionLog.PlanApplied(plan));
         }
 
-        if (completed.About is not NodeHeartbeat || _replicas is null)
+        if (completed is not ({ About: NodeHeartbeat } or { About: NodeCopyCheck, Result.IsDone: false }) || _replicas is null)
             return;
         _replicas.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
         if (completed.Result.IsDone && _replicas.NeedsLoad(Plan))

@@ -22,6 +22,12 @@ public sealed record GroupStatus
     public string? LeaderZoneWarning { get; init; }
 
     /// <summary>
+    /// Names a member whose storage is in use at two addresses, and both addresses; null if there is none. It ends a few seconds after the
+    /// node on the copy has stopped.
+    /// </summary>
+    public string? CopyWarning { get; init; }
+
+    /// <summary>
     /// The replica's Raft role, or "Recovering" (reading its storage), "Founding" (bootstrapping), "Standby" (following the other site),
     /// "Resting" (waiting to restart after a fault) or "Stopped".
     /// </summary>
@@ -234,4 +240,7 @@ public enum ReplicaFault : byte
     /// and stays stopped after a restart.
     /// </summary>
     TwoHistories = 30,
+
+    /// <summary>The replica runs on a copy of the storage of a member that is at another address. It has stopped.</summary>
+    CopiedStorage = 40,
 }

@@ -53,8 +53,11 @@ internal interface IReplicaIncarnation
     /// <summary>Sends the replies that have been collected.</summary>
     void SendAnswers();
 
-    /// <summary>Records the sender of the current message as the address of a member.</summary>
-    void RecordSenderAddress(Identity member);
+    /// <summary>
+    /// Records the sender of the current message as the address of a member. Returns false if the sender may be a copy of that member. The
+    /// message must then be dropped.
+    /// </summary>
+    bool AdmitSender(Identity member);
 
     /// <summary>Ends the incarnation, unless it has ended already, and answers all pending requests.</summary>
     /// <param name="fault">The cause.</param>

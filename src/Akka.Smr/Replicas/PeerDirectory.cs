@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas;
 /// source may be outdated when nodes return at other addresses, so a member that has been silent for an election timeout is sent messages
 /// at all its known addresses. A wrong address is harmless: every message names the group, member and storage id, and no other replica
 /// accepts it. Addresses are tracked per storage id, not per name, so a node that returns after its name was given to new storage does not
-/// attract the group's messages.
+/// attract the group's messages. A copy of a member has the same storage id, so <see cref="Copies.MovedPeers"/> first admits a new address.
 /// </summary>
 internal sealed class PeerDirectory
 {
@@ -37,6 +37,12 @@ internal sealed class PeerDirectory
         _silenceTimeout = settings.Raft.ElectionTimeoutMax;
         UpdateStaticList(settings.Members);
     }
+
+    /// <summary>True if this replica's storage was last used at another address, so that it may belong to a clone.</summary>
+    public bool HasMoved { get; set; }
+
+    /// <summary>Returns a number that identifies the process of a replica; zero if the ref is not a replica's own.</summary>
+    public static long ProcessOf(IActorRef sender) => sender.Path is { Depth: 2 } path ? path.Uid : 0;
 
     /// <summary>Applies the static member list, or a newer version of it.</summary>
     public void UpdateStaticList(IReadOnlyList<MemberAddress> members)
@@ -97,10 +103,13 @@ internal sealed class PeerDirectory
         if (!isKnown)
         {
             if (peer.Observed?.Address.Equals(address) != true)
-                peer.Observed = EndpointAt(address);
+                (peer.Observed, peer.Process) = (EndpointAt(address), 0);
             peer.IsObservedNewer = true;
             peer.Alternatives = AlternativesOf(member, peer);
         }
+
+        if (ProcessOf(from) is var process and not 0)
+            peer.Process = process;
 
         // This runs for every message, so read the clock only for members that have several addresses.
         if (peer.Alternatives.Length > 0)
@@ -128,6 +137,26 @@ internal sealed class PeerDirectory
 
     /// <summary>The address of a member's node.</summary>
     public string? AddressOf(Identity member) => Find(member)?.Address.ToString();
+
+    /// <summary>
+    /// The address that proxies may learn. After a move, an address that only the storage has may belong to the source of a clone, and a
+    /// proxy would send commands there.
+    /// </summary>
+    public string? AddressForProxies(Identity member) => (HasMoved && _peers.GetValueOrDefault(member) is { Observed: null }
+        ? _listed.GetValueOrDefault(member.Member)
+        : Find(member))?.Address.ToString();
+
+    /// <summary>The address at which this storage id is taken to be; null if only its name is known.</summary>
+    public Address? CurrentAddressOf(Identity member) => _peers.GetValueOrDefault(member)?.Current?.Address;
+
+    /// <summary>The member's address in the last configuration that had it.</summary>
+    public Address? ConfiguredAddressOf(Identity member) => _peers.GetValueOrDefault(member)?.Configured?.Address;
+
+    /// <summary>The address from which the member last sent a message.</summary>
+    public Address? ObservedAddressOf(Identity member) => _peers.GetValueOrDefault(member)?.Observed?.Address;
+
+    /// <summary>The process that last sent a message from the member's current address; zero if none has.</summary>
+    public long ProcessOf(Identity member) => _peers.GetValueOrDefault(member) is { IsObservedNewer: true } peer ? peer.Process : 0;
 
     /// <summary>The name of a member.</summary>
     public string? NameOf(MemberId member) =>
@@ -250,6 +279,9 @@ internal sealed class PeerDirectory
     private sealed class PeerAddresses
     {
         public PeerEndpoint? Observed { get; set; }
+
+        /// <summary>The process at the observed address; zero if it is unknown.</summary>
+        public long Process { get; set; }
 
         public PeerEndpoint? Configured { get; set; }
 

@@ -1,3 +1,4 @@
+using Akka.Smr.Replicas.Copies;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 
@@ -31,6 +32,18 @@ internal sealed record UpdateMemberAddresses(IReadOnlyList<MemberAddress> Member
 internal sealed partial class ReplicaActor
 {
     private bool _isDeactivated;
+    private CopyCheck _copyCheck;
+
+    private CopyCheck CreateCopyCheck() =>
+        new(_host, () => Describe(isStopped: _isDeactivated || _host.Health.Fault != ReplicaFault.None), StopAsCopy);
+
+    /// <summary>Stops, and reports nothing of the log. Its addresses would lead this node's tools and recoveries to the original.</summary>
+    private void StopAsCopy(string detail)
+    {
+        EndIncarnation(ReplicaFault.CopiedStorage, detail, isPermanent: true);
+        (_lastStatus, _lastGroup, _lastLog) = (StatusReports.Empty(_settings), default, null);
+        ReportStoredLog(null);
+    }
 
     private void Deactivate()
     {
@@ -50,6 +63,7 @@ internal sealed partial class ReplicaActor
         _settings = settings;
         _host = new ReplicaContext(Context, settings, _host.EffectExecutor);
         _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
+        _copyCheck = CreateCopyCheck();
         (_expected, _change, _isDeactivated) = (null, null, false);
 
         // The children of the previous incarnation may still be stopping.

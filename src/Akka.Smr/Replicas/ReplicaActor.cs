@@ -63,6 +63,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _stateMachine = stateMachine;
         _host = new ReplicaContext(Context, settings, effectExecutor);
         _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
+        _copyCheck = CreateCopyCheck();
         _lastStatus = StatusReports.Empty(settings);
     }
 
@@ -102,7 +103,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     }
 
     protected override bool AroundReceive(Receive receive, object message) =>
-        !_host.Timers.Admit(ref message) || base.AroundReceive(receive, message);
+        !_host.Timers.Admit(ref message) || _copyCheck.TryHandle(message) || base.AroundReceive(receive, message);
 
     /// <summary>Never used: the behaviour is set before the first message.</summary>
     protected override void OnReceive(object message) => Unhandled(message);
@@ -113,7 +114,8 @@ internal sealed partial class ReplicaActor : UntypedActor
             return;
         _incarnationNumber++;
         _startup = new ReplicaStartup(
-            _host, _incarnationNumber, _expected, OnStartupCompleted, (fault, detail) => EndIncarnation(fault, detail));
+            _host, _incarnationNumber, _expected, startup => _copyCheck.Start(startup, OnStartupCompleted),
+            (fault, detail) => EndIncarnation(fault, detail));
         Become(Starting);
     }
 

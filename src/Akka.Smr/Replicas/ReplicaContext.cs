@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Copies;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 
@@ -33,6 +34,8 @@ internal sealed class ReplicaContext
         Log = context.GetLogger();
         Timers = new ActorTimers(context);
         Peers = new PeerDirectory(system, settings);
+        MovedPeers = new MovedPeers(this);
+        Copies = new KnownCopies(this);
         Random = RandomSource.For(system, $"replica-{settings.Name}");
         Address = system.Provider.DefaultAddress.ToString();
         Member = MemberNames.IdOf(settings.NodeName);
@@ -83,6 +86,10 @@ internal sealed class ReplicaContext
     public ActorTimers Timers { get; }
 
     public PeerDirectory Peers { get; }
+
+    public MovedPeers MovedPeers { get; }
+
+    public KnownCopies Copies { get; }
 
     public RandomSource Random { get; }
 

@@ -20,6 +20,12 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>The reason why this replica's last snapshot failed; null once there is a newer snapshot.</summary>
     public string? SnapshotFault { get; set; }
 
+    /// <summary>See <see cref="GroupStatus.CopyWarning"/>.</summary>
+    public string? CopyWarning => host.Copies.Warning;
+
+    /// <summary>True while there is a <see cref="CopyWarning"/>. Thread-safe.</summary>
+    public bool HasCopyWarning => host.Copies.HasWarning;
+
     /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
     public string? BlockedWork { get; set; }
 

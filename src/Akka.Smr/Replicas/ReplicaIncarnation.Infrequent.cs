@@ -145,7 +145,7 @@ internal sealed partial class ReplicaIncarnation
         var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
         var addresses = IsCopy
             ? [.. Host.SiteMembers.Select(static member => member.Address)]
-            : members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity))
+            : members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressForProxies(member.Identity))
                 .OfType<string>().ToList();
         return new GroupDescription(
             Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)

@@ -266,7 +266,8 @@ internal sealed partial class ReplicaIncarnation
             return;
         }
 
-        RecordSenderAddress(envelope.From);
+        if (!AdmitSender(envelope.From))
+            return;
         Quiescence.OnMessage(envelope);
         var dropped = Core.DroppedMessages;
         Step(Input.Received(envelope));

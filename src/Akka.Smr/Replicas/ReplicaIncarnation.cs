@@ -249,10 +249,15 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             Host.Replies.Send(Leader, Role == RoleKind.Leader);
     }
 
-    public void RecordSenderAddress(Identity member)
+    public bool AdmitSender(Identity member)
     {
-        if (Host.Peers.RecordObservedAddress(member, Host.Sender))
+        // The core drops a message that names this replica as its sender.
+        if (member == Self)
+            return true;
+        var isAdmitted = Host.MovedPeers.Admit(member, member == Core.Leader);
+        if (isAdmitted && Host.Peers.RecordObservedAddress(member, Host.Sender))
             MemberChanges.CorrectAddressesLater();
+        return isAdmitted;
     }
 
     /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>

@@ -134,6 +134,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "scheduled_work";
         if (health.SerializationLoss is not null)
             yield return "serialization";
+        if (health.HasCopyWarning)
+            yield return "copy";
     }
 
     private void CheckMembers(RaftReplica core)

@@ -111,8 +111,8 @@ internal sealed class ReplicaSnapshots(
             return;
         }
 
-        incarnation.RecordSenderAddress(from);
-        store.Tell(new FromPeer(_host.Sender, message), _host.Me);
+        if (incarnation.AdmitSender(from))
+            store.Tell(new FromPeer(_host.Sender, message), _host.Me);
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>

@@ -72,6 +72,7 @@ internal static class StatusReports
             IsHealthy = isRunning && health.Fault == ReplicaFault.None && health.StuckHandler is null,
             Fault = health.Detail ?? health.StuckHandler,
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
+            CopyWarning = health.CopyWarning,
             SnapshotFault = health.SnapshotFault,
             ScheduledWorkFault = health.BlockedWork,
             IsScheduledWorkSuspended = health.IsWorkSuspended,

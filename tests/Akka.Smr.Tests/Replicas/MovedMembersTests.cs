@@ -88,6 +88,11 @@ public sealed class MovedMembersTests : PeeredTest
         N3.Send(1, new TimeoutNow());
         N2.ExpectBody<RequestVote>();
         N2.Send(2, new RequestVoteResponse(true));
+
+        // The vote counts only once the old address has been silent, and the replica then asks the new one.
+        N2.Expect<GetIdentity>();
+        N2.Skip<GetIdentity>();
+        N2.Send(2, new RequestVoteResponse(true));
         N2.Acknowledge(2, N2.ExpectBody<AppendEntries>());
         return replica;
     }

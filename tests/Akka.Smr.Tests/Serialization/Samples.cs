@@ -197,6 +197,12 @@ internal static class Samples
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { SessionOrigin = ulong.MaxValue }]),
         new ReplyBatch([], null, null, TimeSpan.Zero) { Origin = ulong.MaxValue },
         new GetIdentity("bank"),
+        new GetIdentity("bank") { IsAddressCheck = true },
+        new GetIdentity("bank") { Copy = new Member(Bob, MemberRole.Voter), MemberAt = "akka.tcp://s@b:1" },
+        new BootstrapHello("bank", new Member(Bob, MemberRole.Voter), false, Group) { MemberAt = "akka.tcp://s@b:1" },
+        new GroupExists("bank", Group, LogIndex.Zero) { MemberAt = "akka.tcp://s@b:1", RecordedAt = At.Index },
+        new StatusReport(
+            new GroupStatus { Group = "", Node = "", Role = "", Members = [], CopyWarning = "n2", FaultKind = ReplicaFault.CopiedStorage }),
         new GetGroupId("bank", Group, "n1"),
         new GroupIdResponse("bank", Group, "n2"),
         new GroupIdResponse("", default, ""),

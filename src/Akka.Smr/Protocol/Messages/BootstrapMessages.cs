@@ -35,6 +35,15 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
 
     /// <summary>True if the replica can read a <see cref="Records.ForkHistory"/> in a snapshot, as versions from 1.2.0 on can.</summary>
     public bool ReadsForks { get; init; }
+
+    /// <summary>In the answer of a replica that has stopped as a copy: the address of the member. Otherwise null.</summary>
+    public string? MemberAt { get; init; }
+
+    /// <summary>Returns true if the sender has this identity, and has not stopped as a copy.</summary>
+    public bool IsFrom(Identity member) => Self.Identity == member && MemberAt is null;
+
+    /// <summary>Returns true if the sender has this member's name, and has yet to read its storage id.</summary>
+    public bool MayBeFrom(Identity member) => Self.Identity == (member with { Storage = default });
 }
 
 /// <summary>
@@ -55,12 +64,28 @@ internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Rem
 {
     /// <summary>True if the replica is a member after all: the group was founded from a state, which the replica has yet to get.</summary>
     public bool IsMember { get; init; }
+
+    /// <summary>For a replica that the sender refuses as a copy: the address at which the sender has that member. Otherwise null.</summary>
+    public string? MemberAt { get; init; }
+
+    /// <summary>The index of the sender's configuration if that has <see cref="MemberAt"/>; otherwise zero.</summary>
+    public LogIndex RecordedAt { get; init; }
 }
 
 /// <summary>
 /// Asks the replica at an address for its <see cref="BootstrapHello"/>. A member can be added to a configuration only with its storage id.
 /// </summary>
-internal sealed record GetIdentity(string GroupName) : ISmrMessage;
+internal sealed record GetIdentity(string GroupName) : ISmrMessage
+{
+    /// <summary>True if the sender checks whether a member is still at this address. A replica then answers in any state.</summary>
+    public bool IsAddressCheck { get; init; }
+
+    /// <summary>The member that the sender is a stopped copy of, which needs no answer; otherwise null.</summary>
+    public Member? Copy { get; init; }
+
+    /// <summary>With <see cref="Copy"/>: the address of that member.</summary>
+    public string? MemberAt { get; init; }
+}
 
 /// <summary>
 /// Asks a cluster node that is not a member for the id of its group with the same name. It carries the sender's group id, so both sides can

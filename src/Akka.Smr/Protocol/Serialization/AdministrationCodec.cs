@@ -51,6 +51,8 @@ internal static class AdministrationCodec
             message.Leader = leader;
         if (status.LeaderZoneWarning is { } zoneWarning)
             message.LeaderZoneWarning = zoneWarning;
+        if (status.CopyWarning is { } copyWarning)
+            message.CopyWarning = copyWarning;
         if (status.Fault is { } fault)
             message.Fault = fault;
         if (status.SnapshotFault is { } snapshotFault)
@@ -74,6 +76,7 @@ internal static class AdministrationCodec
             Zone = message.Zone,
             LeaderZone = message.LeaderZone,
             LeaderZoneWarning = message.HasLeaderZoneWarning ? message.LeaderZoneWarning : null,
+            CopyWarning = message.HasCopyWarning ? message.CopyWarning : null,
             Role = message.Role,
             Term = message.Term,
             Leader = message.HasLeader ? message.Leader : null,

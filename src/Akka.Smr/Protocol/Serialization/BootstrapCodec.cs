@@ -39,6 +39,7 @@ internal static class BootstrapCodec
         RestoreAt = hello.RestoreAt,
         RestoreRevision = hello.RestoreRevision,
         ReadsForks = hello.ReadsForks,
+        MemberAt = hello.MemberAt ?? "",
     }.ToByteArray();
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
@@ -53,6 +54,7 @@ internal static class BootstrapCodec
             RestoreAt = message.RestoreAt,
             RestoreRevision = message.RestoreRevision,
             ReadsForks = message.ReadsForks,
+            MemberAt = OrNull(message.MemberAt),
         };
     }
 
@@ -73,6 +75,8 @@ internal static class BootstrapCodec
             Group = notification.Group.ToProto(),
             Without = notification.RemovedAt.Value,
             IsMember = notification.IsMember,
+            MemberAt = notification.MemberAt ?? "",
+            RecordedAt = notification.RecordedAt.Value,
         }.ToByteArray();
 
     public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
@@ -81,12 +85,29 @@ internal static class BootstrapCodec
         return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)))
         {
             IsMember = message.IsMember,
+            MemberAt = OrNull(message.MemberAt),
+            RecordedAt = new LogIndex(Count(message.RecordedAt)),
         };
     }
 
-    public static byte[] Write(GetIdentity request) => new Proto.GetIdentity { GroupName = request.GroupName }.ToByteArray();
+    public static byte[] Write(GetIdentity request) => new Proto.GetIdentity
+    {
+        GroupName = request.GroupName,
+        IsAddressCheck = request.IsAddressCheck,
+        Copy = request.Copy is { } copy ? ToProto(copy) : null,
+        MemberAt = request.MemberAt ?? "",
+    }.ToByteArray();
 
-    public static GetIdentity ReadGetIdentity(ReadOnlyMemory<byte> bytes) => new(Proto.GetIdentity.Parser.Read(bytes).GroupName);
+    public static GetIdentity ReadGetIdentity(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.GetIdentity.Parser.Read(bytes);
+        return new GetIdentity(message.GroupName)
+        {
+            IsAddressCheck = message.IsAddressCheck,
+            Copy = message.Copy is { } copy ? ToCore(copy) : null,
+            MemberAt = OrNull(message.MemberAt),
+        };
+    }
 
     public static byte[] Write(GetGroupId request) =>
         new Proto.GetGroupId { GroupName = request.GroupName, Group = request.Group.ToProto(), Member = request.Member }.ToByteArray();
@@ -105,4 +126,6 @@ internal static class BootstrapCodec
         var message = Proto.GroupIdResponse.Parser.Read(bytes);
         return new GroupIdResponse(message.GroupName, message.Group.ToCore(), message.Member);
     }
+
+    private static string? OrNull(string text) => text.Length > 0 ? text : null;
 }

@@ -46,6 +46,7 @@ internal sealed class MembershipStatus(
     public void OnConfigurationChanged(Raft.Membership.Configuration configuration, LogIndex since)
     {
         _host.Peers.ApplyConfigured(configuration);
+        _host.MovedPeers.OnConfigurationChanged(incarnation.Core.Group, since);
         duplicateGroups.UpdateProbeTargets(configuration);
         if (incarnation.Core.Leader == incarnation.Self)
             RecordRemovedMembers(configuration);
@@ -106,9 +107,9 @@ internal sealed class MembershipStatus(
     /// <summary>Replies to a hello with what its sender needs to know about the group.</summary>
     public void OnHello(BootstrapHello hello)
     {
-        if (_host.Sender.IsNobody() || hello.Self.Identity == incarnation.Self || incarnation.IsCopy)
+        if (_host.Sender.IsNobody() || hello.Self.Identity == incarnation.Self || incarnation.IsCopy
+            || !incarnation.AdmitSender(hello.Self.Identity))
             return;
-        incarnation.RecordSenderAddress(hello.Self.Identity);
 
         // The sender of a hello has no contact with a leader and may never request votes, so wake the quiesced group.
         if (incarnation.Core.IsAsleep)

@@ -54,8 +54,11 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
     /// <param name="asksAll">True to ask all nodes of the primary, and not only those that are known to be members.</param>
     public static void ProbePrimary(ReplicaContext host, Identity self, bool asksAll)
     {
-        var known = (host.Site.NextCut?.Find(host.Settings.Name) ?? host.Site.Cut?.Find(host.Settings.Name))?.Addresses ?? [];
-        var listed = host.SiteSettings.OtherNodes.Select(static node => node.Address);
+        var listed = host.SiteSettings.OtherNodes.Select(static node => node.Address).ToList();
+
+        // A stored cut without any listed node is that of another primary: this storage was copied from its standby.
+        var stored = host.Site.Cut is { } cut && cut.Groups.Any(group => group.Addresses.Any(listed.Contains)) ? cut : null;
+        var known = (host.Site.NextCut?.Find(host.Settings.Name) ?? stored?.Find(host.Settings.Name))?.Addresses ?? [];
         Probe(host, known.Count > 0 && !asksAll ? known : known.Union(listed), new FetchEntries(ProbeId, self, IsSibling: false));
     }
 
