@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Model.Health;

@@ -73,7 +73,7 @@ internal sealed partial class JournalMachine
     }
 
     /// <summary>Returns the reply to a command whose sender knows lost events, and null for any other command.</summary>
-    private object? LossOf(string persistenceId, Fence? known) =>
+    private Fenced? LossOf(string persistenceId, Fence? known) =>
         HasMarks && known is not null && StreamOf(persistenceId) is var stream && IsLost(stream, known)
             ? new Fenced { Highest = stream.Highest, Reason = FenceReason.Lost }
             : null;

@@ -11,7 +11,9 @@ namespace Akka.Smr.Node;
 /// that know no leader. The leader's own view would not do: it misses the faults of followers, and everything while it is quiesced. A
 /// status request wakes no group.
 /// </summary>
+#pragma warning disable CA1001 // PostStop disposes the metrics.
 internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
+#pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
-using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
 using Akka.Serialization;

@@ -37,5 +37,5 @@ internal sealed record SiteInventory
     public bool Equals(SiteInventory? other) =>
         IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere);
 
-    public override int GetHashCode() => HashCode.Combine(IsUnconfirmed, Held.Count, Elsewhere.Count);
+    public override int GetHashCode() => Held.Count ^ Elsewhere.Count;
 }
