@@ -110,5 +110,14 @@ internal static class HazardCatalogue
         ("94", "fencing tokens and revisions repeat after a restore"),
         ("95", "forcing a new membership onto the old group lets two groups live on"),
         ("96", "shards backed up at different moments lose or double a slice that was moving"),
+        ("97", "an effect that is pending in a backup runs under a new idempotency key after the restore"),
+        ("98", "a version or offset from the lost part of a history matches something else in the new one"),
+        ("99", "events are fenced but snapshots are not, so a stale writer's snapshot hides newer events"),
+        ("100", "a cloned volume remembers the addresses of the cluster that it came from"),
+        ("101", "a member on an old copy of its volume elects a leader that lacks acknowledged entries, which is never noticed"),
+        ("102", "empty or unreadable storage is taken for a first start"),
+        ("103", "a member that answers the operator but not the leader is counted as healthy"),
+        ("112", "a reply to an actor's earlier incarnation makes its requests overlap, so one overtakes or outlives another"),
+        ("113", "a stopped incarnation's queued snapshot replaces its successor's under the same number"),
     ];
 }
