@@ -96,8 +96,12 @@ internal static class Check
         await Expect($"{at}: aggregate's events",
             OfAnn.Select((booked, i) => new { Sequence = i + 1, booked, InTransaction = i % 2 == 1 }), async () =>
             (await All(node, node.Smr.AggregateEventsById("accounts", "ann").Take(4))).Select(e =>
-                new { e.Happened.Sequence, booked = e.Happened.Event,
-                    InTransaction = e.Happened is { TransactionId: not null, Stamp: > 0 } }));
+                new
+                {
+                    e.Happened.Sequence,
+                    booked = e.Happened.Event,
+                    InTransaction = e.Happened is { TransactionId: not null, Stamp: > 0 },
+                }));
         await Expect($"{at}: events across a split", Enumerable.Range(2, Write.Orders - 2).Select(order => Parcels(order + 1, 2)),
             async () =>
         {

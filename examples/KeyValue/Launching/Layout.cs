@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Akka.Shared;
 using KeyValue.Options;
 
 namespace KeyValue.Launching;
@@ -20,7 +21,7 @@ internal sealed record Layout(IReadOnlyList<NodeEndpoints> Nodes)
     public static Layout Of(string folder)
     {
         var file = Path.Combine(folder, FileName);
-        if (File.Exists(file))
+        if (Paths.IsFile(file))
             return Read(file);
 
         var ports = FreePorts(6);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Shared;
 
 namespace KeyValue.Options;
 
@@ -105,11 +106,11 @@ internal static class NodeOptionsReader
                 + $"Start this node without --journal and --test-hooks.")
             : isWanted;
 
-        bool Has(string file) => Path.Exists(Path.Combine(options.Data, file));
+        bool Has(string file) => Paths.Exists(Path.Combine(options.Data, file));
     }
 
     private static string? ReadConfigFile(string? path) =>
-        path is null || File.Exists(path) ? path : throw new OptionException($"The --config file {path} does not exist.");
+        path is null || Paths.IsFile(path) ? path : throw new OptionException($"The --config file {path} does not exist.");
 
     /// <summary>Translates the tuning options into group settings.</summary>
     private static List<KeyValuePair<string, string>> ReadTuning(CommandLine line, int maxCommandBytes)

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
