@@ -102,8 +102,9 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
             return fork.IsMerged
                 ? $"Index {index} may not be in this group: it dates from before the last {MaxForks - 1} restores, recoveries and "
                     + "promotions. Use the index of a newer result."
-                : $"Index {index} is not in this group: it was restored, recovered or promoted as of index {fork.Gap.After}, and later "
-                    + "entries were lost. Check whether the command with that index must be repeated, and use the index of a newer result.";
+                : $"Index {index} is not in this group: it was promoted, recovered or restored from a backup as of index "
+                    + $"{fork.Gap.After}, and later entries were lost. Check whether the command with that index must be repeated, and use "
+                    + "the index of a newer result.";
         }
 
         return null;
