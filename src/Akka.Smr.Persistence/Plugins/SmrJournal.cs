@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Smr.Persistence.Clients;
@@ -131,6 +132,15 @@ internal sealed class SmrJournal : WriteJournalBase
         {
             var lost = new Fenced { Highest = stream.Value.Highest, Reason = FenceReason.Lost };
             throw WriterFencedException.Of(lost, "recover from snapshot", loaded!.SequenceNr, id);
+        }
+
+        // A snapshot may also cover the numbers of rejected events, so this is no proof of a loss.
+        if (loaded is null && request.FromSequenceNr - 1 > stream.Value.Highest)
+        {
+            _client.System.Log.Warning(
+                "\"{0}\" recovers from snapshot {1} of another store, but its events in the journal \"{2}\" end at {3}. If the journal has "
+                + "lost events, that snapshot reflects them and hides later ones. Delete it then, and start the actor again.",
+                id, request.FromSequenceNr - 1, _client.Group.Group, stream.Value.Highest);
         }
 
         // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load a later snapshot.

@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol.Serialization;
 using Google.Protobuf;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
@@ -34,7 +35,7 @@ internal static class Payloads
 
     /// <summary>Deserializes a payload whose bytes have been loaded.</summary>
     public static object Read(ExtendedActorSystem system, Payload payload) =>
-        system.Serialization.Deserialize(payload.Data.ToByteArray(), payload.Serializer, payload.Manifest);
+        RemotingSerializers.Deserialize(system.Serialization, payload.Data.ToByteArray(), payload.Serializer, payload.Manifest)!;
 
     /// <summary>Returns the text, or throws <see cref="ArgumentException"/> if it is too long or has an unpaired surrogate.</summary>
     public static string Storable(string? text, string kind)

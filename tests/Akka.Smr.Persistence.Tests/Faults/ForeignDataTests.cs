@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Persistence.Serialization;
+using Akka.Smr.Persistence.Tests.Support;
+using Google.Protobuf;
+using Xunit;
+
+namespace Akka.Smr.Persistence.Tests.Faults;
+
+/// <summary>Tests a journal with data from another kind of node, or with snapshots from another store.</summary>
+public sealed class ForeignDataTests
+{
+    [Fact]
+    public void Event_from_a_node_with_remoting_is_read_on_a_node_without_it()
+    {
+        using var system = (ExtendedActorSystem)ActorSystem.Create("local", "akka.loglevel = OFF");
+        var payload = new Payload { Serializer = 17, Manifest = "S", Data = ByteString.CopyFromUtf8("event") };
+
+        Assert.Equal("event", Payloads.Read(system, payload));
+    }
+
+    [Fact]
+    public void Recovery_from_a_snapshot_after_the_last_event_logs_a_warning() => JournalWorld.Run(journal =>
+    {
+        journal.Await(journal.Start("p1", "a").Persist("first", "second"));
+        var (system, received) = (journal.World["p2"].System, new List<object>());
+        var actor = system.ActorOf(Props.Create<Collector>(received));
+        system.EventStream.Subscribe(actor, typeof(Warning));
+
+        foreach (var snapshot in new[] { 2, 5 })
+        {
+            received.RemoveAll(static message => message is RecoverySuccess);
+            Akka.Persistence.Persistence.Instance.Apply(system).JournalFor("")
+                .Tell(new ReplayMessages(snapshot + 1, long.MaxValue, long.MaxValue, "a", actor), actor);
+            journal.Until(() => received.Exists(static message => message is RecoverySuccess));
+        }
+
+        var warnings = received.OfType<Warning>().Select(static warning => $"{warning.Message}");
+        Assert.Contains("snapshot 5", Assert.Single(warnings, static text => text.Contains("another store", StringComparison.Ordinal)));
+    }, "akka.loglevel = WARNING");
+
+    private sealed class Collector(List<object> received) : UntypedActor
+    {
+        protected override void OnReceive(object message) => received.Add(message);
+    }
+}
