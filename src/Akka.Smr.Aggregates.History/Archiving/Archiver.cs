@@ -22,6 +22,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     private const int BytesPerEvent = 64;
 
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     private static readonly EventStreamOptions Options = new()
     {
@@ -34,22 +35,23 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     /// <summary>True once a batch was stored.</summary>
     public bool HasAdvanced { get; private set; }
 
-    /// <summary>Runs the archiver. It returns if another archiver has changed the positions.</summary>
+    /// <summary>Runs the archiver. It returns if another archiver has changed the positions, or the journal has lost them.</summary>
     public async Task Run(CancellationToken cancellation)
     {
         _state = await archive.State(cancellation).ConfigureAwait(false);
         if (_state.Positions.Count == 0)
             await archive.WhenAvailable(CheckFirstStart, archive.Settings.Group.RequestTimeout, cancellation).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var releasing = ReleaseArchived(ended.Token);
+        var (releasing, watching, copying) = (ReleaseArchived(ended.Token), WaitForLoss(ended.Token), Task.CompletedTask);
         try
         {
-            await Copy(ended.Token).ConfigureAwait(false);
+            copying = Copy(ended.Token);
+            await Task.WhenAny(copying, watching).Unwrap().ConfigureAwait(false);
         }
         finally
         {
             await ended.CancelAsync().ConfigureAwait(false);
-            await releasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(releasing, watching, copying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task CheckFirstStart() =>
@@ -115,6 +117,27 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             Data = UnsafeByteOperations.UnsafeWrap(body),
         },
     };
+
+    /// <summary>
+    /// Ends when the journal has lost archived events. Without new events no append would notice that, and the shards may trim the lost
+    /// ones, because they were told that those are archived.
+    /// </summary>
+    private async Task WaitForLoss(CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(CheckInterval);
+        while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false))
+        {
+            try
+            {
+                if (await archive.HasLost(_state, cancellation).ConfigureAwait(false))
+                    return;
+            }
+            catch (Actor.AkkaException failure)
+            {
+                log.Debug("Region {0}: the positions of the history cannot be read: {1}", archive.Settings.Name, failure.Message);
+            }
+        }
+    }
 
     /// <summary>Tells the shards what is archived. A shard that is unavailable delays neither the others nor the copying.</summary>
     private async Task ReleaseArchived(CancellationToken cancellation)

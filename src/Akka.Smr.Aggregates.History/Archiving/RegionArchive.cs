@@ -67,6 +67,16 @@ internal sealed class RegionArchive(Smr smr, string region)
     public async Task<ArchiveRow> State(CancellationToken cancellation) =>
         (await Journal.Query<ArchiveRow>(new GetArchive { Source = region }, 0, cancellation).ConfigureAwait(false)).Value;
 
+    /// <summary>Returns true if the journal has lost a state that it had. A journal that still has it may stay quiesced.</summary>
+    public async Task<bool> HasLost(ArchiveRow known, CancellationToken cancellation)
+    {
+        var any = await Journal.Query<ArchiveRow>(new GetArchive { Source = region }, atLeast: 1, cancellation).ConfigureAwait(false);
+        return Lacks(any.Value) && Lacks(await State(cancellation).ConfigureAwait(false));
+
+        bool Lacks(ArchiveRow stored) =>
+            stored.Revision < known.Revision || (stored.Revision == known.Revision && stored.Fingerprint() != known.Fingerprint());
+    }
+
     /// <summary>Appends events and positions. Returns the next state; null if another archiver has changed the state meanwhile.</summary>
     public async Task<ArchiveRow?> Append(
         ArchiveRow state, IReadOnlyList<ArchivePosition> changed, IReadOnlyList<ArchivedEvent> events, CancellationToken cancellation)
