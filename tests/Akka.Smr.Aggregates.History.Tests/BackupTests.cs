@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Smr.Persistence;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -75,6 +76,44 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("notes.2", (await Assert.ThrowsAsync<SmrInvalidPositionException>(nodes.Current)).Message);
         Assert.Equal([2], await nodes.History.SkipLostEvents(nodes.Deadline));
         await nodes.Current();
+    }
+
+    [Fact]
+    public async Task Idle_archiver_copies_again_what_a_restore_of_the_journal_has_lost()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
+        await nodes.Send("a", new Write("2"));
+        await nodes.Current();
+
+        await nodes.Stop(HistoryNodes.Journal);
+        nodes.Wipe(HistoryNodes.Journal);
+        nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{JournalFile}\"";
+        nodes.Start(HistoryNodes.Journal);
+
+        await nodes.Current();
+        Assert.Equal(["1", "2"], (await nodes.EventsOf("a")).Select(static one => ((Written)one.Event).Text));
+    }
+
+    [Fact]
+    public async Task Backup_on_a_proxy_without_the_history_setting_is_refused_or_holds_the_journal()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        var proxy = nodes.StartProxy($"akka.smr.regions.{HistoryNodes.Region}.history = \"\"");
+        var region = Smr.Get(proxy).Region(HistoryNodes.Region);
+
+        var alone = await nodes.Retry(() => region.Backup(RegionFile, new BackupOptions { Except = ["history"] }));
+        var refused = await Assert.ThrowsAsync<SmrRejectedException>(() => region.Backup(RegionFile));
+        ReplicatedJournal.Get(proxy);
+        var whole = await nodes.Retry(() => region.Backup(RegionFile));
+
+        Assert.Equal(["history"], alone.Omitted);
+        Assert.Contains("akka.smr.regions.notes.history", refused.Message);
+        Assert.Equal(["notes.1", "history"], whole.Groups.Select(static group => group.Group));
     }
 
     private async Task Restore(HistoryNodes nodes, string journal)

@@ -23,7 +23,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    private readonly int[] _ports = FreePorts.Take(count + 1);
+    private readonly int[] _ports = FreePorts.Take(count + 2);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-history-");
     private readonly SortedDictionary<string, (ActorSystem System, IActorRef Region)> _running = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _deadline = new(Timeout);
@@ -63,6 +63,15 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
             ReplicatedJournal.Get(system);
         else
             _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Props.Create<Notebook>()));
+    }
+
+    /// <summary>Starts a further node that has only a proxy of the region, with HOCON that takes precedence.</summary>
+    public ActorSystem StartProxy(string settings)
+    {
+        var node = $"n{count + 1}";
+        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationOf(node)));
+        _running[node] = (system, Smr.Get(system).StartAggregatesProxy(Region));
+        return system;
     }
 
     public Task Stop(string node) => _running.Remove(node, out var running) ? running.System.Terminate() : Task.CompletedTask;

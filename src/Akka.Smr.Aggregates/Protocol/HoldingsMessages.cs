@@ -38,9 +38,13 @@ internal sealed record Holdings(
     [OmittedWhileEmpty]
     public Transactions.TransactionClock? Transactions { get; init; }
 
-    /// <summary>The node that has answered the query for a restored shard; otherwise null. It is never in a command's reply.</summary>
+    /// <summary>The node that has answered the query for a restored or unconfirmed shard; null in any other reply.</summary>
     [OmittedWhileEmpty]
     public ShardHost? Host { get; init; }
+
+    /// <summary>The region's history on the node that has answered the query; null for none. It is never in a command's reply.</summary>
+    [OmittedWhileEmpty]
+    public string? History { get; init; }
 }
 
 /// <summary>A node with a replica of a shard. It must have started every region with which the shard has shared a transaction.</summary>
@@ -55,3 +59,11 @@ internal sealed record ShardHost(string Address, IReadOnlyList<string> Regions);
 /// <param name="Expected">The position from its <see cref="Holdings"/>.</param>
 /// <param name="Owners">The shard of each slice.</param>
 internal sealed record AssignSlices(HandoverPosition Expected, IReadOnlyList<int> Owners) : IRegionMessage;
+
+/// <summary>
+/// An <see cref="AssignSlices"/> for a shard that needed no recovery, and gains slices. Another shard may have issued versions for them in
+/// a part of its log that is lost.
+/// </summary>
+/// <param name="Assignment">The assignment.</param>
+/// <param name="Fork">The <see cref="SliceOffsets.Fork"/> of the gained slices: the time in microseconds.</param>
+internal sealed record AssignForkedSlices(AssignSlices Assignment, long Fork) : IRegionMessage;

@@ -25,6 +25,10 @@ internal sealed record TransferBatch(
     /// <summary>The source's <see cref="Transactions.TransactionClock.Fence"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Fence { get; init; }
+
+    /// <summary>The regions with which the source was compared since its restore; null if it was never restored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? ComparedWith { get; init; }
 }
 
 /// <summary>A timer that is suspended during a transfer.</summary>

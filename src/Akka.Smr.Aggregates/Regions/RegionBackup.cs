@@ -27,7 +27,8 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
         {
             if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
                 throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
-            return (await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false)).Partners;
+            var clocks = await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false);
+            return ([.. clocks.Partners], clocks.Histories);
         });
     }
 

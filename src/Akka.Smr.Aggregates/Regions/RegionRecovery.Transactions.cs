@@ -16,7 +16,13 @@ internal sealed partial class RegionRecovery
         var clocks = holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero);
         var audit =
             await TransactionAudit.Of(coordinator.System, new RegionClocks(Region, clocks, []), cancellationToken).ConfigureAwait(false);
-        var losses = audit.Losses(audit).FindAll(loss => loss.Region == Region && recovered.Contains(loss.Shard));
+
+        // The lost part may have held the first transaction with a region that only the nodes of the shards have started.
+        var hosts = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard, new GetHoldings()))).ConfigureAwait(false);
+        var findings = await new RestoreComparison(coordinator.System, groups, _calls.Plan, cancellationToken)
+            .OnHosts(hosts.Select(static held => held.Host).OfType<ShardHost>(), new AuditFindings(audit.Losses(audit), Obstacle: null))
+            .ConfigureAwait(false);
+        var losses = findings.Losses.Where(loss => loss.Region == Region && recovered.Contains(loss.Shard)).ToList();
         var unaccepted =
             (audit.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
         if (unaccepted.Count > 0)

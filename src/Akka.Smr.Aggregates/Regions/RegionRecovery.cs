@@ -171,8 +171,7 @@ internal sealed partial class RegionRecovery(
         if (await _calls.Execute<bool>(0, findings).ConfigureAwait(false))
         {
             progress?.Report($"{Region}: returning the shards to service.");
-            var assigned = await Task.WhenAll(holdings.Select(
-                shard => _calls.Execute<bool>(shard.Key, new AssignSlices(shard.Value.Position, owners)))).ConfigureAwait(false);
+            var assigned = await Task.WhenAll(holdings.Select(shard => Assign(shard.Key, shard.Value, owners))).ConfigureAwait(false);
             if (assigned.Contains(false))
                 throw _calls.Unavailable("another recovery has changed the shards. Inspect the survivors again.");
         }
@@ -182,6 +181,16 @@ internal sealed partial class RegionRecovery(
         var found = await _calls.Execute<RecoveryState>(0, finish).ConfigureAwait(false);
         await _calls.ReadPlan().ConfigureAwait(false);
         return found;
+    }
+
+    /// <summary>A recovered shard has a fork of its own. Any other shard needs one for the slices that it gains.</summary>
+    private Task<bool> Assign(int shard, Holdings held, IReadOnlyList<int> owners)
+    {
+        var assignment = new AssignSlices(held.Position, owners);
+        if (held.IsUnconfirmed || !owners.Zip(held.Owners).Any(slice => slice.First == shard && slice.Second != shard))
+            return _calls.Execute<bool>(shard, assignment);
+        var now = (coordinator.System.Scheduler.Now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        return _calls.Execute<bool>(shard, new AssignForkedSlices(assignment, Math.Max(now, 1)), older: assignment);
     }
 
     private RegionRecoveryReport Describe(RecoveryState found, SortedDictionary<int, RecoveryPlan> shards, RecoveryReport? first)

@@ -24,6 +24,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
         {
             Signals = new DiskSignals(),
             Region = settings.Name,
+            History = settings.History.Length > 0 ? settings.History : null,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
             DescribeHost = static system =>
                 new ShardHost(((ExtendedActorSystem)system).Provider.DefaultAddress.ToString(), RegionExtension.Of(system).Names),

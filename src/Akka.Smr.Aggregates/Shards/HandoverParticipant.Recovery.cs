@@ -48,7 +48,7 @@ internal sealed partial class HandoverParticipant
         Transactions = Ownership.Transactions,
     };
 
-    public object Assign(AssignSlices command)
+    public object Assign(AssignSlices command, long? fork)
     {
         var owners = command.Owners;
 
@@ -57,14 +57,18 @@ internal sealed partial class HandoverParticipant
             return false;
         shard.InvalidateDecisions();
         if (Ownership.OutgoingBatch is { } batch)
-            FinishBatch(batch, isAccepted: batch.Slices.Keys.All(IsElsewhere));
+        {
+            var marked = fork is { } number ? batch with { Slices = Marked(batch.Slices, number) } : batch;
+            FinishBatch(marked, isAccepted: batch.Slices.Keys.All(IsElsewhere));
+        }
+
         Discard([.. Enumerable.Range(0, Slices.Count).Where(slice => Serves(slice) && IsElsewhere(slice))], owners);
 
         // A node may ask this shard for a slice that it never saw or that has moved on, and must be sent to the owner.
         var misdirected = Enumerable.Range(0, Slices.Count).Where(slice => IsElsewhere(slice) && ShardOf(slice) != owners[slice]
             && (ShardOf(slice) != 0 || owners[slice] != Slices.InitialShardOf(slice, options.InitialShards))).ToList();
         var missing = Enumerable.Range(0, Slices.Count).Where(slice => !IsElsewhere(slice) && !Serves(slice)).ToList();
-        var offsets = SliceOffsets.None with { Fork = shard.LastForkIndex };
+        var offsets = SliceOffsets.None with { Fork = fork ?? shard.LastForkIndex };
         Ownership = Ownership with
         {
             Received = Ownership.Received.SetItems(missing.Select(slice => KeyValuePair.Create(slice, offsets))),

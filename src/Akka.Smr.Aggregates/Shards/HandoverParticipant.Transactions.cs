@@ -53,5 +53,7 @@ internal sealed partial class HandoverParticipant
     {
         if (batch.Stamp > 0)
             Clock = Clock.Advance(batch.Stamp, batch.Fence, []);
+        if (batch.ComparedWith is { } compared && Clock.Restored is null)
+            Clock = Clock with { Restored = RestoredStamps.OfNewShard(compared) };
     }
 }

@@ -51,12 +51,10 @@ internal sealed partial class HandoverParticipant(
             return;
         Ownership = Ownership with
         {
-            Received = Marked(Ownership.Received),
-            OutgoingBatch = Ownership.OutgoingBatch is { } batch ? batch with { Slices = Marked(batch.Slices) } : null,
+            Received = Marked(Ownership.Received, succession.ForkIndex),
+            OutgoingBatch =
+                Ownership.OutgoingBatch is { } batch ? batch with { Slices = Marked(batch.Slices, succession.ForkIndex) } : null,
         };
-
-        ImmutableSortedDictionary<int, SliceOffsets> Marked(ImmutableSortedDictionary<int, SliceOffsets> slices) =>
-            slices.ToImmutableSortedDictionary(static slice => slice.Key, slice => slice.Value with { Fork = succession.ForkIndex });
     }
 
     public HandoverProgress Advance(AdvanceHandover command)
@@ -111,6 +109,9 @@ internal sealed partial class HandoverParticipant(
     public TransferAck Reject(RejectTransferBatch command) =>
         IsDecided(command.Batch) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Batch, command.Reason, 0));
 
+    private static ImmutableSortedDictionary<int, SliceOffsets> Marked(ImmutableSortedDictionary<int, SliceOffsets> slices, long fork) =>
+        slices.ToImmutableSortedDictionary(static slice => slice.Key, slice => slice.Value with { Fork = fork });
+
     private bool IsDecided(TransferBatchId batch) => Ownership.Decided is { } last && !last.Batch.IsBefore(batch);
 
     private TransferAck Decide(TransferDecision decision)
@@ -139,6 +140,7 @@ internal sealed partial class HandoverParticipant(
         {
             Stamp = Clock.Stamp,
             Fence = Clock.Fence,
+            ComparedWith = Clock.Restored?.ComparedRegions(),
         };
         shard.InvalidateDecisions();
         timers.ForEach(timer => shard.CancelTimer(timer.Key));

@@ -34,7 +34,8 @@ internal sealed partial class ShardActor
         DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
         DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
-        DeclareShardCommand<AssignSlices>(_slices.Assign);
+        DeclareShardCommand<AssignSlices>(assign => _slices.Assign(assign, fork: null));
+        DeclareShardCommand<AssignForkedSlices>(assign => _slices.Assign(assign.Assignment, assign.Fork));
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
         _api.DeclareSuccession(_slices.OnSuccession);
         _api.DeclareSuccession(_slices.MarkForked);

@@ -25,7 +25,12 @@ internal sealed partial class ShardActor
         DeclareShardCommand<TransactionMessage>(RunUndecided);
         _api.Declare(new Handler<GetTransactions>(query => ListTransactions(options.Number, query.SharedWith), isQuery: true));
         _api.Declare(new Handler<GetHoldings>(
-            _ => _slices.Describe() with { Host = _slices.Clock.Restored is null ? null : options.DescribeHost(system) }, isQuery: true));
+            _ => _slices.Describe() with
+            {
+                Host = _slices.Clock.Restored is not null || _slices.Ownership.IsUnconfirmed ? options.DescribeHost(system) : null,
+                History = options.History,
+            },
+            isQuery: true));
         DeclareShardCommand<ForgetRegion>(forget => Forget(forget, options.Number));
         DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
         _api.DeclareSuccession(_slices.RequireVerification);

@@ -20,6 +20,9 @@ internal sealed record ShardOptions
     /// <summary>Describes this node; null for a shard outside a region.</summary>
     public Func<Actor.ActorSystem, Protocol.ShardHost?> DescribeHost { get; init; } = static _ => null;
 
+    /// <summary>The journal of the region's history, according to this node's settings; null for none.</summary>
+    public string? History { get; init; }
+
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 

@@ -69,13 +69,16 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         if (_regions.Contains(region))
             return;
         _regions.Add(region);
-        if (smr.BackupRegions[region].History is not { Length: > 0 } journal || !IsWanted(journal))
-            return;
+        if (smr.BackupRegions[region].History is { Length: > 0 } journal && IsWanted(journal))
+            IncludeHistory(journal);
+    }
 
+    private void IncludeHistory(string journal)
+    {
         // A restore of the journal sets back the history of all its regions.
         _groups.Add(journal);
         var sharing = smr.BackupRegions.Where(other => other.Value.History == journal).Select(static other => other.Key);
-        foreach (var other in sharing.Order(StringComparer.Ordinal).Where(other => other != region && IsWanted(other)))
+        foreach (var other in sharing.Order(StringComparer.Ordinal).Where(other => !_regions.Contains(other) && IsWanted(other)))
             Include(other);
     }
 
@@ -88,11 +91,16 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             using var attempt = new BackupAttempt(
                 [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(smr.Client)], options, cancellationToken);
             var partners = new List<(string Region, string Partner)>();
+            var histories = new List<(string Region, string Journal)>();
             try
             {
                 await attempt.CutTogether().ConfigureAwait(false);
                 foreach (var (region, scope) in _regions.Zip(scopes))
-                    partners.AddRange((await scope.Confirm().ConfigureAwait(false)).Select(partner => (region, partner)));
+                {
+                    var found = await scope.Confirm().ConfigureAwait(false);
+                    partners.AddRange(found.Partners.Select(partner => (region, partner)));
+                    histories.AddRange(found.Histories.Select(journal => (region, journal)));
+                }
             }
             catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
             {
@@ -107,6 +115,14 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                 continue;
             }
 
+            if (histories.Find(pair => !_groups.Contains(pair.Journal) && IsWanted(pair.Journal)) is { Journal: not null } history)
+            {
+                IncludeHistory(smr.GroupsOutsideRegions.Contains(history.Journal)
+                    ? history.Journal
+                    : throw HistoryNotStarted(history.Region, history.Journal));
+                continue;
+            }
+
             var plans = _regions.Zip(scopes).ToDictionary(static one => one.First, static one => one.Second.Plan);
             var contents = new BackupManifest(UtcTicks: 0, subject, plans.Remove(subject, out var own) ? own : [], Groups: [])
             {
@@ -116,6 +132,12 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             return await attempt.Write(destination, contents).ConfigureAwait(false);
         }
     }
+
+    private static SmrRejectedException HistoryNotStarted(string region, string journal) => new(
+        SmrRejection.Unavailable,
+        $"Cannot back up the region \"{region}\". Its history is in the journal \"{journal}\", which was not started on this node. Add "
+        + $"that journal and set akka.smr.regions.{region}.history here too, or take the backup on a node of the region. To leave the "
+        + "history out, name the journal in BackupOptions.Except.");
 
     private static SmrRejectedException PartnerNotStarted(string region, string partner) => new(
         SmrRejection.Unavailable,

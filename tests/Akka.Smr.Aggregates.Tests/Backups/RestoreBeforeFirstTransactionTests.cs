@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -60,6 +61,29 @@ public sealed class RestoreBeforeFirstTransactionTests : IDisposable
         Assert.Contains(Loss, application.Transfer(1).Detail, StringComparison.Ordinal);
         Assert.True(application.Await(application.On().Region(Orders).ResumeWithPartialTransactions()).IsDone);
         Assert.True(application.Transfer(1).IsDone);
+    });
+
+    [Fact]
+    public void First_transaction_finds_the_loss_also_in_a_shard_that_a_split_has_created() => SimulatedWorld.Run(5, world =>
+    {
+        var application = Restored(world, hasVault: false);
+        var region = application.On().Region(Orders);
+        Assert.True(application.Await(region.ResumeAfterRestore()).IsDone);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        var split = application.Await(region.Split(1));
+        Assert.True(split.IsDone, split.Detail);
+        world.RunFor(TimeSpan.FromSeconds(60));
+        var plan = application.Await(region.Plan()).Value!;
+        var moved = Enumerable.Range(0, 100).Select(static number => $"id-{number}").First(id => plan.Slices[Slices.Of(id)] > 2);
+        application.HasVault = true;
+        application.Restart();
+
+        Assert.Contains(Loss, Pay().Detail, StringComparison.Ordinal);
+        Assert.True(application.Await(application.On().Region(Orders).ResumeWithPartialTransactions()).IsDone);
+        Assert.True(Pay().IsDone);
+
+        TransactionResult Pay() => application.Await(
+            application.On().Transaction().Execute(Orders, moved, new Deposit(1)).Execute(Vault, "bob", new Withdraw(1)).Commit());
     });
 
     [Theory]

@@ -59,6 +59,19 @@ public sealed class HandoverRules
     }
 
     [Fact]
+    public void Slice_that_a_recovery_returns_to_its_intact_source_gets_a_fork()
+    {
+        _one.Run("a", new Deposit(5));
+        RunUntilOutOfService("a");
+        var position = ((Holdings)_one.Tell(new StopHandovers(_handovers))!).Position;
+
+        _one.Tell(new AssignForkedSlices(new AssignSlices(position, [.. Enumerable.Repeat(1, Slices.Count)]), Fork: 7000));
+
+        Assert.Equal(6, _one.Run("a", new Deposit(1)));
+        Assert.Equal(7000, _one.StoredFork());
+    }
+
+    [Fact]
     public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
     {
         _one.Run(

@@ -79,6 +79,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["stop-handovers-1"] = typeof(StopHandovers),
         ["slices-1"] = typeof(Holdings),
         ["assign-slices-1"] = typeof(AssignSlices),
+        ["assign-forked-slices-1"] = typeof(AssignForkedSlices),
         ["transfer-page-1"] = typeof(TransferPage),
         ["move-to-disk-1"] = typeof(MoveToDisk),
         ["get-disk-status-1"] = typeof(GetDiskStatus),

@@ -14,7 +14,13 @@ internal sealed record RestoredStamps(long Limit)
     public ImmutableSortedDictionary<string, long> Limits { get; init => field = value.WithComparers(StringComparer.Ordinal); } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
+    /// <summary>Returns the record of a shard that has lost no stamp itself, and has received the slices of a restored one.</summary>
+    public static RestoredStamps OfNewShard(IEnumerable<string> compared) =>
+        new RestoredStamps(long.MaxValue - 1).AfterComparison(compared, accepted: 0);
+
     public long LimitFor(string region) => Limits.GetValueOrDefault(region, Limit);
+
+    public List<string> ComparedRegions() => [.. Limits.Where(static one => one.Value == long.MaxValue).Select(static one => one.Key)];
 
     /// <summary>Returns the record after a further restore. A region that was never compared keeps the earlier limit.</summary>
     public RestoredStamps AfterRestore(long stamp) => WithLimits(limit => Math.Min(limit, stamp));

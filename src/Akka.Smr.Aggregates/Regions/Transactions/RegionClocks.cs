@@ -17,6 +17,9 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
     /// <summary>The nodes that have answered for restored shards.</summary>
     public IReadOnlyList<ShardHost> Hosts { get; init; } = [];
 
+    /// <summary>The journals that the nodes of the shards name as the region's history.</summary>
+    public IReadOnlyList<string> Histories { get; init; } = [];
+
     /// <summary>The other regions with which it has shared a transaction.</summary>
     public IEnumerable<string> Partners => Shards.Values.SelectMany(static clock => clock.Dependencies.Keys)
         .Select(TransactionClock.RegionOf).Where(region => region != Region).Distinct().Order(StringComparer.Ordinal);
@@ -68,6 +71,7 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
         return new RegionClocks(groups.Settings.Name, clocks, [.. plan.AbandonedShards])
         {
             Hosts = [.. results.Select(static result => result.Value?.Host).OfType<ShardHost>().DistinctBy(static host => host.Address)],
+            Histories = [.. results.Select(static result => result.Value?.History).OfType<string>().Distinct()],
         };
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -61,12 +62,19 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     /// </summary>
     public async Task<(RegionClocks Own, AuditFindings Findings)> WithAllRegions()
     {
+        var started = RegionExtension.Of(system).Names;
+        var (own, findings) = await With(
+            clocks => clocks.Partners.Except(clocks.Hosts.SelectMany(static host => host.Regions).Except(started)), started)
+            .ConfigureAwait(false);
+        return (own, await OnHosts(own.Hosts, findings).ConfigureAwait(false));
+    }
+
+    /// <summary>Adds the findings of those nodes that have started a region which this node lacks.</summary>
+    public async Task<AuditFindings> OnHosts(IEnumerable<ShardHost> hosts, AuditFindings findings)
+    {
         var regions = RegionExtension.Of(system);
         var covered = regions.Names.ToHashSet();
-        var (own, findings) = await With(
-            clocks => clocks.Partners.Except(clocks.Hosts.SelectMany(static host => host.Regions).Except(covered)), regions.Names)
-            .ConfigureAwait(false);
-        foreach (var host in own.Hosts.Where(host => !covered.IsSupersetOf(host.Regions)))
+        foreach (var host in hosts.Where(host => !covered.IsSupersetOf(host.Regions)))
         {
             // That node reads each region twice, and waits for the plan and then for the shards.
             var patience = 4 * (host.Regions.Count + 1) * groups.Settings.Group.RequestTimeout;
@@ -79,7 +87,7 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             covered.UnionWith(host.Regions);
         }
 
-        return (own, findings);
+        return findings;
     }
 
     /// <summary>Accepts the findings, and lets the shards share transactions with their partners and with the regions of losses.</summary>

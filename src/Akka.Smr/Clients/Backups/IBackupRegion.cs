@@ -17,7 +17,9 @@ internal interface IBackupRegion
 /// <param name="Plan">The region's own description of its shards, for the manifest.</param>
 /// <param name="Shards">The shards that can have data.</param>
 /// <param name="Confirm">
-/// Is called after the cut. It throws if the plan has changed, and returns the regions with which this one has shared a transaction.
+/// Is called after the cut. It throws if the plan has changed. It returns the regions with which this one has shared a transaction, and the
+/// journals that the nodes of its shards name as its history, which the settings of a proxy may lack.
 /// </param>
 [ExtensionApi]
-internal sealed record BackupScope(byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<IEnumerable<string>>> Confirm);
+internal sealed record BackupScope(
+    byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<(IReadOnlyList<string> Partners, IReadOnlyList<string> Histories)>> Confirm);
