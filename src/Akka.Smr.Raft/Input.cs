@@ -137,6 +137,12 @@ public readonly struct Input
     /// </summary>
     public static Input Copied(EntryId previous, ReadOnlyMemory<Entry> entries) => new(InputKind.Copied, body: (previous, entries));
 
+    /// <summary>
+    /// The replica from which this one copies is in this term. It must precede what that replica has sent, because an entry may have been
+    /// committed in a later term than its own, and the leader of a term in between may lack it (§3.6.2).
+    /// </summary>
+    public static Input SourceTerm(Term term) => new(InputKind.SourceTerm, term.Value);
+
     /// <summary>Any replica has offered its snapshot. Installing it applies everything that it covers, released or not.</summary>
     public static Input CopyOffered(Identity from, SnapshotMeta snapshot) => new(InputKind.CopyOffered, body: (from, snapshot));
 

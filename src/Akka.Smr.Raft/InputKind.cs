@@ -88,4 +88,7 @@ public enum InputKind : byte
 
     /// <summary>The host wants the commit index stored, without waiting for the next entry.</summary>
     CommitRecordWanted,
+
+    /// <summary>The replica from which this one copies has reported its term.</summary>
+    SourceTerm,
 }

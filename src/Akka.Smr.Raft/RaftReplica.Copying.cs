@@ -36,6 +36,9 @@ public sealed partial class RaftReplica
     /// <summary>The entry at <see cref="CopiedIndex"/>.</summary>
     public EntryFingerprint LastCommitted => _state.LastCommitted;
 
+    /// <summary>The terms of the log, including compacted ones.</summary>
+    public LogLineage Lineage => _state.Log.Lineage;
+
     /// <summary>Describes how another replica's committed entry contradicts this log. Returns null if it does not.</summary>
     public string? FindConflict(EntryFingerprint committed) => HistoryRule.FindConflict(_state, committed);
 
@@ -58,6 +61,10 @@ public sealed partial class RaftReplica
                 var (from, snapshot) = ((Identity, SnapshotMeta))input.Body!;
                 OnCopyOffered(from, snapshot);
                 break;
+            case InputKind.SourceTerm:
+                if (Role != RoleKind.Leader && new Term(input.Number) is var term && term <= Term.Latest)
+                    FollowTerm(term);
+                return true;
             case InputKind.Released:
                 _state.Released = (EntryId)input.Body!;
                 break;
@@ -120,7 +127,7 @@ public sealed partial class RaftReplica
             SnapshotInstallation.OnOffer(_state, from, snapshot);
     }
 
-    /// <summary>Enters the term of a copied entry if that is later, because a log holds no entry of a later term.</summary>
+    /// <summary>Enters the term of a source or of a copied entry if that is later, because a log holds no entry of a later term.</summary>
     private void FollowTerm(Term term)
     {
         if (term <= Term)

@@ -31,6 +31,12 @@ public sealed class LogLineage : IEquatable<LogLineage>
         return starts.IsEmpty ? Unknown : new LogLineage(starts.ToArray());
     }
 
+    /// <summary>Returns true if this log certainly has another entry at an index, which must not be after the end of the log.</summary>
+    public bool Contradicts(EntryFingerprint entry) => HasOtherElection(entry) || HasOtherTerm(entry.Id);
+
+    /// <summary>Returns the start of the term of the entry at an index; the default if it is unknown.</summary>
+    public EntryFingerprint StartAt(LogIndex index) => CountUpTo(index) is > 0 and var count ? _starts[count - 1] : default;
+
     /// <inheritdoc />
     public bool Equals(LogLineage? other) => other is not null && Starts.SequenceEqual(other.Starts);
 

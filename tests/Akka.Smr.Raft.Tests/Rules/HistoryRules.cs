@@ -171,6 +171,26 @@ public sealed class HistoryRules
         Assert.Empty(standby.EffectsOf(EffectKind.StageSnapshot));
     }
 
+    /// <summary>The entries of term 1 were committed only in term 3, so the leader of term 2 may lack them (figure 3.7).</summary>
+    [Fact]
+    public void Copying_replica_only_rejects_a_leader_that_was_deposed_before_its_entries_were_committed()
+    {
+        var group = TestGroup.WithLeader(3);
+        Commit(group, "a", 2);
+        var standby = group.AddBlank(TestGroup.Named(4));
+        standby.Step(Input.CopyOffered(group[1].Identity, group.BootstrapSnapshot));
+        standby.Step(Input.SourceTerm(new Term(3)));
+        standby.Step(Input.Copied(EntryId.Zero, group[1].ReadDisk().Entries.ToArray()));
+        var start = new EntryFingerprint(new EntryId(standby.Replica.CopiedIndex, new Term(2)), TermHash: 7);
+
+        group.Receive(new Envelope(group.Id, group[2].Identity, standby.Identity, new Term(2), new Heartbeat(1, 1, default, 0))
+        {
+            TermStart = start,
+        });
+
+        Assert.Equal((RoleKind.Follower, new Term(3)), (standby.Replica.Role, standby.Replica.Term));
+    }
+
     [Fact]
     public void Commit_index_gets_a_record_of_its_own_only_if_no_record_covers_a_committed_command()
     {
