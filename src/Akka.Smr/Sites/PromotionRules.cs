@@ -1,3 +1,4 @@
+using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 
@@ -78,6 +79,9 @@ internal sealed class PromotionRules
                     + "code to this site first.";
             }
 
+            if (Groups.Select(group => ConflictIn(group.Name)).OfType<string>().FirstOrDefault() is { } conflict)
+                return conflict;
+
             var loading =
                 _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
                 .Select(static group => group.Key).ToList();
@@ -108,6 +112,14 @@ internal sealed class PromotionRules
 
     private bool HasFailed(string group) =>
         FullReplicas(group).Where(HasData).ToList() is [_, ..] replicas && replicas.TrueForAll(static replica => replica.HasFailed);
+
+    // A replica that has missed the primary's last entries cannot tell that the primary has lost them, and may have followed it since.
+    private string? ConflictIn(string group) => SurvivorHistories.FindConflict(
+        group,
+        _picture.Replicas[group].Where(static one => one.Replica is { IsWitness: false, Term: > 0 }).ToList(),
+        static one => (one.Node.Node, one.Replica.Stored),
+        static (shorter, longer) => shorter.Replica.Group == longer.Replica.Group
+            && !longer.Replica.Fits(shorter.Replica.Stored, shorter.Replica.Term, shorter.Replica.TermHash));
 
     // The last case is a successor that an earlier call has founded.
     private bool Has(ReplicaProgress replica, CutPosition position) => replica.Has(position)

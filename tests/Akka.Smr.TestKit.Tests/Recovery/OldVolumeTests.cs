@@ -50,6 +50,21 @@ public sealed class OldVolumeTests
         group.AwaitStatus("n1", static status => status.IsHealthy);
     });
 
+    [Fact]
+    public void Recovery_is_refused_while_the_survivors_have_two_histories() => Run(3, 3, group =>
+    {
+        Fork(group, compacts: false);
+        group.Crash("n3");
+
+        var plan = group.Inspect("n2");
+        Assert.Contains("two histories", plan.Obstacle, StringComparison.Ordinal);
+        Assert.Throws<SmrRejectedException>(() => group.Await(group["n2"].Recover(plan, Confirmed)));
+
+        group.Crash("n2");
+        group.Recover("n1");
+        Assert.Equal([1, 2, 3], group.Read("n1"));
+    });
+
     private static void Fork(RecoveryWorld group, bool compacts)
     {
         group.Write("n1", 1, 2);

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
@@ -25,6 +26,14 @@ internal static class HistorySamples
             },
             new Envelope(group, member, member, term, new InstallSnapshot(1, snapshot with { Lineage = lineage })),
             new FetchedEntries(1, FetchAnswer.Described, group) { Committed = start },
+            new FetchedEntries(1, FetchAnswer.Entries, group) { Term = term },
+            new FetchEntries(1, member, false) { Cut = start },
+            new CutReply(1, CutStep.Cut, "a", true) { Position = new CutPosition("a", "a", group, 3, 2) { TermHash = ulong.MaxValue } },
+            new SiteReport(1, "w1", "there", new SiteState(SiteRecord.Initial("east")))
+            {
+                Replicas = [new ReplicaProgress("a", "a") { Stored = 3, Term = 2, TermStart = 1, TermHash = ulong.MaxValue }],
+            },
+            new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Stopped) { LastCommitted = start, Lineage = lineage },
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record)),
         ];
     }

@@ -46,6 +46,20 @@ public sealed class CutRulesTests
         new[] { Has with { IsWitness = true }, Has with { Floor = 11, Stored = 11 }, Has with { Group = Group with { Epoch = 1000 } } },
         static replica => Assert.False(CutRules.IsStored(Position, [replica])));
 
+    [Theory]
+    [InlineData(2, 8, 7, true)]
+    [InlineData(3, 11, 9, true)]
+    [InlineData(2, 8, 0, true)]
+    [InlineData(2, 8, 9, false)]
+    [InlineData(1, 1, 9, false)]
+    [InlineData(3, 10, 9, false)]
+    public void Position_is_stored_only_by_a_replica_with_the_same_election_at_its_index(long term, long start, long hash, bool isStored)
+    {
+        var replica = Has with { Stored = 12, Term = term, TermStart = start, TermHash = (ulong)hash };
+
+        Assert.Equal(isStored, CutRules.IsStored(Position with { Term = 2, TermHash = 7 }, [replica]));
+    }
+
     [Fact]
     public void Records_merge_to_the_same_result_in_any_order()
     {
@@ -67,6 +81,7 @@ public sealed class CutRulesTests
             new CutPosition($"orders.{shard}", "orders", new GroupId(RandomGuid(), 0), random.Next(), random.Next(100))
             {
                 Addresses = [.. Enumerable.Range(0, 3).Select(_ => $"akka.tcp://shop@shop-{random.Next(20)}.shop.east.example:4051")],
+                TermHash = (ulong)random.NextInt64() << 1,
             })]);
         var next = cut with { Groups = [.. cut.Groups.Select(one => one with { Index = one.Index + random.Next(1000) })] };
 

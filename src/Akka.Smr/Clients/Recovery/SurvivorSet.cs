@@ -66,7 +66,7 @@ internal sealed class SurvivorSet
 
             return All.CountBy(NameOf).FirstOrDefault(static name => name.Value > 1).Key is { } twice
                 ? $"Two replicas are called {twice}. Stop one of them, or give it another akka.smr.node-name."
-                : null;
+                : NeedsRecovery ? SurvivorHistories.FindConflict(_group, Participants) : null;
         }
     }
 

@@ -100,6 +100,12 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
 
     public long CommitIndex { get; init; }
 
+    /// <summary>The last entry that it knows to be committed, applied or not; the default if it is fenced or runs version 1.1.0.</summary>
+    public EntryFingerprint LastCommitted { get; init; }
+
+    /// <summary>The terms of its log, if it reports <see cref="LastCommitted"/>.</summary>
+    public LogLineage Lineage { get; init; } = LogLineage.Unknown;
+
     /// <summary>The last configuration in its log, committed or not; null if it has none.</summary>
     public Raft.Membership.Configuration? Configuration { get; init; }
 

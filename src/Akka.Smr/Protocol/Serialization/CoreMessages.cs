@@ -90,13 +90,15 @@ internal static class CoreMessages
         Count(snapshot.Length),
         snapshot.Digest)
     {
-        Lineage = LogLineage.TryCreate([.. snapshot.Lineage.Select(ToCore)])
-            ?? throw ProtoReader.Malformed("the terms of a snapshot do not ascend"),
+        Lineage = ToLineage(snapshot.Lineage),
     };
 
-    private static Proto.TermStart ToProto(EntryFingerprint start) =>
+    public static LogLineage ToLineage(IEnumerable<Proto.TermStart> starts) =>
+        LogLineage.TryCreate([.. starts.Select(ToCore)]) ?? throw ProtoReader.Malformed("the terms of a log do not ascend");
+
+    public static Proto.TermStart ToProto(EntryFingerprint start) =>
         new() { Index = (ulong)start.Id.Index.Value, Term = (ulong)start.Id.Term.Value, Hash = start.TermHash };
 
-    private static EntryFingerprint ToCore(Proto.TermStart start) =>
+    public static EntryFingerprint ToCore(Proto.TermStart start) =>
         new(new EntryId(new LogIndex(Count(start.Index)), new Term(Count(start.Term))), start.Hash);
 }

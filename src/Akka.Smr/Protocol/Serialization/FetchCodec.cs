@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 
@@ -23,6 +24,9 @@ internal static class FetchCodec
         if (request.Staging is { } staging)
             writer.Transfer(8, staging);
         writer.Fixed64(9, (ulong)request.AfterTime);
+        if (request.Cut.Id != default)
+            writer.Position(180, request.Cut.Id);
+        writer.Fixed64(181, request.Cut.TermHash);
         return writer.ToArray();
     }
 
@@ -42,6 +46,8 @@ internal static class FetchCodec
                 7 => request with { MinSnapshot = reader.Count() },
                 8 => request with { Staging = reader.Transfer() },
                 9 => request with { AfterTime = (long)reader.Fixed64() },
+                180 => request with { Cut = request.Cut with { Id = reader.Position() } },
+                181 => request with { Cut = request.Cut with { TermHash = reader.Fixed64() } },
                 _ => request,
             };
         }
@@ -74,6 +80,7 @@ internal static class FetchCodec
         if (answer.Committed.Id != default)
             writer.Position(15, answer.Committed.Id);
         writer.Fixed64(16, answer.Committed.TermHash);
+        writer.Int64(180, answer.Term.Value);
         return writer.ToArray();
     }
 
@@ -109,6 +116,7 @@ internal static class FetchCodec
         14 => answer with { Gap = answer.Gap with { AfterTerm = reader.Count() } },
         15 => answer with { Committed = answer.Committed with { Id = reader.Position() } },
         16 => answer with { Committed = answer.Committed with { TermHash = reader.Fixed64() } },
+        180 => answer with { Term = new Term(reader.Count()) },
         _ => answer,
     };
 }

@@ -24,6 +24,9 @@ internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : IS
     /// <summary>The cluster time of that entry, because a primary that has lost entries may have reused its index and term.</summary>
     public long AfterTime { get; init; }
 
+    /// <summary>The group's entry in the cut of the requester's site, which the requester may lack; the default for none.</summary>
+    public EntryFingerprint Cut { get; init; }
+
     /// <summary>The maximum size of the entries. With zero, the answer only describes the log.</summary>
     public int MaxBytes { get; init; }
 
@@ -52,7 +55,7 @@ internal enum FetchAnswer : byte
     /// <summary>The entries are compacted, so the replica offers its snapshot.</summary>
     Snapshot = 4,
 
-    /// <summary>The replica has committed another entry at the index of the requester's last one.</summary>
+    /// <summary>The replica's committed entries contradict the requester's last entry, or the cut of its site.</summary>
     Contradicted = 5,
 }
 
@@ -73,6 +76,9 @@ internal sealed record FetchedEntries(long Id, FetchAnswer Kind, GroupId Group) 
 
     /// <summary>The last entry that the replica knows to be committed; the default from version 1.1.0.</summary>
     public EntryFingerprint Committed { get; init; }
+
+    /// <summary>The replica's current term; zero from version 1.1.0.</summary>
+    public Term Term { get; init; }
 
     /// <summary>False for a standby replica that does not receive the primary's entries now.</summary>
     public bool IsConnected { get; init; }

@@ -22,6 +22,18 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     /// <summary>The index up to which its log is durable and known to be the primary's.</summary>
     public long Stored { get; init; }
 
+    /// <summary>The term of the entry at <see cref="Stored"/>; zero if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Term { get; init; }
+
+    /// <summary>The first index that is known to have that term.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long TermStart { get; init; }
+
+    /// <summary>The <see cref="Raft.Log.EntryFingerprint.TermHash"/> of that term.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong TermHash { get; init; }
+
     public long Applied { get; init; }
 
     /// <summary>The primary's commit index at the last contact.</summary>
@@ -56,5 +68,13 @@ internal sealed record ReplicaProgress(string Name, string Owner)
 
     /// <summary>Returns true if the replica can provide the group's state as of a position.</summary>
     public bool Has(CutPosition position) =>
-        Group == position.Group && !IsWitness && !IsLoading && Floor <= position.Index && position.Index <= Stored;
+        Group == position.Group && !IsWitness && !IsLoading && Floor <= position.Index && position.Index <= Stored
+        && Fits(position.Index, position.Term, position.TermHash);
+
+    /// <summary>
+    /// Returns false if the replica certainly has another entry at an index up to <see cref="Stored"/>. A primary that has lost entries
+    /// uses their indexes again, and possibly their term.
+    /// </summary>
+    public bool Fits(long index, long term, ulong termHash) =>
+        Term == 0 || (term == Term ? TermHash == 0 || termHash == 0 || termHash == TermHash : term < Term && index < TermStart);
 }

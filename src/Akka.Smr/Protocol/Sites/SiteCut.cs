@@ -65,6 +65,10 @@ internal sealed record CutPosition(string Name, string Owner, GroupId Group, lon
     /// <inheritdoc cref="ScopedGroup.Parameters" />
     public string Parameters { get; init; } = "";
 
+    /// <summary>The <see cref="EntryFingerprint.TermHash"/> of the last entry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong TermHash { get; init; }
+
     [JsonIgnore]
     public EntryId Last => new(new LogIndex(Index), new Term(Term));
 

@@ -18,6 +18,8 @@ internal static class SurvivorReports
             Last = last,
             LastUtcTicks = core.Read(last.Index, last.Index, 1).Span is [var entry] ? entry.UtcTicks : 0,
             CommitIndex = core.CommitIndex.Value,
+            LastCommitted = core.LastCommitted,
+            Lineage = core.Lineage,
             Configuration = core.Configuration,
             IsLeader = core.Role == RoleKind.Leader,
         };

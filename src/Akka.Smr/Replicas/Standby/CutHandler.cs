@@ -41,6 +41,7 @@ internal sealed class CutHandler(IReplicaIncarnation incarnation, BackupPauses p
         var position = new CutPosition(_host.Settings.Name, _host.Settings.Owner, core.Group, core.CommitIndex.Value, term.Value)
         {
             Addresses = [.. core.Configuration!.Members.ToArray().Where(static member => !member.IsWitness).Select(MemberNames.AddressOf)],
+            TermHash = core.Lineage.StartAt(core.CommitIndex).TermHash,
         };
         queries.WhenCurrent(index => requester.Tell(
             index is not null && incarnation.Role == RoleKind.Leader && core.Term == term

@@ -87,7 +87,7 @@ internal sealed class FetchServer(
     private void Serve(Requester requester)
     {
         var (request, core) = (requester.Request, incarnation.Core);
-        if (request.MinSnapshot is not null || request.After.Index < core.LogBase.Index)
+        if ((request.MinSnapshot is not null || request.After.Index < core.LogBase.Index) && !ContradictsCut(request))
         {
             Offer(requester);
             return;
@@ -127,9 +127,12 @@ internal sealed class FetchServer(
         }
     }
 
-    private bool IsContradicted(FetchEntries request) =>
-        request.After.Index <= Committed && incarnation.Core.IdAt(request.After.Index) is { } own
-        && (own != request.After || incarnation.Core.ClusterTimeTicksAt(own.Index) != request.AfterTime);
+    private bool IsContradicted(FetchEntries request) => ContradictsCut(request)
+        || (request.After.Index <= Committed && incarnation.Core.IdAt(request.After.Index) is { } own
+            && (own != request.After || incarnation.Core.ClusterTimeTicksAt(own.Index) != request.AfterTime));
+
+    /// <summary>A requester that lags may share its whole log with a primary that has lost later entries, which its site has.</summary>
+    private bool ContradictsCut(FetchEntries request) => request.Cut != default && incarnation.Core.FindConflict(request.Cut) is not null;
 
     /// <summary>Returns as many entries as an append may have, and at least one if there is any.</summary>
     private ReadOnlyMemory<Entry> Frame(LogIndex first, ref long room)
@@ -200,6 +203,7 @@ internal sealed class FetchServer(
     {
         PrimaryIndex = follower.IsCopy ? follower.Lag.PrimaryIndex : Committed.Value,
         Committed = incarnation.Core.LastCommitted,
+        Term = incarnation.Core.Term,
         ObservedAfter = (follower.IsCopy ? follower.Lag.ObservedAt : _host.Clock) - arrivedAt,
         IsConnected = !follower.IsCopy || follower.IsConnected,
     };

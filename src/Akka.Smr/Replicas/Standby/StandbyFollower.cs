@@ -57,6 +57,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
 
     private CutPosition? OwnPosition => _host.Site.Cut?.Find(_host.Settings.Name);
 
+    private EntryFingerprint CutEntry => OwnPosition is { } cut && cut.Group == Core.Group ? new(cut.Last, cut.TermHash) : default;
+
     // A promotion decides on the logs as they are, so they stop changing.
     private bool MustFetch => IsCopy && _host.Site.Role != SiteRole.Promoting;
 
@@ -112,11 +114,16 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     {
         var state = stateAt();
         var known = Math.Max(Lag.PrimaryIndex, Core.CopiedIndex.Value);
+        var stored = LogIndex.Min(Core.CopiedIndex, Core.DurableIndex);
+        var (start, hash) = Core.Lineage.StartAt(stored);
         return _host.ProgressOf(Core.Group) with
         {
             IsWitness = incarnation.IsWitness,
             Floor = LogIndex.Max(Core.CommitIndex, state ?? default).Value,
-            Stored = LogIndex.Min(Core.CopiedIndex, Core.DurableIndex).Value,
+            Stored = stored.Value,
+            Term = start.Term.Value,
+            TermStart = start.Index.Value,
+            TermHash = hash,
             Applied = Core.AppliedIndex.Value,
             PrimaryIndex = known,
 
@@ -161,6 +168,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
                 Group = Core.Group,
                 After = after,
                 AfterTime = Core.ClusterTimeTicksAt(after.Index)!.Value,
+                Cut = CutEntry,
                 MaxBytes = HasRoom ? _window : 0,
                 MinSnapshot = Core.Configuration is null ? 0 : Core.WantedSnapshot > LogIndex.Zero ? Core.WantedSnapshot.Value : null,
                 Staging = Core.Staging,
@@ -207,6 +215,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     /// <summary>Passes an answer to the core. Returns false if the next request can wait for the next tick.</summary>
     private bool Apply(FetchedEntries answer)
     {
+        if (answer.Kind is FetchAnswer.Entries or FetchAnswer.Snapshot && answer.Term > Core.Term)
+            incarnation.Step(Input.SourceTerm(answer.Term));
         switch (answer.Kind)
         {
             case FetchAnswer.Entries:
@@ -297,8 +307,9 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     }
 
     private void OnOtherHistory() => OnConflict(
-        $"The primary has another entry at index {Core.CopiedIndex} or before than it had committed there, so its storage has gone back to "
-        + "an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at once.");
+        $"The primary has another entry at index {LogIndex.Max(Core.CopiedIndex, CutEntry.Id.Index)} or before than it had committed "
+        + "there, so its storage has gone back to an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at "
+        + "once.");
 
     private void OnConflict(string conflict)
     {
