@@ -38,6 +38,9 @@ internal sealed class MemberStatusSurvey(int memberCount)
             _statuses.Add(status);
     }
 
+    /// <summary>Returns a node's status; null until it has replied.</summary>
+    public GroupStatus? StatusOf(string node) => _statuses.Find(status => status.Node == node);
+
     /// <summary>Returns true if the leader lists the node as a voter.</summary>
     public bool IsVoter(string node) => Voters.Contains(node);
 

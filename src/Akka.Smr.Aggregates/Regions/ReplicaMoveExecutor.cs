@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -13,10 +14,15 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <summary>
 /// Executes one membership change for the region's <see cref="PlacementCoordinator"/>. It first asks the group's leader whether an earlier
 /// attempt has already made the change. A member is removed only when the others have its events, and transfers leadership first if it is
-/// the leader. Handovers are delegated to a <see cref="HandoverDriver"/>.
+/// the leader. A member that has stopped with another history stays, so that the region keeps reporting it. Handovers are delegated to a
+/// <see cref="HandoverDriver"/>.
 /// </summary>
 internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
 {
+    // A node that is down must not delay the repair of its shards by a request timeout each.
+    private static readonly TimeSpan LeaverTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly ActorTimers _timers = new(Context);
     private IActorRef _replyTo = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private IReadOnlyList<string> _members = [];
@@ -28,6 +34,11 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     private MemberStatusSurvey? _survey;
 
     public static Props Props(RegionGroups groups) => Actor.Props.Create(() => new ReplicaMoveExecutor(groups));
+
+    protected override void PostStop() => _timers.CancelAll();
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -46,6 +57,10 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
             case RequestCompleted { About: MemberStatusSurvey survey } completed:
                 if (survey == _survey)
                     OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
+                break;
+            case LeaverSilent:
+                if (_survey is { } waiting)
+                    Decide(waiting);
                 break;
             case RequestCompleted { About: ChangeMembership, Result.IsDone: true }:
                 _replyTo.Tell(_reply);
@@ -70,18 +85,35 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     }
 
     /// <summary>Queries all members, because this node's replica may be the one that is waiting to be added.</summary>
-    private void FindLeader() => _survey = MemberStatusSurvey.Start(_group, _members, Self);
+    private void FindLeader()
+    {
+        _survey = MemberStatusSurvey.Start(_group, _members, Self);
+        if (_addition is null)
+            _timers.StartSingleTimer(LeaverSilent.Instance, LeaverSilent.Instance, LeaverTimeout);
+    }
 
     private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
         survey.Add(status);
-        if (survey.Leader is { } leader && (_addition is not null || survey.CanRemove(_node)))
+        if (survey.IsComplete || survey.StatusOf(_node) is not null || !_timers.IsTimerActive(LeaverSilent.Instance))
+            Decide(survey);
+    }
+
+    private void Decide(MemberStatusSurvey survey)
+    {
+        if (_addition is null && survey.StatusOf(_node) is { FaultKind: ReplicaFault.TwoHistories } stopped)
+        {
+            _survey = null;
+            Fail($"{_node} stays in {stopped.Group} until its storage is wiped. {stopped.Fault}");
+        }
+        else if (survey.Leader is { } leader && (_addition is not null || survey.CanRemove(_node)))
         {
             _survey = null;
             Change(leader, survey.IsVoter(_node));
         }
         else if (survey.IsComplete)
         {
+            _survey = null;
             Fail(survey.Leader is null
                 ? "The group has no leader yet."
                 : $"{_node} stays in {survey.Leader.Group} until a majority of the other members answers and has all events; see their "
@@ -108,4 +140,10 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         _group.SubmitAdmin(message, new ActorCompletion(Self, message), address);
 
     private void Fail(string reason) => _replyTo.Tell(new Status.Failure(new InvalidOperationException(reason)));
+
+    /// <summary>The member that is to be removed has had its time to report its status.</summary>
+    private sealed record LeaverSilent : ILocalMessage
+    {
+        public static LeaverSilent Instance { get; } = new();
+    }
 }

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Cleanup;
@@ -13,7 +14,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <summary>
 /// Erases this node's data of a shard that has moved away. The local plan may be stale, so it first verifies that the shard's members have
 /// all events without this node, and that the current plan does not place the shard here again. No replica of the shard runs here while
-/// this actor lives, so nothing that it erases can have counted towards a quorum since that check.
+/// this actor lives, so nothing that it erases can have counted towards a quorum since that check. The eraser also gets the
+/// leader's report, and keeps data that the shard has lost.
 /// </summary>
 /// <param name="groups">The region's groups.</param>
 /// <param name="plan">This node's plan.</param>
@@ -25,6 +27,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
 
     // Null once its result has been acted on.
     private MemberStatusSurvey? _survey;
+    private SurvivorReport? _leader;
     private bool _isClean;
 
     public static Props Props(RegionGroups groups, RegionPlan plan, int shard, bool isStandby = false) =>
@@ -62,6 +65,11 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                 if (survey == _survey)
                     OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
+            case RequestCompleted { Result.Value: List<SurvivorReport> reports } when reports.Find(IsLeader) is { } leader:
+                _leader = leader;
+                var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+                PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), query, MessageKind.Query, new ActorCompletion(Self, query));
+                break;
             case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } }
                 when (update.Plan ?? plan) is var latest && latest.Find(shard) is { } group && latest.MayErase(group, _node):
                 Erase();
@@ -84,14 +92,17 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         }
     }
 
+    private static bool IsLeader(SurvivorReport report) => report.IsLeader;
+
     private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
         survey.Add(status);
         if (survey.IsIndependentOf(_node))
         {
             _survey = null;
-            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
-            PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), query, MessageKind.Query, new ActorCompletion(Self, query));
+            var (inspect, members) = (new RecoveryRequest(groups.NameOf(shard), RecoveryStep.Inspect), plan.AddressesOf(shard));
+            var request = new SurveyRequest(inspect, members, IsLeader, new ActorCompletion(Self, inspect)) { NeedsOnlyOne = true };
+            groups.Proxy(shard, members).Tell(request, ActorRefs.NoSender);
         }
         else if (survey.IsComplete)
         {
@@ -104,7 +115,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         try
         {
             var replica = isStandby ? groups.ForStandby(shard, replicatesDecisions: false) : groups.ForReplica(plan.Find(shard)!, plan);
-            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(replica)));
+            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(replica, _leader)));
         }
         catch (Configuration.ConfigurationException invalid)
         {

@@ -216,7 +216,7 @@ public sealed class Smr : IExtension
     internal void AllowBootstrap(string group) => Running(group).AllowBootstrap();
 
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
-    internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
+    internal Props EraserOf(GroupSettings settings, SurvivorReport? leader = null) => EraserActor.Props(_system, settings, leader);
 
     /// <summary>Throws a <see cref="ConfigurationException"/> if a group with these settings could not keep its state on disk.</summary>
     internal void RequireTableStorage(GroupSettings settings) => TableStorages.For(_system, settings);

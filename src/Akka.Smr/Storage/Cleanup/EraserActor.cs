@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
@@ -30,8 +31,12 @@ internal sealed class EraserActor : UntypedActor
     // The number of chunks deleted at a time, so that the store is not blocked for long.
     private const int StepChunks = 256;
 
+    // The number of records read at a time.
+    private const int StepRecords = 128;
+
     private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
+    private readonly SurvivorReport? _leader;
     private readonly SnapshotStoreClient _store;
     private readonly IActorRef _journal;
     private readonly IEnumerator<Action> _steps;
@@ -41,20 +46,26 @@ internal sealed class EraserActor : UntypedActor
     private IPersistentRepresentation? _replayed;
     private long _highest;
 
-    public EraserActor(GroupSettings settings)
+    // Null unless the records are being compared with the leader's report.
+    private StoredHistory? _history;
+
+    public EraserActor(GroupSettings settings, SurvivorReport? leader)
     {
-        _settings = settings;
+        (_settings, _leader) = (settings, leader);
         _store = new SnapshotStoreClient(Context, settings);
         _journal = Persistence.Persistence.Instance.Apply(Context.System).JournalFor(settings.JournalPluginId);
         _steps = Steps().GetEnumerator();
     }
 
     /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
-    public static Props Props(ExtendedActorSystem system, GroupSettings requested)
+    /// <param name="system">The node.</param>
+    /// <param name="requested">The settings.</param>
+    /// <param name="leader">The report of the group's leader. The data is kept if it has committed entries that the leader lacks.</param>
+    public static Props Props(ExtendedActorSystem system, GroupSettings requested, SurvivorReport? leader = null)
     {
         var settings = PluginInstances.DeclareAndValidate(
             system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
-        return Actor.Props.Create(() => new EraserActor(settings));
+        return Actor.Props.Create(() => new EraserActor(settings, leader));
     }
 
     protected override void PreStart() => Next();
@@ -77,12 +88,17 @@ internal sealed class EraserActor : UntypedActor
                 break;
             case ReplayedMessage replayed:
                 _replayed = replayed.Persistent;
+                _history?.Add(RecordIn(_replayed));
                 break;
             case RecoverySuccess read:
                 _highest = read.HighestSequenceNr;
                 Next();
                 break;
             case DeleteMessagesSuccess:
+                Next();
+                break;
+            case ReplayMessagesFailure when _history is not null:
+                _history.Add(null);
                 Next();
                 break;
             case ReplayMessagesFailure failed:
@@ -134,14 +150,24 @@ internal sealed class EraserActor : UntypedActor
         }
     }
 
-    /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, which its last record shows.</summary>
+    /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, or would if it met the leader.</summary>
     private IEnumerable<Action> KeepIfInConflict(StorageId storage)
     {
         var id = JournalIds.Records(_settings, storage);
         yield return ToJournal(new ReplayMessages(1, 0, 0, id, Self));
         _replayed = null;
         yield return ToJournal(new ReplayMessages(Math.Max(1, _highest), _highest, 1, id, Self));
-        if (ConflictIn(_replayed) is { } conflict)
+        var last = RecordIn(_replayed);
+        var conflict = last?.Record.Conflict;
+        if (conflict is null && last is not null && _leader is not null)
+        {
+            var history = _history = new StoredHistory();
+            for (var (from, end) = (Math.Max(1, last.NeededFrom), _highest); from <= end; from += StepRecords)
+                yield return ToJournal(new ReplayMessages(from, Math.Min(end, from + StepRecords - 1), StepRecords, id, Self));
+            (conflict, _history) = (history.FindConflict(_leader), null);
+        }
+
+        if (conflict is not null)
         {
             throw new IOException(
                 $"it may be the only copy of acknowledged commands ({ReplicaFault.TwoHistories}). {conflict} Copy this node's storage if "
@@ -149,11 +175,11 @@ internal sealed class EraserActor : UntypedActor
         }
     }
 
-    private static string? ConflictIn(IPersistentRepresentation? last)
+    private static StoredRecord? RecordIn(IPersistentRepresentation? stored)
     {
         try
         {
-            return last is null ? null : As<JournalRecord>(StorageEnvelope.Read(last.Payload)).Read().Record.Conflict;
+            return stored is null ? null : As<JournalRecord>(StorageEnvelope.Read(stored.Payload)).Read();
         }
         catch (SerializationException)
         {

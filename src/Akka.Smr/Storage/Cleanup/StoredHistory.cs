@@ -1,0 +1,67 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+
+namespace Akka.Smr.Storage.Cleanup;
+
+/// <summary>
+/// Finds a former member's last committed entry in the records of its journal, without keeping their entries. A member that was replaced
+/// while it was down never runs again, so this is the only comparison of its history with the group's.
+/// </summary>
+internal sealed class StoredHistory
+{
+    // The entries that are not known to be committed, and the hash of the first entry of each term.
+    private readonly List<EntryId> _pending = [];
+    private readonly Dictionary<Term, ulong> _termHashes = [];
+    private GroupId _group;
+    private EntryId _committed;
+
+    /// <summary>Adds the next record; null for records that cannot be read, and may have truncated the log.</summary>
+    public void Add(StoredRecord? stored)
+    {
+        if (stored is null || stored.Group != _group || stored.Record.Snapshot is not null)
+            _pending.Clear();
+        if (stored is null)
+            return;
+        if (stored.Group != _group)
+        {
+            (_group, _committed) = (stored.Group, default);
+            _termHashes.Clear();
+        }
+
+        var record = stored.Record;
+        if (record.Snapshot is { } snapshot)
+        {
+            Commit(snapshot.Id);
+            foreach (var start in snapshot.Lineage.Starts)
+                _termHashes.TryAdd(start.Id.Term, start.TermHash);
+        }
+
+        _pending.RemoveAll(id => id.Index >= record.TruncateFrom);
+        foreach (var entry in record.Entries.Span)
+        {
+            var previous = _pending.Count > 0 ? _pending[^1] : _committed;
+            if (previous.Index.Next == entry.Index && previous.Term != entry.Term)
+                _termHashes[entry.Term] = entry.Hash;
+            _pending.Add(entry.Id);
+        }
+
+        Commit(_pending.FindLast(id => id.Index <= record.Committed));
+        _pending.RemoveAll(id => id.Index <= _committed.Index);
+    }
+
+    /// <summary>Describes how the group's leader contradicts the records; null if it does not.</summary>
+    public string? FindConflict(SurvivorReport leader)
+    {
+        if (leader.Group != _group || _committed == default)
+            return null;
+        var (own, other) = (new EntryFingerprint(_committed, _termHashes.GetValueOrDefault(_committed.Term)), leader.LastCommitted);
+        var isLost = own.Id.Index <= other.Id.Index ? leader.Lineage.Contradicts(own)
+            : own.Id.Term == other.Id.Term ? own.TermHash != 0 && other.TermHash != 0 && own.TermHash != other.TermHash
+            : own.Id.Term < other.Id.Term;
+        return isLost ? $"This member has committed the entry {_committed}, which its group lacks." : null;
+    }
+
+    private void Commit(EntryId id) => _committed = id.Index > _committed.Index ? id : _committed;
+}
