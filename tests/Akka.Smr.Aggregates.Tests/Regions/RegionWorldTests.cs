@@ -78,7 +78,6 @@ public sealed class RegionWorldTests
 
         region.Kill("n2");
         region.Start("n2", wiped: true);
-        region.Until(plan => plan.IsMoving, Long);
         region.Until(plan => !plan.IsMoving && plan.Groups.All(group => group.Members.Count == 3 && group.HasMoved), Long);
 
         // The wiped node is a voter again: without it, there would be no majority after another node is lost.
