@@ -51,6 +51,12 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
     {
         var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
         inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys)) };
+        if (role == SiteRole.Primary)
+        {
+            var held = peers.OfOwnSite.SelectMany(static hello => hello.Held ?? []);
+            inventory = inventory with { AtSite = InventoryRules.Sorted(inventory.AtSite.Concat(held)) };
+        }
+
         foreach (var old in _reports.Where(one => Now - one.Value.At >= Settings.Timeout).Select(static one => one.Key).ToList())
             _reports.Remove(old);
 
@@ -68,7 +74,9 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         }
 
         // A state of version 1.1.0 stays without an inventory until a replica has started, because an empty one would deny its data.
-        return state.Inventory is null && inventory == new SiteInventory() ? state : state with { Inventory = inventory };
+        return state.Inventory is null && inventory with { AtSite = [] } == new SiteInventory()
+            ? state
+            : state with { Inventory = inventory };
     }
 
     private bool MustAsk(SiteState state) => state.Record.RoleOf(Settings.Name) == SiteRole.Primary

@@ -344,7 +344,11 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private SiteHello CreateHello()
     {
         var (groups, regions) = CutService.OwnersOf(_site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
-        return new SiteHello(Settings.Name, _state!.Record, groups, regions) { IsStarting = !_isRoleKnown || _store.HasFailed };
+        return new SiteHello(Settings.Name, _state!.Record, groups, regions)
+        {
+            IsStarting = !_isRoleKnown || _store.HasFailed,
+            Held = _state.Record.RoleOf(Settings.Name) == SiteRole.Primary ? _state.Inventory?.Held : null,
+        };
     }
 
     private sealed record HeartbeatDue : ILocalMessage

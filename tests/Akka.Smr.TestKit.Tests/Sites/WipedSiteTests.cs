@@ -133,6 +133,25 @@ public sealed class WipedSiteTests
     });
 
     [Fact]
+    public void Wiped_node_does_not_bootstrap_a_group_that_only_it_had_while_the_standby_is_down() => RunStopped(11, sites =>
+    {
+        sites.World["e3"].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.groups.{Copies}.members = {ListOf(["e3"])}"));
+        sites.Start(["e1", "e2", .. West]);
+        sites.Groups = [Notes, Copies];
+        sites.Start("e3");
+        sites.Write("e3", 1, 1, group: Copies);
+        sites.World.RunFor(TimeSpan.FromSeconds(5));
+
+        sites.Crash(West);
+        sites.Wipe("e3");
+        sites.Start("e3");
+        sites.World.RunFor(TimeSpan.FromSeconds(20));
+
+        var refused = sites.Await(sites["e3", Copies].Execute<int>(new Note(99)));
+        Assert.Contains("does not bootstrap copies again", refused.Detail, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void Promoted_site_bootstraps_a_new_group_while_the_old_primary_is_down() => Run(8, sites =>
     {
         WriteAndWipeEast(sites);

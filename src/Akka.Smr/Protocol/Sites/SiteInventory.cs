@@ -15,6 +15,12 @@ internal sealed record SiteInventory
     /// <summary>The groups and regions of which other nodes had data when this node last asked them, sorted.</summary>
     public IReadOnlyList<string> Elsewhere { get; init; } = [];
 
+    /// <summary>
+    /// The groups and regions of which other nodes of this site have had data, sorted. They do not restrict this node. A wiped node adopts
+    /// them, because it may have been the only one with such a group.
+    /// </summary>
+    public IReadOnlyList<string> AtSite { get; init; } = [];
+
     public bool Lists(string owner) => Held.Contains(owner) || Elsewhere.Contains(owner);
 
     /// <summary>Explains why a primary does not bootstrap groups or regions that have existed, with the operator's choices.</summary>
@@ -35,7 +41,8 @@ internal sealed record SiteInventory
         + "exist, set akka.smr.site.bootstrap-alone = on.";
 
     public bool Equals(SiteInventory? other) =>
-        IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere);
+        IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere)
+        && AtSite.SequenceEqual(other.AtSite);
 
     public override int GetHashCode() => Held.Count ^ Elsewhere.Count;
 }

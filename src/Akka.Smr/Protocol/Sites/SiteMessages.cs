@@ -42,6 +42,10 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
 
     /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
     public bool IsReply { get; init; }
+
+    /// <summary>From a node of the primary: its <see cref="SiteInventory.Held"/>. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Held { get; init; }
 }
 
 /// <summary>The things that a node does besides merging the record of a <see cref="SiteRequest"/>.</summary>
