@@ -63,6 +63,11 @@ internal static class BootstrapRecords
             + $"{string.Join(", ", plan.NodesWithOtherPlan)}. The new shards lack the earlier data. Stop and wipe all nodes, and restore a "
             + "backup. To go on with the new shards instead, stop and wipe those nodes, and call RegionClient.Drain for each.";
 
+    /// <summary>Explains why a node that has the shards of an earlier region takes no part in the restored one, with the remedy.</summary>
+    public static string DescribeOutdatedNode(string region) =>
+        $"This node takes no part in the region \"{region}\", because it has data from before the region was restored from a backup. Copy "
+        + "its storage if you need that data. Then start it with empty storage.";
+
     private static RegionPlan WithRecords(RegionPlan plan, IReadOnlyList<int> shards) => plan with
     {
         Version = plan.Version + 1,

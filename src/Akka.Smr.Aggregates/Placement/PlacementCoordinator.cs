@@ -72,7 +72,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
             state = BootstrapRecords.Begin(state, Apply.UtcNow);
         if (BootstrapRecords.HasOtherPlan(state.Plan, node))
         {
-            state = BootstrapRecords.WithOtherPlanAt(state, node.Name, hasOtherPlan: true);
+            // A restore replaces the earlier region on purpose, so a node that returns with an old volume is only left out.
+            if (!node.IsOriginFromStorage || state.Plan.RestoredFrom is null)
+                state = BootstrapRecords.WithOtherPlanAt(state, node.Name, hasOtherPlan: true);
             return (state, new PlanUpdate(state.Plan));
         }
 

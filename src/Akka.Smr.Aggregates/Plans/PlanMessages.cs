@@ -25,6 +25,10 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     /// <summary>The <see cref="RegionPlan.Origin"/> of the node's plan: empty if it has none, and null if it has no shards.</summary>
     [OmittedWhileEmpty]
     public string? Origin { get; init; }
+
+    /// <summary>True if the node has had no plan of that <see cref="Origin"/> since it has started.</summary>
+    [OmittedWhileEmpty]
+    public bool IsOriginFromStorage { get; init; }
 }
 
 /// <summary>

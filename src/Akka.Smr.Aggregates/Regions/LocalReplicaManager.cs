@@ -27,6 +27,9 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
 
+    /// <summary>Creates the actor that stores the origin of this node's shards; null if none is stored.</summary>
+    public Props? OriginStore { get; } = smr.OriginStoreOf(groups.ForCoordinator());
+
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
     /// <summary>

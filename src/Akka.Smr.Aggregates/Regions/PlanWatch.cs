@@ -27,25 +27,33 @@ internal sealed class PlanWatch
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
+    private readonly IActorRef? _originStore;
     private bool _isRefreshing;
     private string? _readError;
 
     // False at the start and after a failed heartbeat. Another node may have this name by then, so the plan is read before a heartbeat.
     private bool _knowsOwnEntry;
 
+    // The node does not poll until it has tried to read the origin of its shards. That origin is null while it has none.
+    private bool _awaitsOrigin;
+    private string? _storedOrigin;
+
     // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
     // bootstrap it until then.
     private bool _hasRequestedDecisions;
 
-    public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, bool hasAggregates)
+    public PlanWatch(
+        IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, LocalReplicaManager? replicas)
     {
-        (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, hasAggregates);
+        (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, replicas is not null);
+        _originStore = replicas?.OriginStore is { } store ? context.ActorOnSameDispatcher(store) : null;
+        _awaitsOrigin = _originStore is not null;
         _log = context.System.Log;
         _restore = new RestoreSource(settings, context.System);
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, settings);
-        _mayBeCoordinator = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
+        _mayBeCoordinator = _hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
@@ -66,6 +74,8 @@ internal sealed class PlanWatch
     /// <summary>Polls for a newer plan.</summary>
     public void Poll(RegionPlan plan)
     {
+        if (_awaitsOrigin)
+            return;
         if (!SendsHeartbeats)
         {
             var query = new SmrQuery(new GetPlan(plan.Version), IsAtPrimary ? ReadConsistency.Linearizable : ReadConsistency.Local);
@@ -82,6 +92,16 @@ internal sealed class PlanWatch
             _coordinator.SubmitAdmin(GetStatus.Instance, new ActorCompletion(_region, GetStatus.Instance), _address);
         else
             SendHeartbeat(plan, isCoordinator: false);
+    }
+
+    /// <summary>Called after each attempt to read the stored origin. A node whose disk fails still routes requests.</summary>
+    public void OnOriginRead(string? origin, RegionPlan plan)
+    {
+        _storedOrigin = origin ?? _storedOrigin;
+        if (!_awaitsOrigin)
+            return;
+        _awaitsOrigin = false;
+        Poll(plan);
     }
 
     /// <summary>Requests the latest plan immediately, because a shard's reply has shown that a newer one exists.</summary>
@@ -104,6 +124,8 @@ internal sealed class PlanWatch
             newer = null;
         if (completed.About is NodeHeartbeat or NodeCopyCheck)
             _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
+        if (_storedOrigin is null && _originStore is not null && SendsHeartbeats && OriginOf(newer ?? plan) is { } origin)
+            _originStore.Tell(new StoreOrigin(_storedOrigin = origin), _region);
         if (newer is not null && _hasAggregates)
             _restore.Check(newer);
         if (completed.About is SmrQuery)
@@ -119,9 +141,11 @@ internal sealed class PlanWatch
         else if (completed.About is NodeCopyCheck && _knowsOwnEntry)
             Poll(newer ?? plan);
         else if (completed.About is NodeHeartbeat or NodeCopyCheck or RecordBootstraps or PollDue || !_hasAggregates)
-            SchedulePoll(newer ?? plan);
+            SchedulePoll(newer ?? plan, isUrgent: completed is { About: NodeHeartbeat or NodeCopyCheck, Result.IsDone: false });
         return newer;
     }
+
+    private static string? OriginOf(RegionPlan plan) => plan.IsFounded ? plan.Origin ?? "" : null;
 
     /// <summary>Returns true if a command was applied, or if a member of the coordinator group is too old for it.</summary>
     private static bool IsSettled(in SmrResult<object?> result) =>
@@ -132,11 +156,12 @@ internal sealed class PlanWatch
     /// </summary>
     private bool Accept(RegionPlan found, RegionPlan plan)
     {
-        var isForeign = _hasAggregates && SendsHeartbeats && plan.IsFounded && found.Origin != plan.Origin;
+        var isForeign = _hasAggregates && SendsHeartbeats && (_storedOrigin ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
         var isNewer = !isForeign && found.Version > plan.Version;
-        if (!isNewer && !(isForeign && found.NodesWithOtherPlan.Count > 0))
+        var loss = BootstrapRecords.LossIn(found, _settings.Name)
+            ?? (isForeign && found.RestoredFrom is not null ? BootstrapRecords.DescribeOutdatedNode(_settings.Name) : null);
+        if (!isNewer && !(isForeign && loss is not null))
             return false;
-        var loss = BootstrapRecords.LossIn(found, _settings.Name);
         if (loss is not null && loss != Loss)
             _log.Error("{0}", loss);
         Loss = loss;
@@ -213,7 +238,8 @@ internal sealed class PlanWatch
         {
             IsCoordinatorMember = isCoordinator,
             Backup = _restore.SeedFor(plan),
-            Origin = plan.IsFounded ? plan.Origin ?? "" : null,
+            Origin = _storedOrigin ?? OriginOf(plan),
+            IsOriginFromStorage = _storedOrigin is not null && _storedOrigin != OriginOf(plan),
         };
         Ask(heartbeat, MessageKind.Command);
     }
@@ -224,10 +250,11 @@ internal sealed class PlanWatch
         PlanRequest.Send(_coordinator, request, kind, new ActorCompletion(_region, message));
     }
 
-    private void SchedulePoll(RegionPlan plan)
+    // After a failed heartbeat, group 0 may return empty. It must learn of this node's shards before it serves new ones.
+    private void SchedulePoll(RegionPlan plan, bool isUrgent = false)
     {
         var again = PollDue.Instance;
-        var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats ? _settings.BeaconInterval : FastPollInterval;
+        var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats && !isUrgent ? _settings.BeaconInterval : FastPollInterval;
         _timers.StartSingleTimer(again, again, delay < _settings.BeaconInterval ? delay : _settings.BeaconInterval);
     }
 

@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
@@ -52,7 +53,7 @@ internal sealed partial class RegionActor : UntypedActor
     {
         (_metrics, _log, _groups, _site) = (metrics, log, groups, groups.Site);
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
-        _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
+        _watch = new PlanWatch(Context, _timers, settings, coordinator, replicas);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _recorder = new BootstrapRecorder(Self, groups, coordinator);
@@ -120,6 +121,9 @@ internal sealed partial class RegionActor : UntypedActor
                 _watch.Poll(Plan);
                 if (_site.Role == SiteRole.Standby)
                     _replicas?.StartNextCleanup(Context, Plan);
+                break;
+            case OriginRead read:
+                _watch.OnOriginRead(read.Origin, Plan);
                 break;
             case SiteView:
                 OnSiteChanged();

@@ -218,6 +218,22 @@ public sealed class Smr : IExtension
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings, SurvivorReport? leader = null) => EraserActor.Props(_system, settings, leader);
 
+    /// <summary>
+    /// Props of an actor that keeps a region's origin on this node, and sends <see cref="OriginRead"/> to its parent. Null if the shards do
+    /// not outlive the process, or if their storage is misconfigured, which their own start reports.
+    /// </summary>
+    internal Props? OriginStoreOf(GroupSettings coordinator)
+    {
+        try
+        {
+            return coordinator.AllowVolatileJournal ? null : Storage.Ownership.RegionOriginStore.Props(_system, coordinator);
+        }
+        catch (ConfigurationException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Throws a <see cref="ConfigurationException"/> if a group with these settings could not keep its state on disk.</summary>
     internal void RequireTableStorage(GroupSettings settings) => TableStorages.For(_system, settings);
 

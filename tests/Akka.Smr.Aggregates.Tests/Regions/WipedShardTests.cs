@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
@@ -134,14 +135,19 @@ public sealed class WipedShardTests : IDisposable
         AssertStaysLost(world, region, 2);
     });
 
-    [Fact]
-    public void Region_whose_group_0_was_wiped_serves_nothing_until_the_surviving_node_is_given_up() => SimulatedWorld.Run(9, world =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Region_whose_group_0_was_wiped_serves_nothing_until_the_surviving_node_is_given_up(bool restartsSurvivor) =>
+        SimulatedWorld.Run(9, world =>
     {
         var region = new SimulatedRegion(world, 4, Unmeasured).StartAll();
         Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(1)));
         region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
 
         region.Nodes.Take(3).ToList().ForEach(region.Kill);
+        if (restartsSurvivor)
+            region.Start("n4");
         region.Nodes.Take(3).ToList().ForEach(node => region.Start(node, wiped: true));
         world.RunFor(TimeSpan.FromSeconds(15));
 
@@ -154,6 +160,45 @@ public sealed class WipedShardTests : IDisposable
         region.RunAdmin(static client => client.Drain("n4"));
         world.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(2)));
+    });
+
+    [Fact]
+    public void Surviving_node_reports_its_plan_before_a_wiped_group_0_has_new_shards() => SimulatedWorld.Run(10, world =>
+    {
+        var region = new SimulatedRegion(world, 4, $"{Unmeasured}, beacon-interval = 1 m, away-after = 10 m").StartAll();
+        region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(1), "n4"));
+
+        region.Nodes.Take(3).ToList().ForEach(region.Kill);
+        world.RunFor(TimeSpan.FromSeconds(100));
+        region.Nodes.Take(3).ToList().ForEach(node => region.Start(node, wiped: true));
+
+        Assert.Equal(["n4"], region.Until(static plan => plan.NodesWithOtherPlan.Count > 0, TimeSpan.FromSeconds(3)).NodesWithOtherPlan);
+    });
+
+    [Fact]
+    public void Node_that_returns_with_data_from_before_a_restore_is_left_out_and_stops_nothing() => SimulatedWorld.Run(11, world =>
+    {
+        var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');
+        var region = new SimulatedRegion(world, 4, Unmeasured).StartAll();
+        region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(1), "n4"));
+        world.RunUntil(region.Operator("n1").Backup(file), Long);
+        region.Nodes.ToList().ForEach(region.Kill);
+        foreach (var node in region.Nodes.Take(3))
+        {
+            world[node].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.regions.orders.restore-from = \"{file}\""));
+            region.Start(node, wiped: true);
+        }
+
+        region.Until(static plan => plan.IsFounded, Long);
+        region.Start("n4");
+        world.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(2, region.Ask<int>(InSecondShard, new Add(2), "n1"));
+        Assert.Null(region.RunAdmin(static client => client.Plan()).Find("n4"));
+        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), "n4"));
+        Assert.Contains("from before the region was restored", refused.Message, StringComparison.Ordinal);
     });
 
     private static string Listing(int nodes) =>

@@ -1,0 +1,129 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Ownership;
+
+/// <summary>
+/// Stores the bootstrap of a region to which a node's shards belong. Only group 0 stores the plan, so a restarted node could not otherwise
+/// tell that the region was bootstrapped again. Like the <see cref="StorageOwnerRegistry"/>, it has one entry under each member's id.
+/// </summary>
+internal sealed class RegionOriginStore : UntypedActor
+{
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ActorTimers _timers = new(Context);
+    private readonly GroupSettings _settings;
+    private readonly IActorRef _store;
+    private readonly string _id;
+    private readonly long _number;
+    private string? _wanted;
+    private bool _isRead;
+    private bool _isStored;
+    private bool _hasWarned;
+
+    public RegionOriginStore(GroupSettings settings)
+    {
+        _settings = settings;
+        _store = Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+        _id = $"smr:{settings.Name}:=origin";
+        _number = MemberNames.IdOf(settings.NodeName).Value;
+    }
+
+    /// <summary>Creates the props from the settings of group 0. Throws if they name no suitable snapshot store.</summary>
+    public static Props Props(ExtendedActorSystem system, GroupSettings requested)
+    {
+        var settings = PluginInstances.DeclareAndValidateStore(
+            system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
+        return Actor.Props.Create(() => new RegionOriginStore(settings));
+    }
+
+    protected override void PreStart() => CallStore();
+
+    protected override void PostStop() => _timers.CancelAll();
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case StoreOrigin store:
+                _wanted = store.Origin;
+                if (_isRead)
+                    CallStore();
+                break;
+            case LoadSnapshotResult { Snapshot: var found }:
+                OnRead(found?.Metadata.SequenceNr == _number ? StorageOwnerEntry.Read(found.Snapshot) : null);
+                break;
+            case LoadSnapshotFailed { Cause: InvalidDataException or SerializationException } corrupt:
+                _log.Warning("Group {0}: {1} is corrupt, and is replaced: {2}", _settings.Name, _id, corrupt.Cause.Message);
+                OnRead(null);
+                break;
+            case LoadSnapshotFailed failed:
+                OnFailed(failed.Cause.Message);
+                break;
+            case SaveSnapshotFailure failed:
+                OnFailed(failed.Cause.Message);
+                break;
+            case SaveSnapshotSuccess:
+                _isStored = true;
+                _timers.CancelAll();
+                break;
+            case Due { HasTimedOut: true }:
+                OnFailed($"no answer within {_settings.JournalWriteTimeout.TotalSeconds} s");
+                break;
+            case Due:
+                CallStore();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void CallStore()
+    {
+        if (!_isRead)
+        {
+            _store.Tell(new LoadSnapshot(_id, new SnapshotSelectionCriteria(_number, DateTime.MaxValue), long.MaxValue), Self);
+        }
+        else if (!_isStored && _wanted is { } origin)
+        {
+            var metadata = new SnapshotMetadata(_id, _number, Context.System.Scheduler.Now.UtcDateTime);
+            _store.Tell(new SaveSnapshot(metadata, StorageOwnerEntry.Of(origin)), Self);
+        }
+        else
+        {
+            return;
+        }
+
+        _timers.StartSingleTimer(_id, new Due(HasTimedOut: true), _settings.JournalWriteTimeout);
+    }
+
+    private void OnRead(string? origin)
+    {
+        if (_isRead)
+            return;
+        (_isRead, _isStored) = (true, origin is not null);
+        _timers.CancelAll();
+        Context.Parent.Tell(new OriginRead(origin), Self);
+        CallStore();
+    }
+
+    private void OnFailed(string reason)
+    {
+        if (!_hasWarned)
+            _log.Warning("Group {0}: the snapshot store has failed for {1}; retrying: {2}", _settings.Name, _id, reason);
+        _hasWarned = true;
+        if (!_isRead)
+            Context.Parent.Tell(new OriginRead(null), Self);
+        _timers.StartSingleTimer(_id, new Due(HasTimedOut: false), _settings.JournalRestartInterval);
+    }
+
+    private sealed record Due(bool HasTimedOut) : ILocalMessage;
+}
