@@ -40,10 +40,10 @@ public sealed class FailedRestoreTests
         cluster.StartProcess(1, Restore);
 
         await Polling.Until("the group and the region warn", () => cluster.Log.Count(IsIgnored) >= 2);
-        await smr.Json("status --wait");
         foreach (var name in new[] { "accounts", "orders" })
         {
-            await Polling.Until("status shows it", () => smr.Run($"status {name}"), static run => IsIgnored(run.Out));
+            await Shows(smr, $"status {name}", $"{name} is degraded");
+            await Shows(smr, $"status {name}", "backup\" is ignored");
             (await smr.Run("restored", Path.Combine(cluster.Folder, $"{name}.backup"))).Expect(ExitCode.Unhealthy, "is not restored");
         }
 

@@ -108,7 +108,8 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
     }
 
     private StatusPoller PollerOf(SmrClient client, int group, GroupMember member) => _pollers.GetOrAdd(
-        (group, member.Address), _ => new StatusPoller(() => client.StatusOf(member), TimeProvider.System) { ReplyTimeout = ReplyTimeout });
+        (group, member.Address),
+        _ => new StatusPoller(() => client.StatusWithLinksOf(member), TimeProvider.System) { ReplyTimeout = ReplyTimeout });
 }
 
 /// <summary>The state of a whole region. The first shard is the coordinator group.</summary>

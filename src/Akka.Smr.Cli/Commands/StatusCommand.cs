@@ -89,7 +89,7 @@ internal static class StatusCommand
                 .Where(static replica => replica.Text("fault_kind") is not null)
                 .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}"))
             .Concat(shards.SelectMany(static shard => shard.Items("problems"))
-                .Where(static problem => problem.Text("kind") is "cut_off" or "catching_up" or "replaying")
+                .Where(static problem => problem.Text("kind") is "cut_off" or "catching_up" or "replaying" or "broken_link")
                 .Select(static problem => $"{problem.Text("member")}: {problem.Text("state")}")).Distinct()
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
             .Concat(CurrentPlanOf(report.View).Is("recovering") ? ["a recovery has not finished"] : [])

@@ -16,7 +16,7 @@ internal static class ReplicaStatusProbe
         try
         {
             var report = await system.ActorSelection(GroupPaths.ReplicaAt(node, group))
-                .Ask<StatusReport>(GetStatus.Instance, ProbeTimeout, cancellationToken).ConfigureAwait(false);
+                .Ask<StatusReport>(GetStatus.WithLinks, ProbeTimeout, cancellationToken).ConfigureAwait(false);
             return report.Status;
         }
         catch (AskTimeoutException)

@@ -316,6 +316,10 @@ public sealed partial class SmrClient
         return caller.Result;
     }
 
+    /// <summary>Like <see cref="StatusOf"/>, for a verdict on the group's health.</summary>
+    internal async Task<GroupStatus> StatusWithLinksOf(GroupMember member) =>
+        (await AdminQuery<StatusReport>(GetStatus.WithLinks, CancellationToken.None, member.Address).ConfigureAwait(false)).Status;
+
     private async Task<T> AdminQuery<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
     {
         var result = await Administer<T>(message, cancellationToken, at).ConfigureAwait(false);

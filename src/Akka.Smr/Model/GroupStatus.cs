@@ -56,9 +56,13 @@ public sealed record GroupStatus
 
     /// <summary>
     /// For the leader: the names of the members that have been silent, or have owed an acknowledgement, for an election timeout. Empty
-    /// while it is quiesced, and if its version does not report them.
+    /// while it is quiesced, and if its version does not report them. For a follower that is asked for the group's health: the other
+    /// voters whose nodes it cannot reach.
     /// </summary>
     public IReadOnlyList<string> UnreachableMembers { get; init; } = [];
+
+    /// <summary>True while a follower cannot tell yet whether it reaches all other voters.</summary>
+    internal bool IsCheckingLinks { get; init; }
 
     /// <summary>
     /// For the leader: the names of the members that have not acknowledged an entry that is older than <c>raft.election-timeout-max</c>.

@@ -85,7 +85,7 @@ internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
         foreach (var member in own.Members)
         {
             if (member.Name != own.Node && AddressCache.TryParse(member.Address, out var node))
-                Context.ActorSelection(GroupPaths.ReplicaAt(node, own.Group)).Tell(GetStatus.Instance, Self);
+                Context.ActorSelection(GroupPaths.ReplicaAt(node, own.Group)).Tell(GetStatus.WithLinks, Self);
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed partial class ReplicaIncarnation
             case ReplicaSignals.TrimFeed:
                 Feed.Trim();
                 break;
-            case GetStatus:
+            case GetStatus request:
                 var status = StatusReports.Of(Core, Host.Settings).WithLag(this) with
                 {
                     StateMachineVersion = Versions.ActiveVersion,
@@ -41,6 +41,7 @@ internal sealed partial class ReplicaIncarnation
                     HandlerChangeWarning = Requests.Switch.Warning,
                     LeaderZoneWarning = LeaderZone.Warning,
                 };
+                status = request.ChecksLinks ? status.WithLinks(this, Leader?.LeaderName) : status;
                 var role = IsCopy ? StandbyRole : Role.ToString();
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, role, Leader?.LeaderName, isRunning: true), Host.Me);
                 break;

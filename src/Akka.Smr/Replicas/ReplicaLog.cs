@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Membership;
@@ -14,6 +15,7 @@ namespace Akka.Smr.Replicas;
 internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStatus membership)
 {
     private readonly ReplicaContext _host = incarnation.Host;
+    private readonly RestoreAudit _audit = RestoreAudit.Of(incarnation.Host.Context.System);
 
     // On the leader: the members that are not live, each with the time since when, and whether that was logged.
     private readonly Dictionary<Identity, (TimeSpan Since, bool IsLogged)> _silent = [];
@@ -126,7 +128,7 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
     }
 
     // These change without a step of the core, so the gauge reads them when it is observed.
-    private static IEnumerable<string> WarningsOf(ReplicaHealth health)
+    private IEnumerable<string> WarningsOf(ReplicaHealth health)
     {
         if (health.SnapshotFault is not null)
             yield return "snapshot";
@@ -136,6 +138,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "serialization";
         if (health.HasCopyWarning)
             yield return "copy";
+        if (_audit.WarningOf(RestoreTarget.Of(_host.Settings)) is not null)
+            yield return "restore";
     }
 
     private void CheckMembers(RaftReplica core)

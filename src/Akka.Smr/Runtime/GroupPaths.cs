@@ -15,6 +15,9 @@ internal static class GroupPaths
     /// <summary>The name of the node liveness actor, which monitors quiesced groups, under <c>/system</c>.</summary>
     public const string NodeLiveness = "smr-vigil";
 
+    /// <summary>The name of the actor that probes the links between followers, under <c>/system</c>.</summary>
+    public const string Links = "smr-links";
+
     /// <summary>
     /// The name of the actor that batches the messages of many groups, under <c>/system</c>. Its existence shows that the node accepts
     /// message batches.

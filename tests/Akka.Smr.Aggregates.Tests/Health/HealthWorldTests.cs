@@ -46,7 +46,28 @@ public sealed class HealthWorldTests
         world.Network.OneWay(others[0], leader).Partition();
         region.RunFor(TimeSpan.FromSeconds(4));
 
-        Assert.InRange(Judge(region).MayFail, -1, 0);
+        Assert.InRange(JudgeWithLinks(world, region).MayFail, -1, 0);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Hazard(103)]
+    public void No_member_may_fail_while_two_followers_cannot_reach_each_other(bool isQuiesced) => SimulatedWorld.Run(4, world =>
+    {
+        var (region, _, others) = Start(world);
+        if (isQuiesced)
+            region.RunFor(TimeSpan.FromSeconds(10));
+        world.Network.OneWay(others[0], others[1]).Partition();
+
+        Assert.True(StatusWithLinks(world, region, others[0]).IsCheckingLinks);
+        var broken = JudgeWithLinks(world, region);
+        world.Network.OneWay(others[0], others[1]).Heal();
+        region.RunFor(TimeSpan.FromSeconds(10));
+        var healed = JudgeWithLinks(world, region);
+
+        Assert.Equal(("degraded", 0, ProblemKind.BrokenLink), (broken.Health, broken.MayFail, broken.ProblemOf(others[1])?.Kind));
+        Assert.Equal(("healthy", 1), (healed.Health, healed.MayFail));
     });
 
     [Fact]
@@ -95,6 +116,22 @@ public sealed class HealthWorldTests
         region.Ask<int>("order", new Add(1));
         var leader = region.StatusOf(1, "n1").Leader!;
         return (region, leader, [.. region.Nodes.Where(node => node != leader)]);
+    }
+
+    private static GroupStatus StatusWithLinks(SimulatedWorld world, SimulatedRegion region, string node)
+    {
+        var member = region.StatusOf(1, node).Members.Single(member => member.Name == node);
+        return world.RunUntil(Smr.Get(world[node].System).Client("orders.1").StatusWithLinksOf(member), Minute);
+    }
+
+    /// <summary>The first requests start the followers' probes.</summary>
+    private static GroupVerdict JudgeWithLinks(SimulatedWorld world, SimulatedRegion region)
+    {
+        foreach (var node in region.Nodes)
+            StatusWithLinks(world, region, node);
+        region.RunFor(TimeSpan.FromSeconds(2.4));
+        var statuses = region.Nodes.Select(node => StatusWithLinks(world, region, node)).ToList();
+        return HealthRules.Judge(new GroupObservation(statuses[0].Members, statuses));
     }
 
     private static GroupVerdict Judge(SimulatedRegion region)

@@ -38,6 +38,12 @@ public sealed class VerdictRules
     [InlineData("voter voter voter:unknown-fault", "degraded 0 n3=fault")]
     [InlineData("voter voter voter:recovering", "degraded 0 n3=starting")]
     [InlineData("voter voter voter:warning", "degraded 1 n3=warning")]
+    [InlineData("voter voter voter:restore-ignored", "degraded 1 n3=warning")]
+    [InlineData("voter voter:apart voter:apart", "degraded 0 n3=broken_link")]
+    [InlineData("voter voter:apart witness:apart", "degraded 0 n3=broken_link")]
+    [InlineData("voter voter:apart voter:apart voter voter", "degraded 1 n3=broken_link")]
+    [InlineData("voter voter:apart voter:apart voter:apart voter", "degraded 0 n3=broken_link n4=broken_link")]
+    [InlineData("voter voter:apart voter:returned", "healthy 1")]
     [InlineData("voter voter voter:fetching", "degraded 1 n3=fetching_events")]
     [InlineData("voter:down voter voter voter voter", "degraded 0 n1=silent")]
     [InlineData("voter:campaigning voter voter", "unavailable -1 =no_leader")]
@@ -160,7 +166,9 @@ public sealed class VerdictRules
                 LastLogIndex = 100,
                 Members = members,
                 IsHealthy = true,
-                UnreachableMembers = leads ? NamesWith("unreachable") : [],
+                UnreachableMembers = leads ? NamesWith("unreachable")
+                    : each.Condition == "apart" ? [.. NamesWith("apart").Concat(NamesWith("returned")).Except([each.Member.Name])]
+                    : [],
                 LaggingMembers = leads ? NamesWith("lagging") : [],
             });
         });
@@ -183,6 +191,7 @@ public sealed class VerdictRules
         "unknown-fault" => status with { IsHealthy = false, FaultKind = (ReplicaFault)200, Fault = "New." },
         "recovering" => status with { Role = "Recovering", Leader = null, IsHealthy = false },
         "warning" => status with { SnapshotFault = "Full." },
+        "restore-ignored" => status with { RestoreWarning = "Ignored." },
         "fetching" => status with { MissingEvents = 7 },
         _ => status,
     };

@@ -207,6 +207,7 @@ internal static class Samples
         new GroupIdResponse("bank", Group, "n2"),
         new GroupIdResponse("", default, ""),
         GetStatus.Instance,
+        GetStatus.WithLinks,
         GetDigest.Instance,
         DemandSnapshot.Instance,
         new StatusReport(new GroupStatus

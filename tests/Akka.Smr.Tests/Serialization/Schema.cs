@@ -16,7 +16,8 @@ internal static class Schema
         var name = message switch
         {
             ChecksummedPayload => nameof(Proto.Sealed),
-            GetStatus or GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
+            GetStatus => nameof(StatusRequest),
+            GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
             FetchEntries or FetchedEntries => message.GetType().Name,
             _ when message.GetType().Namespace == typeof(SiteState).Namespace => nameof(Proto.SiteMessage),

@@ -114,7 +114,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
 
     private StatusPoller PollerOf(GroupMember member) =>
         _members.GetOrAdd(member.Address, static (_, asked) =>
-            new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
+            new StatusPoller(() => asked.client.StatusWithLinksOf(asked.member), asked.time), (client, member, time));
 
     private MemberReport Report(GroupMember member, IReadOnlyList<GroupMember> intendedMembers, long commit, GroupVerdict verdict)
     {

@@ -6,6 +6,9 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// </summary>
 internal sealed class StatusPoller(Func<Task<GroupStatus>> getStatus, TimeProvider time)
 {
+    // A follower that has not been asked for a while needs a round trip to confirm its links, and two seconds to give one up.
+    private static readonly int[] LinkDelayMilliseconds = [50, 200, 800, 1400];
+
     private readonly Lock _lock = new();
     private Task _request = Task.CompletedTask;
     private (GroupStatus Status, long At)? _last;
@@ -46,6 +49,18 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> getStatus, TimeProvid
 
     /// <summary>Requests the status, and waits briefly unless the member is known to be unresponsive.</summary>
     public async Task Poll()
+    {
+        await PollOnce().ConfigureAwait(false);
+        foreach (var delay in LinkDelayMilliseconds)
+        {
+            if (Answer is not { IsCheckingLinks: true })
+                return;
+            await Task.Delay(TimeSpan.FromMilliseconds(delay), time).ConfigureAwait(false);
+            await PollOnce().ConfigureAwait(false);
+        }
+    }
+
+    private async Task PollOnce()
     {
         Task request;
         lock (_lock)

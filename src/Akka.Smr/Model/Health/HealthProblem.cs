@@ -16,7 +16,7 @@ internal sealed record HealthProblem(string? Member, ProblemKind Kind, string St
     public string Text => Kind == ProblemKind.Fault ? $"{Member} has a fault ({State})." : $"{Member ?? "The group"} {State}.";
 
     /// <summary>True if the member reports no fault, and yet the group cannot rely on it.</summary>
-    public bool IsOutOfStep => Kind is ProblemKind.CutOff or ProblemKind.CatchingUp or ProblemKind.Replaying;
+    public bool IsOutOfStep => Kind is ProblemKind.CutOff or ProblemKind.CatchingUp or ProblemKind.Replaying or ProblemKind.BrokenLink;
 }
 
 /// <summary>The kinds of <see cref="HealthProblem"/>. Their names are part of the HTTP API.</summary>
@@ -33,4 +33,5 @@ internal enum ProblemKind
     Warning,
     NoLeader,
     TooFewReplicas,
+    BrokenLink,
 }

@@ -48,10 +48,10 @@ internal sealed class MemberProblems
         _seen.StatusOf(member) is { } status && status.Replicates() && OfReplication(member, status) is null;
 
     /// <summary>Returns true if the member also counts after the leader has failed.</summary>
-    public bool IsReliable(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status && OfReplica(status) is null;
+    public bool IsReliable(GroupMember member) => Works(member) && OfLinks(member) is null;
 
-    /// <summary>Returns true if the member is reliable and has all events.</summary>
-    public bool IsComplete(GroupMember member) => IsReliable(member) && _seen.StatusOf(member) is { MissingEvents: 0 };
+    /// <summary>Returns true if the member works and has all events.</summary>
+    public bool IsComplete(GroupMember member) => Works(member) && _seen.StatusOf(member) is { MissingEvents: 0 };
 
     private static HealthProblem Silent(GroupMember member) => new(member.Name, ProblemKind.Silent, "does not answer");
 
@@ -67,8 +67,29 @@ internal sealed class MemberProblems
         : null;
 
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
-        ? OfReplica(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfChange(member) ?? InService(status)
+        ? OfReplica(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member) ?? OfChange(member)
+            ?? InService(status)
         : Silent(member);
+
+    private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status && OfReplica(status) is null;
+
+    /// <summary>
+    /// Of two followers that cannot reach each other, the one whose name sorts last does not count, so all that count can elect a leader.
+    /// A probe needs both directions, so both report a broken link. A report from one alone is about a node that has just returned.
+    /// </summary>
+    private HealthProblem? OfLinks(GroupMember member)
+    {
+        if (member.Name == Leader || !member.Votes() || _seen.StatusOf(member) is not { UnreachableMembers: [_, ..] unreachable })
+            return null;
+        var others = string.Join(", ", Members.Where(other =>
+                unreachable.Contains(other.Name) && other.Name != Leader && string.CompareOrdinal(other.Name, member.Name) < 0
+                && Works(other) && _seen.StatusOf(other)?.UnreachableMembers.Contains(member.Name) == true)
+            .Select(static other => other.Name));
+        return others.Length == 0 ? null : new HealthProblem(
+            member.Name, ProblemKind.BrokenLink, $"cannot reach {others}",
+            $"It follows the leader, but cannot reach {others}, which it needs for an election if the leader fails. Check the network and "
+            + "the name resolution between these nodes, in both directions.");
+    }
 
     /// <summary>Both sides give evidence. A leader that is quiesced, or of version 1.1.0, lists no unreachable members.</summary>
     private HealthProblem? OfReplication(GroupMember member, GroupStatus status)

@@ -8,6 +8,12 @@ namespace Akka.Smr.Protocol.Messages;
 internal sealed record GetStatus : ISmrMessage
 {
     public static GetStatus Instance { get; } = new();
+
+    /// <summary>The request of a node that judges the group's health.</summary>
+    public static GetStatus WithLinks { get; } = new() { ChecksLinks = true };
+
+    /// <summary>True if a follower is to probe the other followers, and to report those that it cannot reach.</summary>
+    public bool ChecksLinks { get; init; }
 }
 
 /// <summary>Asks a replica for its <see cref="DigestAnswer"/> at its applied index.</summary>

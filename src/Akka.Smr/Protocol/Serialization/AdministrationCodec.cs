@@ -8,6 +8,11 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes administrative requests and their replies.</summary>
 internal static class AdministrationCodec
 {
+    public static byte[] Write(GetStatus request) => new Proto.StatusRequest { ChecksLinks = request.ChecksLinks }.ToByteArray();
+
+    public static GetStatus ReadGetStatus(ReadOnlyMemory<byte> bytes) =>
+        Proto.StatusRequest.Parser.Read(bytes).ChecksLinks ? GetStatus.WithLinks : GetStatus.Instance;
+
     public static byte[] Write(StatusReport report)
     {
         var status = report.Status;
@@ -22,6 +27,7 @@ internal static class AdministrationCodec
             CommitIndex = status.CommitIndex,
             AppliedIndex = status.AppliedIndex,
             IsReplaying = status.IsReplaying,
+            IsCheckingLinks = status.IsCheckingLinks,
             UnreachableMembers = { status.UnreachableMembers },
             LaggingMembers = { status.LaggingMembers },
             LastLogIndex = status.LastLogIndex,
@@ -83,6 +89,7 @@ internal static class AdministrationCodec
             CommitIndex = message.CommitIndex,
             AppliedIndex = message.AppliedIndex,
             IsReplaying = message.IsReplaying,
+            IsCheckingLinks = message.IsCheckingLinks,
             UnreachableMembers = [.. message.UnreachableMembers],
             LaggingMembers = [.. message.LaggingMembers],
             LastLogIndex = message.LastLogIndex,

@@ -58,7 +58,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
 
         Row<RecoveryRequest>("RR1", RecoveryCodec.Write, b => RecoveryCodec.ReadRequest(b)),
         Row<SurvivorReport>("RS1", RecoveryCodec.Write, b => RecoveryCodec.ReadReport(b)),
-        Row<GetStatus>("AS1", _ => [], _ => GetStatus.Instance),
+        Row<GetStatus>("AS1", AdministrationCodec.Write, b => AdministrationCodec.ReadGetStatus(b)),
         Row<StatusReport>("AR1", AdministrationCodec.Write, b => AdministrationCodec.ReadStatus(b)),
         Row<GetDigest>("AD1", _ => [], _ => GetDigest.Instance),
         Row<DigestAnswer>("AA1", AdministrationCodec.Write, b => AdministrationCodec.ReadDigest(b)),

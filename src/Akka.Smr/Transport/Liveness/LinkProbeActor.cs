@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Transport.Liveness;
+
+/// <summary>
+/// Probes the nodes that <see cref="NodeLinks"/> was recently asked about. Every version answers a probe that lists no groups. Probes are
+/// counted instead of time, so that a pause of this process is not taken for a broken link.
+/// </summary>
+internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> states) : UntypedActor
+{
+    private const int MaxUnanswered = 4;
+
+    // Half a minute, which spans the intervals at which health checks and metrics ask.
+    private const int ProbesPerWatch = 60;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly LivenessProbe Probe = new(0, []);
+
+    private readonly ActorTimers _timers = new(Context);
+    private readonly SortedDictionary<Address, Link> _links = new(Address.Comparer);
+
+    public static Props Props(ConcurrentDictionary<Address, LinkState> states) => Actor.Props.Create(() => new LinkProbeActor(states));
+
+    protected override void PostStop() => _timers.CancelAll();
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Watch watch when _links.TryGetValue(watch.Node, out var known):
+                known.ProbesLeft = ProbesPerWatch;
+                break;
+            case Watch watch:
+                var added = _links[watch.Node] = new Link(NodeLivenessActor.At(Context.System, watch.Node));
+                added.Peer.Tell(Probe, Self);
+                ScheduleProbes();
+                break;
+            case LivenessProbeResponse when _links.TryGetValue(Sender.Path.Address, out var answered):
+                answered.Unanswered = 0;
+                states[Sender.Path.Address] = LinkState.Working;
+                break;
+            case LivenessProbeResponse:
+                break;
+            case ProbesDue:
+                SendProbes();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void SendProbes()
+    {
+        foreach (var (node, link) in _links.ToArray())
+        {
+            if (--link.ProbesLeft < 0)
+            {
+                _links.Remove(node);
+                states.TryRemove(node, out _);
+                continue;
+            }
+
+            if (link.Unanswered >= MaxUnanswered)
+                states[node] = LinkState.Broken;
+            link.Unanswered++;
+            link.Peer.Tell(Probe, Self);
+        }
+
+        ScheduleProbes();
+    }
+
+    private void ScheduleProbes()
+    {
+        if (_links.Count > 0 && !_timers.IsTimerActive(ProbesDue.Instance))
+            _timers.StartSingleTimer(ProbesDue.Instance, ProbesDue.Instance, Interval);
+    }
+
+    /// <summary>Starts or extends the probing of a node.</summary>
+    internal sealed record Watch(Address Node) : ILocalMessage;
+
+    private sealed record ProbesDue : ILocalMessage
+    {
+        public static ProbesDue Instance { get; } = new();
+    }
+
+    private sealed class Link(IActorRef peer)
+    {
+        public IActorRef Peer => peer;
+
+        public int ProbesLeft { get; set; } = ProbesPerWatch;
+
+        public int Unanswered { get; set; } = 1;
+    }
+}
