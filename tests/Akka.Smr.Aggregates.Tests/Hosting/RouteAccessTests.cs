@@ -16,8 +16,8 @@ public sealed class RouteAccessTests : IAsyncLifetime
 {
     private static readonly string[] Protected =
     [
-        "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "aggregate", "backup", "events", "survivors",
-        "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
+        "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
+        "events", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
     ];
 
     private readonly ActorSystem _system = ActorSystem.Create("shop", "akka.loglevel = OFF");
