@@ -112,6 +112,9 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         var view = await _site.Get("smr/store/members");
         var member = view["members"]![1]!;
         (member["name"], member["said"]!["fault"], member["said"]!["healthy"]) = (nasty, new string('w', 300) + nasty, false);
+        (view["health"], view["summary"]) = ("degraded", $"{nasty} is unhealthy.");
+        view["problems"] = new JsonArray(
+            new JsonObject { ["kind"] = "fault", ["member"] = nasty, ["text"] = $"{nasty} is unhealthy.", ["detail"] = nasty });
         view["events"] = new JsonArray(new JsonObject { ["at"] = "2026-01-01T00:00:00Z", ["weight"] = "bad", ["text"] = nasty });
 
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
