@@ -20,7 +20,7 @@ public sealed class Workshop : IDisposable
     private static readonly string[] BuildOptions =
     [
         "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
-        "-p:GenerateDocumentationFile=false",
+        "-p:GenerateDocumentationFile=false", "-p:Precompile=false",
         "-p:UseSharedCompilation=true", $"-p:SharedCompilationId=smr-mutants-{Environment.ProcessId}",
     ];
 

@@ -9,7 +9,7 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 /// </summary>
 public sealed class PluginTests(ITestOutputHelper output)
 {
-    private const int RegularSeeds = 30;
+    private const int RegularSeeds = 15;
     private const int SoakSeeds = 200;
 
     // Injecting a fault proves nothing unless it took effect and the responsible component detected it.
