@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Akka.Smr.Protocol.Messages;
 
@@ -12,12 +13,15 @@ namespace Akka.Smr.Protocol.Messages;
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
 internal sealed class WireNameAttribute(Type type, string fullName) : Attribute
 {
+    /// <summary>Reflection creates all attributes of an assembly on each call, and a starting state machine asks for each type.</summary>
+    private static readonly ConditionalWeakTable<Assembly, WireNameAttribute[]> FixedNames = [];
+
     public Type Type => type;
 
     public string FullName => fullName;
 
     /// <summary>Returns the fixed name of a type, or its own full name if it has none.</summary>
     public static string? Of(Type handled) =>
-        handled.Assembly.GetCustomAttributes<WireNameAttribute>().FirstOrDefault(name => name.Type == handled)?.FullName
-            ?? handled.FullName;
+        FixedNames.GetValue(handled.Assembly, static assembly => [.. assembly.GetCustomAttributes<WireNameAttribute>()])
+            .FirstOrDefault(name => name.Type == handled)?.FullName ?? handled.FullName;
 }
