@@ -87,7 +87,6 @@ public sealed class DefaultsTests : IAsyncLifetime
 
     [Theory]
     [InlineData(Internal, "default-executor")]
-    [InlineData(Internal, "channel-executor")]
     [InlineData(Remoting, "thread-pool-executor")]
     [InlineData(SmrDispatchers.StateMachines, "default-executor")]
     public async Task An_executor_of_the_application_is_used(string dispatcher, string executor)
@@ -97,6 +96,20 @@ public sealed class DefaultsTests : IAsyncLifetime
 
         Assert.True(await On(system.Dispatchers.Lookup(dispatcher), static () => Thread.CurrentThread.IsThreadPoolThread));
         Assert.False(await On(system.Dispatchers.Lookup(SmrDispatchers.Replicas), static () => Thread.CurrentThread.IsThreadPoolThread));
+    }
+
+    /// <summary>This executor runs its first round of work on a dedicated thread, so the kind of thread does not identify it.</summary>
+    [Fact]
+    public async Task A_channel_executor_of_the_application_is_used()
+    {
+        var system = Start($"{Internal}.executor = channel-executor");
+        Smr.Get(system);
+        var channel = ChannelTaskScheduler.Get(system);
+
+        Assert.True(await On(system.Dispatchers.Lookup(Internal), RunsInChannel));
+        Assert.False(await On(system.Dispatchers.Lookup(SmrDispatchers.Replicas), RunsInChannel));
+
+        bool RunsInChannel() => TaskScheduler.Current == channel.High || TaskScheduler.Current == channel.Normal;
     }
 
     [Fact]
