@@ -12,7 +12,7 @@ namespace Wallets;
 /// <summary>Runs the five steps of the example. After each step, the projection and the balances are compared with the receipts.</summary>
 internal sealed class Story(Node node, ActorSystem shop, Dictionary<string, NodeProcess> processes)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private readonly Customers _customers = new(ActorRegistry.For(shop).Get<Wallet>());
     private readonly Projection _projection = new(shop);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
@@ -9,6 +10,7 @@ using Akka.Smr.Persistence;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
+using Microsoft.Win32.SafeHandles;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -152,20 +154,25 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
 
     private static RegionSettings SettingsOf(ActorSystem system) => RegionSettings.Create(Region, system.Settings.Config);
 
+    /// <summary>Reads without the advisory lock that .NET takes, which would conflict with the node that is writing the file.</summary>
     private static bool Contains(FileInfo file, byte[] bytes)
     {
-        try
+        const int NoSuchFile = 2;
+        var descriptor = Open(Encoding.UTF8.GetBytes(file.FullName + '\0'), flags: 0);
+        if (descriptor < 0)
         {
-            using var stream = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            using var content = new MemoryStream();
-            stream.CopyTo(content);
-            return content.ToArray().AsSpan().IndexOf(bytes) >= 0;
-        }
-        catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
-        {
+            Assert.Equal(NoSuchFile, Marshal.GetLastPInvokeError());
             return false;
         }
+
+        using var stream = new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.Read);
+        using var content = new MemoryStream();
+        stream.CopyTo(content);
+        return content.ToArray().AsSpan().IndexOf(bytes) >= 0;
     }
+
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    private static extern int Open(byte[] path, int flags);
 
     /// <summary>Searches a copy, because the node locks its database. A copy that a write has torn counts as a match.</summary>
     private static bool HasRowWith(FileInfo file, byte[] bytes)

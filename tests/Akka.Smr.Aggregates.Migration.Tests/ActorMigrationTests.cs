@@ -51,6 +51,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             }
             """).WithFallback(sqlite).WithFallback(SmrDefaults.Config));
         _accounts = Smr.Get(_new).StartAggregates("accounts", Props.Create<Account>());
+        SqlJournal.AwaitStart(_new);
         _migration = Moving.Of(_new, _accounts);
     }
 

@@ -40,21 +40,23 @@ public sealed class MarketUpgradeTests : IDisposable
         n2.Start(old);
         n3.Start(old);
         await WriteThrough(n1, n2);
+        await AwaitHealthy(n1, n2, n3);
         await n1.Run("lead");
         await n1.Run("split 1");
         await WriteThrough(n3, n1);
         await n1.Run("backup");
 
         await Upgrade(n2);
+        await AwaitHealthy(n1, n2, n3);
         await n3.Run("lead");
         await n3.Run("split 2");
         await WriteThrough(n2, n3);
         await n3.Run("backup");
-        await Task.WhenAll(n1.Run("healthy"), n2.Run("healthy"), n3.Run("healthy"));
+        await AwaitHealthy(n1, n2, n3);
 
         await Upgrade(n3);
         await WriteThrough(n3, n1);
-        await Task.WhenAll(n1.Run("healthy"), n2.Run("healthy"), n3.Run("healthy"));
+        await AwaitHealthy(n1, n2, n3);
     }
 
     [Fact]
@@ -82,6 +84,9 @@ public sealed class MarketUpgradeTests : IDisposable
         await node.Stop();
         node.Start(ShopProcess.Market);
     }
+
+    /// <summary>A handover ends without moving a slice if its shards are not ready in time, and the nodes do not retry a split.</summary>
+    private static async Task AwaitHealthy(params ShopProcess[] nodes) => await Task.WhenAll(nodes.Select(node => node.Run("healthy")));
 
     /// <summary>The stored folders have balances of 270 and 30, two parcels, 60 rows and 12 events. Each round adds one to each.</summary>
     private async Task WriteThrough(params ShopProcess[] nodes)

@@ -17,7 +17,8 @@ internal sealed class Etcdctl : IAsyncDisposable
     public Etcdctl(Uri server, params string[] arguments)
     {
         _process = Process.Start(new ProcessStartInfo(
-            Programs.Etcdctl!, ["--endpoints", server.GetLeftPart(UriPartial.Authority), "--command-timeout=30s", .. arguments])
+            Programs.Etcdctl!,
+            ["--endpoints", server.GetLeftPart(UriPartial.Authority), "--dial-timeout=30s", "--command-timeout=30s", .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

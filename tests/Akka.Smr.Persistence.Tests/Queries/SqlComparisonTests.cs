@@ -42,6 +42,7 @@ public sealed class SqlComparisonTests : IDisposable
     {
         var system = _node.System;
         system.Settings.InjectTopLevelFallback(SqlPersistence.DefaultConfiguration);
+        SqlJournal.AwaitStart(system);
         _random = new Random(seed);
         _journals =
         [

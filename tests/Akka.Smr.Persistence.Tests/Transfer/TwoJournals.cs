@@ -102,6 +102,8 @@ internal sealed class TwoJournals : IAsyncDisposable
     /// <summary>Describes the events after an offset: all, or those of a tag.</summary>
     public async Task<List<string>> Events(string plugin, string? tag = null, long after = 0)
     {
+        if (plugin == Sql)
+            SqlJournal.AwaitStart(System);
         var queries = PersistenceQuery.Get(System);
         IReadJournal journal = plugin == Sql
             ? queries.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)
