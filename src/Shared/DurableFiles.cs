@@ -21,6 +21,11 @@ internal static class DurableFiles
     private const int MoveReplaceExisting = 1;
     private const int MoveWriteThrough = 8;
 
+    // ERROR_ACCESS_DENIED and ERROR_SHARING_VIOLATION.
+    private const int WindowsAccessDenied = 5;
+    private const int WindowsSharingViolation = 32;
+    private const int MaxPauseMilliseconds = 512;
+
     private static int NotSupported => OperatingSystem.IsLinux() ? 95 : 45;
 
     private static int CloseOnExec => OperatingSystem.IsLinux() ? 0x80000 : OperatingSystem.IsFreeBSD() ? 0x100000 : 0x1000000;
@@ -65,11 +70,32 @@ internal static class DurableFiles
         if (!OperatingSystem.IsWindows())
         {
             File.Move(from, to, overwrite: true);
+            return;
         }
-        else if (!MoveFileExW(LongPath(from), LongPath(to), MoveReplaceExisting | MoveWriteThrough))
-        {
-            var error = Marshal.GetLastPInvokeError();
+
+#pragma warning disable RS0030 // The caller is a thread that blocks on the disk anyway.
+        var error = RetryWhileInUse(
+            () => MoveFileExW(LongPath(from), LongPath(to), MoveReplaceExisting | MoveWriteThrough) ? 0 : Marshal.GetLastPInvokeError(),
+            Thread.Sleep);
+#pragma warning restore RS0030
+        if (error != 0)
             throw new IOException($"Cannot rename {from} to {to}: {Marshal.GetPInvokeErrorMessage(error)}");
+    }
+
+    /// <summary>
+    /// Repeats a call for about a second while Windows reports that a file is in use, because virus scanners and indexers briefly open each
+    /// new file. Returns the last error number, or 0.
+    /// </summary>
+    /// <param name="call">Returns an error number of Windows, or 0.</param>
+    /// <param name="pause">Waits for a number of milliseconds.</param>
+    public static int RetryWhileInUse(Func<int> call, Action<int> pause)
+    {
+        for (var milliseconds = 1; ; milliseconds *= 2)
+        {
+            var error = call();
+            if (error is not (WindowsAccessDenied or WindowsSharingViolation) || milliseconds > MaxPauseMilliseconds)
+                return error;
+            pause(milliseconds);
         }
     }
 

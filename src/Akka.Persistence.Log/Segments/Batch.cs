@@ -39,6 +39,14 @@ internal static class Batch
             : 0;
     }
 
+    /// <summary>Returns the length in the batch header at an offset of a segment, or null if no valid header is there.</summary>
+    public static int? DeclaredLengthOf(ReadOnlySpan<byte> segment, long salt, int offset) =>
+        HasHeader(segment, salt, offset) ? BinaryPrimitives.ReadInt32LittleEndian(segment[(offset + LengthAt)..]) : null;
+
+    /// <summary>Returns true if the bytes start as a batch of the segment does, whether or not the rest of the header is valid.</summary>
+    public static bool StartsWithSalt(ReadOnlySpan<byte> bytes, long salt) =>
+        BinaryPrimitives.TryReadInt64LittleEndian(bytes, out var first) && first == salt;
+
     /// <summary>Returns true if a valid batch header is at this offset or at any later one.</summary>
     public static bool HasHeaderFrom(ReadOnlySpan<byte> segment, long salt, int offset)
     {

@@ -53,6 +53,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
 
             // Without this, a later interrupted write could supply the missing part of a batch that has now been discarded.
             _active.Write(new byte[Batch.HeaderBytes], last.Length);
+            FlushMark.Write(_active, 0);
             _active.Flush();
         }
 
@@ -86,7 +87,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         return location;
     }
 
-    /// <summary>Makes the batch durable, with one write and one flush.</summary>
+    /// <summary>Makes the batch durable, with one flush.</summary>
     public void Flush()
     {
         if (_batchLength == Batch.HeaderBytes)
@@ -94,6 +95,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         var (segment, length) = (segments[^1], _batchLength);
         Batch.WriteHeader(_batch.AsSpan(0, length), segment.Header.Salt, segment.Length);
         _active!.Write(_batch.AsSpan(0, length), segment.Length);
+        FlushMark.Write(_active, segment.Length);
         _active.Flush();
         segment.Length += length;
         _written = (_written.Bytes + length, _written.Count + 1);
@@ -121,6 +123,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         Flush();
         var removed = Sealed.Where(static segment => segment.LiveBytes == 0).ToHashSet();
         segments.RemoveAll(removed.Contains);
+        DiscardedWrite.DeleteCopiesExcept(folder, segments);
         WriteManifest();
         CloseLastRead();
         foreach (var segment in removed)
@@ -198,7 +201,10 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     /// <summary>Fills a file with zeros. A flush of data that overwrites them needs no change of the file system's metadata.</summary>
     private void Preallocate(IDiskFile file, int fillBytes)
     {
+        // Each flush also writes the header, so its page is cached as a unit of its own.
         var zeros = new byte[fillBytes];
+        if (fillBytes > PageBytes)
+            file.Write(zeros.AsSpan(0, Math.Min(PageBytes, capacity)), 0);
         for (var offset = 0; offset < capacity; offset += zeros.Length)
             file.Write(zeros.AsSpan(0, Math.Min(zeros.Length, capacity - offset)), offset);
     }

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Akka.Persistence.Log.Segments;
 
-/// <summary>The first 64 bytes of a segment. The last 12 are reserved: they are written as zeros, and ignored.</summary>
+/// <summary>The first 64 bytes of a segment. They end with 4 reserved zeros and the <see cref="FlushMark"/>.</summary>
 /// <param name="Journal">The id of the journal that the segment belongs to.</param>
 /// <param name="Number">The segment's number, which is also in its file name.</param>
 /// <param name="Salt">A random value that starts each batch. It sets the batches apart from payloads and from a file's earlier use.</param>
@@ -15,7 +15,7 @@ internal readonly record struct SegmentHeader(Guid Journal, long Number, long Sa
 
     /// <summary>Parses the start of a file. Returns null if it is corrupt.</summary>
     public static SegmentHeader? Read(string path, ReadOnlySpan<byte> file) =>
-        file.Length >= Bytes && FileHeader.Read(path, file[..Bytes], Magic) is { } journal
+        file.Length >= Bytes && JournalOf(path, file) is { } journal
             ? new SegmentHeader(
                 journal,
                 BinaryPrimitives.ReadInt64LittleEndian(file[32..]),
@@ -32,4 +32,9 @@ internal readonly record struct SegmentHeader(Guid Journal, long Number, long Sa
         FileHeader.Write(header, Magic, Journal);
         return header;
     }
+
+    // An interrupted write of the mark leaves the other fields intact.
+    private static Guid? JournalOf(string path, ReadOnlySpan<byte> file) =>
+        FileHeader.Read(path, file[..Bytes], Magic)
+        ?? FileHeader.Read(path, [.. file[..FlushMark.At], .. new byte[FlushMark.Bytes]], Magic);
 }

@@ -37,12 +37,16 @@ internal sealed class SegmentJournal : IJournalStore
     /// <param name="manifest">The stored manifest, or an empty one for a new journal.</param>
     /// <param name="manifestPath">The file to which the manifest is written from now on.</param>
     /// <param name="capacity">The size of new segments.</param>
-    public static SegmentJournal Open(SegmentFolder folder, Manifest manifest, string manifestPath, int capacity)
+    /// <param name="warn">Receives a message if the last write is discarded.</param>
+    public static SegmentJournal Open(
+        SegmentFolder folder, Manifest manifest, string manifestPath, int capacity, Action<string>? warn = null)
     {
         var reader = new SegmentReader(folder);
         var journal = Load(reader, folder, manifest, manifestPath, capacity);
         try
         {
+            if (reader.Discarded?.Keep(folder) is { } warning)
+                warn?.Invoke(warning);
             journal._files.Recover(reader.UnconfirmedBatch.Span);
             return journal;
         }

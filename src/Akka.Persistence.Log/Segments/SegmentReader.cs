@@ -15,6 +15,9 @@ internal sealed class SegmentReader(SegmentFolder folder)
     /// </summary>
     public ReadOnlyMemory<byte> UnconfirmedBatch { get; private set; }
 
+    /// <summary>The invalid batch that ends the last segment, if any.</summary>
+    public DiscardedWrite? Discarded { get; private set; }
+
     /// <summary>Visits the records of all segments in the order in which they were written, and returns the segments.</summary>
     public List<Segment> Load(Manifest manifest, RecordVisitor visit)
     {
@@ -38,7 +41,7 @@ internal sealed class SegmentReader(SegmentFolder folder)
             if (file.Length < header.Capacity)
                 throw Database.CorruptionError(path, $"it has {file.Length} bytes, but was created with {header.Capacity}");
 
-            var segment = new Segment(path, header) { Length = confirmed };
+            var segment = new Segment(path, header) { Length = Math.Max(confirmed, number == last ? FlushMark.Read(file.Span) : 0) };
             VisitConfirmed(segment, file.Span, visit);
             if (number == last)
                 VisitUnconfirmed(segment, file, visit);
@@ -96,6 +99,7 @@ internal sealed class SegmentReader(SegmentFolder folder)
         if (Batch.HasHeaderFrom(file.Span, segment.Header.Salt, segment.Length + 1))
             throw Database.CorruptionError(
                 segment.Path, $"its batch at offset {segment.Length} has a wrong checksum, but later batches follow it");
+        Discarded = DiscardedWrite.Find(segment, file);
     }
 
     /// <summary>A segment gets its first batch only after the manifest lists it. Until then it can have any other content.</summary>

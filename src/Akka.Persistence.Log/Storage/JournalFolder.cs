@@ -58,7 +58,8 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
     /// </summary>
     /// <param name="options">The settings.</param>
     /// <param name="log">Receives a message at the start and at the end of a migration.</param>
-    public IJournalStore Open(JournalOptions options, Action<string>? log = null)
+    /// <param name="warn">Receives a message if the last write to a segment is discarded.</param>
+    public IJournalStore Open(JournalOptions options, Action<string>? log = null, Action<string>? warn = null)
     {
         var format = FindFormat();
         if ((format ?? options.Format) == JournalFormat.Sqlite)
@@ -75,7 +76,7 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
             WriteMarker();
         }
 
-        return OpenSegments(options.SegmentBytes, mayLackDurableMarker: format == JournalFormat.Segments);
+        return OpenSegments(options.SegmentBytes, mayLackDurableMarker: format == JournalFormat.Segments, warn);
     }
 
     /// <summary>Opens a journal of the format <see cref="JournalFormat.Segments"/> for reading. Changes no file.</summary>
@@ -132,14 +133,14 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
         }
     }
 
-    private SegmentJournal OpenSegments(int segmentBytes, bool mayLackDurableMarker)
+    private SegmentJournal OpenSegments(int segmentBytes, bool mayLackDurableMarker, Action<string>? warn)
     {
         var manifest = ReadManifest();
 
         // The run that wrote the marker may have ended before the marker was durable. The manifest must not become durable first.
         if (mayLackDurableMarker && (disk.IsEmpty(_segments.Manifest) || !HasMarker))
             WriteMarker();
-        return SegmentJournal.Open(_segments, manifest, _segments.Manifest, segmentBytes);
+        return SegmentJournal.Open(_segments, manifest, _segments.Manifest, segmentBytes, warn);
     }
 
     private Manifest ReadManifest()

@@ -18,13 +18,13 @@ internal sealed class LogFolder : IDisposable
     private IDisposable? _lock;
 
     /// <summary>Starts the journal and snapshot threads.</summary>
-    public LogFolder(string path, JournalOptions options, IDisk disk, Action<string>? log = null)
+    public LogFolder(string path, JournalOptions options, IDisk disk, Action<string>? log = null, Action<string>? warn = null)
     {
         (Path, _disk) = (path, disk);
         Events = new EventLog(() =>
         {
             LockFolder();
-            return new JournalFolder(path, disk).Open(options, log);
+            return new JournalFolder(path, disk).Open(options, log, warn);
         });
         Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder);
     }

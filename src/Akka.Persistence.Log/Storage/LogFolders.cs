@@ -52,7 +52,12 @@ internal sealed class LogFolders : IExtension
         lock (_gate)
         {
             if (!_open.TryGetValue(key, out var folder))
-                _open.Add(key, folder = new LogFolder(path, _options, PhysicalDisk.Instance, message => _log.Info("{0}", message)));
+            {
+                folder = new LogFolder(
+                    path, _options, PhysicalDisk.Instance, message => _log.Info("{0}", message), message => _log.Warning("{0}", message));
+                _open.Add(key, folder);
+            }
+
             folder.Users++;
             return folder;
         }

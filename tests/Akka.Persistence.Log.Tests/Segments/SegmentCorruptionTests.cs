@@ -122,7 +122,8 @@ public sealed class SegmentCorruptionTests
             {
                 var flipped = files.Of(name);
                 flipped[at] ^= (byte)(1 << (at % 8));
-                var expected = name == Last && at >= _lastWriteEnd ? _state
+                var isInMark = name != Stores.Manifest && at is >= FlushMark.At and < SegmentHeader.Bytes;
+                var expected = isInMark || (name == Last && at >= _lastWriteEnd) ? _state
                     : name == Last && at >= _lastWriteStart && !isClosed ? _stateBeforeLastWrite
                     : Refused;
                 Assert.Equal((name, at, expected), (name, at, Read(files.With(name, flipped))));

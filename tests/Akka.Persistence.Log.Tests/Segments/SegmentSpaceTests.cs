@@ -15,7 +15,7 @@ public sealed class SegmentSpaceTests
     private readonly SimulatedDisk _disk = new();
 
     [Fact]
-    public void Waiting_changes_share_one_write_and_one_flush()
+    public void Waiting_changes_share_one_batch_and_one_flush()
     {
         using var store = _disk.Open();
         store.Write("first", 10);
@@ -27,7 +27,8 @@ public sealed class SegmentSpaceTests
         store.Delete("first", 1);
         store.Commit();
 
-        Assert.Equal((steps + 2, bytes), (_disk.Steps, _disk.UsedBytes));
+        // The batch, the flush mark and the flush.
+        Assert.Equal((steps + 3, bytes), (_disk.Steps, _disk.UsedBytes));
     }
 
     [Fact]
