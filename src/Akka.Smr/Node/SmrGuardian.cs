@@ -71,7 +71,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 Add(started);
                 break;
             case CheckStorage check:
-                foreach (var warning in SqliteHeader.Warnings(Context.System.Settings.Config, check.Settings))
+                foreach (var warning in SqliteLogCheck.Warnings(Context.System.Settings.Config, check.Settings))
                     _log.Warning(warning);
                 break;
             case StartOverdue:

@@ -61,7 +61,7 @@ public sealed class DurableSqliteTests : IDisposable
         var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File}\"").WithFallback(
             DeployedNodes.Read("sqlite"));
         var settings = GroupSettings.Create("accounts", config);
-        Assert.Empty(SqliteHeader.Warnings(config, settings));
+        Assert.Empty(SqliteLogCheck.Warnings(config, settings));
 
         using (var plain = new SqliteConnection($"Data Source={File};Pooling=False"))
         {
@@ -69,10 +69,41 @@ public sealed class DurableSqliteTests : IDisposable
             Run(plain, "CREATE TABLE record (number INTEGER)");
         }
 
-        Assert.Contains(File, Assert.Single(SqliteHeader.Warnings(config, settings)));
+        Assert.Contains(File, Assert.Single(SqliteLogCheck.Warnings(config, settings)));
         using (var durable = new DataConnection(Options(Journal)))
             durable.Execute("INSERT INTO record VALUES (1)");
-        Assert.Empty(SqliteHeader.Warnings(config, settings));
+        Assert.Empty(SqliteLogCheck.Warnings(config, settings));
+    }
+
+    [LinuxFact]
+    [Hazard(109)]
+    public void Check_for_a_write_ahead_log_keeps_the_lock_of_a_live_database()
+    {
+        var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File}\"").WithFallback(
+            DeployedNodes.Read("sqlite"));
+        using var live = new DataConnection(Options(Journal));
+        live.Execute("CREATE TABLE record (number INTEGER)");
+        var descriptor = Directory.GetFileSystemEntries("/proc/self/fd").First(path => new FileInfo(path).LinkTarget == File);
+        var description = $"/proc/self/fdinfo/{Path.GetFileName(descriptor)}";
+        Assert.Contains("POSIX", System.IO.File.ReadAllText(description), StringComparison.Ordinal);
+
+        Assert.Empty(SqliteLogCheck.Warnings(config, GroupSettings.Create("accounts", config)));
+
+        Assert.Contains("POSIX", System.IO.File.ReadAllText(description), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Database_without_a_connection_pool_causes_no_warning_while_its_log_is_closed()
+    {
+        var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File};Pooling=False\"").WithFallback(
+            DeployedNodes.Read("sqlite"));
+        using (var connection = new SqliteConnection($"Data Source={File};Pooling=False"))
+        {
+            connection.Open();
+            DurableSqlite.Prepare(connection);
+        }
+
+        Assert.Empty(SqliteLogCheck.Warnings(config, GroupSettings.Create("accounts", config)));
     }
 
     [Fact]
@@ -139,5 +170,10 @@ public sealed class DurableSqliteTests : IDisposable
         using var command = connection.CreateCommand();
         command.CommandText = statement;
         return command.ExecuteScalar();
+    }
+
+    private sealed class LinuxFactAttribute : FactAttribute
+    {
+        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
     }
 }

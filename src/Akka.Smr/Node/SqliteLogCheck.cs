@@ -1,17 +1,18 @@
 using System.Data.Common;
 using Akka.Configuration;
+using Akka.Shared;
 
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Checks a SQLite file without using SQLite. Two bytes of its header show whether it uses a write-ahead log. Without one, a power failure
-/// may lose the last commit, which was already acknowledged.
+/// Checks that a SQLite file has a write-ahead log. Without one, a power failure may lose the last commit, which was already acknowledged.
 /// </summary>
-internal static class SqliteHeader
+/// <remarks>
+/// It never opens the file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109). It looks for the log instead,
+/// which exists while a connection is open. The pool keeps the connections of a replica's recovery open for minutes.
+/// </remarks>
+internal static class SqliteLogCheck
 {
-    private const int VersionsAt = 18;
-    private const byte WriteAheadLog = 2;
-
     /// <summary>
     /// Checks the files of a group's journal and snapshot store. Returns a warning for each file that may lose a commit, and none if that
     /// cannot be determined.
@@ -34,6 +35,7 @@ internal static class SqliteHeader
         }
     }
 
+    /// <summary>Returns the file of a plugin that uses SQLite and keeps its connections open.</summary>
     private static string? FileOf(Config config, string plugin)
     {
         if (!config.GetString($"{plugin}.provider-name", "").StartsWith("SQLite", StringComparison.OrdinalIgnoreCase))
@@ -41,6 +43,8 @@ internal static class SqliteHeader
         try
         {
             var connection = new DbConnectionStringBuilder { ConnectionString = config.GetString($"{plugin}.connection-string", "") };
+            if (connection.TryGetValue("Pooling", out var pooling) && bool.TryParse(pooling.ToString(), out var isPooled) && !isPooled)
+                return null;
             foreach (var key in new[] { "Data Source", "DataSource", "Filename" })
             {
                 if (connection.TryGetValue(key, out var file))
@@ -59,10 +63,9 @@ internal static class SqliteHeader
     {
         try
         {
-            using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            Span<byte> header = stackalloc byte[VersionsAt + 2];
-            return stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
-                && header[VersionsAt] != WriteAheadLog;
+            // SQLite keeps the log next to the target of a link.
+            var target = File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true)?.FullName ?? file;
+            return Paths.HasBytes(target) && !Paths.Exists($"{target}-wal");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
