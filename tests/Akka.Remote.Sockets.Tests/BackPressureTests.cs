@@ -9,7 +9,8 @@ public sealed class BackPressureTests
     // Far more than the queue and the buffers of the operating system hold together.
     private const int MaxFrames = 5000;
 
-    private static readonly string Settings = $"sockets.send-queue-size = {QueueBytes}b";
+    // Every peer with a queue counts as stalled.
+    private static readonly string Settings = $"sockets.send-queue-size = {QueueBytes}b, sockets.send-stall-timeout = 0 s";
 
     [Theory]
     [InlineData(false)]
@@ -30,6 +31,40 @@ public sealed class BackPressureTests
             Assert.Equal(Frame(number), await server.Read());
     }
 
+    [Fact]
+    public async Task Peer_that_has_not_stalled_is_refused_only_at_sixteen_times_the_queue_size()
+    {
+        await using var node = await BareTransport.Start(
+            $"{Settings}, sockets.send-stall-timeout = 1 d, send-buffer-size = 32000b, receive-buffer-size = 32000b");
+        var (client, unread) = (await node.Connect(node.Address), await node.NextHandle());
+
+        var accepted = Fill(client, 16 * QueueBytes);
+
+        var server = new Link(unread);
+        for (var number = 0; number < accepted; number++)
+            Assert.Equal(Frame(number), await server.Read());
+    }
+
+    [Fact]
+    public async Task Peer_that_stops_reading_is_refused_after_the_stall_timeout()
+    {
+        await using var node = await BareTransport.Start($"{Settings}, sockets.send-stall-timeout = 200 ms", closeTimeout: "100 ms");
+        using var stalled = await node.Dial();
+        var link = await node.Accept();
+        var channel = ((Connections.Connection)link.Handle).Channel;
+
+        await Waiting.Until("a write is refused", () =>
+        {
+            while (link.QueuedBytes < 2 * QueueBytes)
+            {
+                if (!link.Write(Frame(0)))
+                    return true;
+            }
+
+            return !channel.HasRoom;
+        });
+    }
+
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
@@ -38,7 +73,8 @@ public sealed class BackPressureTests
     {
         using var certificate = new Certificate();
         await using var receiver = await BareTransport.Start(usesTls ? certificate.Settings : "");
-        await using var sender = await BareTransport.Start("sockets.send-queue-size = 4 MiB" + (usesTls ? certificate.Settings : ""));
+        await using var sender = await BareTransport.Start(
+            $"{Settings}, sockets.send-queue-size = 4 MiB" + (usesTls ? certificate.Settings : ""));
         var (client, unread) = (await sender.Connect(receiver.Address), await receiver.NextHandle());
         var accepted = Fill(client, 4 << 20);
 

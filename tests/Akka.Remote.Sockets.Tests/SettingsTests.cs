@@ -153,6 +153,14 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void Default_buffer_sizes_are_left_to_the_operating_system()
+    {
+        var settings = TransportSettings.Read("backlog = 1", Config.Empty);
+
+        Assert.Equal((0, 0), (settings.SendBufferBytes, settings.ReceiveBufferBytes));
+    }
+
+    [Fact]
     public void Former_Helios_section_has_priority_as_in_DotNetty() =>
         Assert.Equal(4052, TransportSettings.Read("port = 4051", "akka.remote.helios.tcp.port = 4052").Port);
 }

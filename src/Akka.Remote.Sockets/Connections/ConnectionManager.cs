@@ -46,8 +46,8 @@ internal sealed class ConnectionManager
         if (settings.UsesTls)
         {
             var given = system.Settings.Setup.Get<DotNettySslSetup>();
-            var setup = given.HasValue ? given.Value : TlsSettings.Read(settings.Section);
-            tls = await TlsAuthenticator.Start(setup, log).ConfigureAwait(false);
+            var (setup, issuers) = given.HasValue ? (given.Value, null) : TlsSettings.Read(settings.Section);
+            tls = await TlsAuthenticator.Start(setup, issuers, log).ConfigureAwait(false);
         }
 
         var manager = new ConnectionManager(system.Name, settings, tls, log);

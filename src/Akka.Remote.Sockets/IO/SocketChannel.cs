@@ -32,6 +32,9 @@ internal sealed class SocketChannel : ISelectable, IRunnable
     private long _lastSendEnded;
     private int _burstLength;
 
+    // The timestamp at which the queue last got its first byte, or lost one.
+    private long _movedAt;
+
     // True while the loop is responsible for sending the queue, which is then not empty.
     private bool _loopSends;
 
@@ -72,7 +75,7 @@ internal sealed class SocketChannel : ISelectable, IRunnable
         get
         {
             lock (_gate)
-                return _state == State.Open && _queue.Length < _options.SendQueueBytes;
+                return _state == State.Open && (_queue.Length == 0 || _options.HasRoom(_queue.Length, Stopwatch.GetElapsedTime(_movedAt)));
         }
     }
 
@@ -109,6 +112,8 @@ internal sealed class SocketChannel : ISelectable, IRunnable
         {
             if (_state != State.Open)
                 return;
+            if (_queue.Length == 0)
+                _movedAt = Stopwatch.GetTimestamp();
             _queue.Append(first);
             _queue.Append(second);
         }
@@ -218,6 +223,7 @@ internal sealed class SocketChannel : ISelectable, IRunnable
         if (error == SocketError.Success)
         {
             _queue.Remove(count);
+            _movedAt = _lastSendEnded;
         }
         else if (error != SocketError.WouldBlock)
         {

@@ -78,7 +78,7 @@ internal sealed class SocketSet : IDisposable
     /// <summary>Finds the prepared sockets that are ready.</summary>
     /// <param name="mayBlock">True to wait for a socket, a deadline or an interrupt.</param>
     public void Wait(bool mayBlock) =>
-        Socket.Select(_readable, _writable.Count > 0 ? _writable : null, null, mayBlock ? _deadline.Remaining : TimeSpan.Zero);
+        Readiness.Select(_readable, _writable.Count > 0 ? _writable : null, null, mayBlock ? _deadline.Remaining : TimeSpan.Zero);
 
     /// <summary>Reads and writes the sockets that <see cref="Wait"/> has found.</summary>
     public void Dispatch()

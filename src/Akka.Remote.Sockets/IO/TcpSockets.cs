@@ -111,7 +111,7 @@ internal sealed class TcpSockets(TransportSettings settings)
         {
             // Windows reports a failed attempt only in the list of errors.
             List<Socket> writable = [socket], failed = [socket];
-            Socket.Select(null, writable, failed, DueTime.Earlier(deadline, DueTime.After(CancellationInterval)).Remaining);
+            Readiness.Select(null, writable, failed, DueTime.Earlier(deadline, DueTime.After(CancellationInterval)).Remaining);
             if (writable.Count + failed.Count > 0)
                 break;
             cancellation.ThrowIfCancellationRequested();

@@ -83,7 +83,8 @@ internal sealed class EventLoop
             EndStall(policy);
     });
 
-    private void StartThread(ThreadStart run) => new Thread(run) { Name = _name, IsBackground = true }.UnsafeStart();
+    // Start passes on the execution context, as for a dispatcher's own threads. A handler must see the same culture on both.
+    private void StartThread(ThreadStart run) => new Thread(run) { Name = _name, IsBackground = true }.Start();
 
     private void EndStall(InlinePolicy? policy)
     {

@@ -32,8 +32,10 @@ internal sealed class LoopWatchdog(TimeSpan interval, ILoggingAdapter log)
         lock (_steps)
         {
             _steps.Add(loop, 0);
+
+            // Start passes on the execution context, which the threads that take over a loop inherit.
             if (_thread is null)
-                (_thread = new Thread(Run) { Name = "akka-sockets-watchdog", IsBackground = true }).UnsafeStart();
+                (_thread = new Thread(Run) { Name = "akka-sockets-watchdog", IsBackground = true }).Start();
         }
 
         return loop;

@@ -13,7 +13,9 @@ internal sealed class TransportSettings
 
     // A full send queue and one more frame must fit in an array, with room to spare.
     private const int MaxFrameBytes = 1 << 30;
-    private const int MaxSendQueueBytes = 256 << 20;
+
+    // Akka's default for both socket buffers.
+    private const int DefaultBufferBytes = 256_000;
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("Akka.Remote.Sockets.reference.conf", typeof(TransportSettings).Assembly)
@@ -35,8 +37,8 @@ internal sealed class TransportSettings
         ReusesAddressOnWindows = tcp.Text("tcp-reuse-addr").Equals("on", StringComparison.OrdinalIgnoreCase);
         NoDelay = tcp.Switch("tcp-nodelay");
         KeepAlive = tcp.Switch("tcp-keepalive");
-        SendBufferBytes = tcp.Bytes("send-buffer-size", 0, int.MaxValue);
-        ReceiveBufferBytes = tcp.Bytes("receive-buffer-size", 0, int.MaxValue);
+        SendBufferBytes = BufferBytes(tcp, "send-buffer-size");
+        ReceiveBufferBytes = BufferBytes(tcp, "receive-buffer-size");
         tcp.RefuseUnknownKeys("sockets", Defaults.GetConfig(DefaultSection));
         IoThreads = tcp.NumberOrAuto("sockets.io-threads", 1, 64) ?? LoopsFor(Environment.ProcessorCount);
         WatchdogInterval = tcp.Duration("sockets.watchdog-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
@@ -45,7 +47,8 @@ internal sealed class TransportSettings
             tcp.Bytes("maximum-frame-size", 32_000, MaxFrameBytes),
             IsBigEndian: tcp.Choice("byte-order", "little-endian", "big-endian") == "big-endian");
         Channel = new ChannelOptions(
-            tcp.Bytes("sockets.send-queue-size", 1024, MaxSendQueueBytes),
+            tcp.Bytes("sockets.send-queue-size", 1024, ChannelOptions.MaxSendQueueBytes),
+            tcp.Duration("sockets.send-stall-timeout", TimeSpan.Zero),
             tcp.Switch("batching.enabled"),
             remote.Duration("flush-wait-on-shutdown", TimeSpan.Zero));
     }
@@ -114,4 +117,11 @@ internal sealed class TransportSettings
             new SettingsReader(section.WithFallback(Defaults.GetConfig(DefaultSection)), DefaultSection),
             new SettingsReader(root.WithFallback(Defaults).GetConfig("akka.remote"), "akka.remote"));
     }
+
+    /// <summary>
+    /// Akka's default counts as no choice. Any fixed size turns off the automatic sizing of the operating system, and that one limits a
+    /// link with a round trip of 80 ms to a few megabytes a second.
+    /// </summary>
+    private static int BufferBytes(SettingsReader tcp, string key) =>
+        tcp.Bytes(key, 0, int.MaxValue) is not DefaultBufferBytes and var bytes ? bytes : 0;
 }

@@ -15,14 +15,15 @@ internal sealed class TlsAuthenticator : IDisposable
     private static readonly TimeSpan RenewalCheckInterval = TimeSpan.FromMinutes(1);
 
     private readonly DotNettySslSetup _setup;
+    private readonly IssuerFiles? _issuers;
     private readonly CertificateValidationCallback _validate;
     private readonly ILoggingAdapter _log;
     private readonly Timer _renewalCheck;
     private string _thumbprint;
 
-    private TlsAuthenticator(DotNettySslSetup setup, X509Certificate2 first, ILoggingAdapter log)
+    private TlsAuthenticator(DotNettySslSetup setup, IssuerFiles? issuers, X509Certificate2 first, ILoggingAdapter log)
     {
-        (_setup, _thumbprint, _log) = (setup, first.Thumbprint, log);
+        (_setup, _issuers, _thumbprint, _log) = (setup, issuers, first.Thumbprint, log);
         _validate = setup.CustomValidator ?? (setup.SuppressValidation, setup.ValidateCertificateHostname) switch
         {
             (true, false) => static (_, _, _, _, _) => true,
@@ -36,7 +37,7 @@ internal sealed class TlsAuthenticator : IDisposable
     }
 
     /// <summary>Waits for the first certificate. Throws a <see cref="ConfigurationException"/> if there is no usable one.</summary>
-    public static async Task<TlsAuthenticator> Start(DotNettySslSetup setup, ILoggingAdapter log)
+    public static async Task<TlsAuthenticator> Start(DotNettySslSetup setup, IssuerFiles? issuers, ILoggingAdapter log)
     {
         var certificate = await FirstCertificate(setup).ConfigureAwait(false)
             ?? throw new ConfigurationException("The DotNettySslSetup has no certificate. Pass one with a private key.");
@@ -52,33 +53,43 @@ internal sealed class TlsAuthenticator : IDisposable
                 $"Cannot open the private key of the TLS certificate {certificate.Subject}. Give the process access to it.", failure);
         }
 
-        return new TlsAuthenticator(setup, certificate, log);
+        // A single file is read only now, because a renewal may replace it with another chain.
+        _ = issuers?.ChainOf(certificate);
+        return new TlsAuthenticator(setup, issuers, certificate, log);
     }
 
     // Resumption is off so that every connection presents the current certificate. Renegotiation is off because it would block writers.
     public Task AuthenticateAsClient(SslStream stream, Address server)
     {
         var certificate = _setup.RequireMutualAuthentication ? CurrentCertificate() : null;
+        var withIssuers = certificate is null ? null : _issuers?.ChainOf(certificate);
         return stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             TargetHost = server.Host!.Trim('[', ']'),
-            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate,
+            ClientCertificateContext = withIssuers,
+            LocalCertificateSelectionCallback = certificate is null || withIssuers is not null ? null : (_, _, _, _, _) => certificate,
             RemoteCertificateValidationCallback = (_, presented, chain, errors) => IsValid(presented, chain, server.ToString(), errors),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         });
     }
 
-    public Task AuthenticateAsServer(SslStream stream, string client) => stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+    public Task AuthenticateAsServer(SslStream stream, string client)
     {
-        ServerCertificate = CurrentCertificate(),
-        ClientCertificateRequired = _setup.RequireMutualAuthentication,
-        RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication
-            ? (_, presented, chain, errors) => IsValid(presented, chain, client, errors)
-            : null,
-        AllowRenegotiation = false,
-        AllowTlsResume = false,
-    });
+        var certificate = CurrentCertificate();
+        var withIssuers = _issuers?.ChainOf(certificate);
+        return stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = withIssuers,
+            ServerCertificate = withIssuers is null ? certificate : null,
+            ClientCertificateRequired = _setup.RequireMutualAuthentication,
+            RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication
+                ? (_, presented, chain, errors) => IsValid(presented, chain, client, errors)
+                : null,
+            AllowRenegotiation = false,
+            AllowTlsResume = false,
+        });
+    }
 
     public void Dispose() => _renewalCheck.Dispose();
 
@@ -124,6 +135,7 @@ internal sealed class TlsAuthenticator : IDisposable
 
     private void CheckForRenewal()
     {
+        _issuers?.ForgetMissingIssuer();
         try
         {
             if (CurrentCertificate() is var certificate && certificate.NotAfter < DateTime.Now)

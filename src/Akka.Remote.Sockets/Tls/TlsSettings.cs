@@ -21,26 +21,29 @@ internal static class TlsSettings
         ["user-protected"] = X509KeyStorageFlags.UserProtected,
     };
 
-    public static DotNettySslSetup Read(SettingsReader tcp)
+    /// <summary>Returns the setup, and the files with the certificate's issuers unless the certificate is in a store.</summary>
+    public static (DotNettySslSetup Setup, IssuerFiles? Issuers) Read(SettingsReader tcp)
     {
         var suppresses = tcp.Switch("ssl.suppress-validation");
         var isMutual = tcp.Switch("ssl.require-mutual-authentication", otherwise: true);
         var checksHost = tcp.Switch("ssl.validate-certificate-hostname");
 
         if (tcp.Text($"{Certificate}.common-name") is var name && !string.IsNullOrWhiteSpace(name))
-            return OfSource(TlsCertificateSource.FromStore(name, StoreNameOf(tcp), StoreLocationOf(tcp)));
+            return (OfSource(TlsCertificateSource.FromStore(name, StoreNameOf(tcp), StoreLocationOf(tcp))), null);
 
         // DotNetty also accepts the misspelled key.
         if (tcp.Switch($"{Certificate}.use-thumbprint-over-file") || tcp.Switch($"{Certificate}.use-thumprint-over-file"))
-            return new DotNettySslSetup(FindByThumbprint(tcp, mustBeValid: !suppresses), suppresses, isMutual, checksHost);
+            return (new DotNettySslSetup(FindByThumbprint(tcp, mustBeValid: !suppresses), suppresses, isMutual, checksHost), null);
 
         var path = tcp.Text($"{Certificate}.path");
         var password = tcp.Text($"{Certificate}.password") is { Length: > 0 } given ? given : null;
 #pragma warning disable RS0030 // A path that cannot be read fails the start in Load.
-        return Directory.Exists(path)
+        var isFolder = Directory.Exists(path);
 #pragma warning restore RS0030
+        var setup = isFolder
             ? OfSource(TlsCertificateSource.FromFolder(path, password, FlagsOf(tcp)))
             : new DotNettySslSetup(Load(tcp, path, password), suppresses, isMutual, checksHost);
+        return (setup, new IssuerFiles(path, isFolder, password));
 
         DotNettySslSetup OfSource(TlsCertificateSource source) =>
             DotNettySslSetup.FromSource(source, suppresses, isMutual, checksHost, customValidator: null);
