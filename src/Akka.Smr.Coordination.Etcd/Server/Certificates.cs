@@ -17,28 +17,29 @@ internal sealed class Certificates
 
     private readonly TlsSettings _settings;
     private readonly Lock _reading = new();
-    private DateTime _writtenAt;
+    private string? _fingerprint;
     private SslServerAuthenticationOptions _options;
 
     /// <summary>Throws <see cref="ConfigurationException"/> if a file cannot be read.</summary>
     public Certificates(TlsSettings settings)
     {
         _settings = settings;
-        _writtenAt = WrittenAt();
+        _fingerprint = Fingerprint();
         _options = Read();
     }
 
     public TlsHandshakeCallbackOptions Handshake => new() { OnConnection = _ => ValueTask.FromResult(Current()) };
 
-    private SslServerAuthenticationOptions Current()
+    /// <summary>Returns the options for a new connection.</summary>
+    public SslServerAuthenticationOptions Current()
     {
         lock (_reading)
         {
-            if (WrittenAt() is var writtenAt && writtenAt != _writtenAt)
+            if (Fingerprint() is { } fingerprint && fingerprint != _fingerprint)
             {
                 try
                 {
-                    (_options, _writtenAt) = (Read(), writtenAt);
+                    (_options, _fingerprint) = (Read(), fingerprint);
                 }
                 catch (ConfigurationException)
                 {
@@ -50,9 +51,23 @@ internal sealed class Certificates
         }
     }
 
-    private DateTime WrittenAt() =>
-        new[] { _settings.Certificate, _settings.Key, _settings.ClientAuthorities }.Where(static file => file.Length > 0)
-            .Max(File.GetLastWriteTimeUtc);
+    /// <summary>
+    /// Returns the hashes of the files, or null if one cannot be read. Their times would miss a renewal: Kubernetes replaces only the
+    /// target of a link, and a copy can keep an older time.
+    /// </summary>
+    private string? Fingerprint()
+    {
+        try
+        {
+            return string.Concat(
+                new[] { _settings.Certificate, _settings.Key, _settings.ClientAuthorities }.Where(static file => file.Length > 0)
+                    .Select(static file => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))));
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
 
     private SslServerAuthenticationOptions Read()
     {
@@ -66,15 +81,21 @@ internal sealed class Certificates
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own!, chain, offline: true),
             ClientCertificateRequired = _settings.RequiresClientCertificate,
-            RemoteCertificateValidationCallback = (_, presented, _, _) =>
-                !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, authorities),
+            RemoteCertificateValidationCallback = (_, presented, sent, _) =>
+                !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, sent, authorities),
         };
     }
 
     private X509Certificate2 ReadServerCertificate(X509Certificate2Collection chain)
     {
         if (_settings.Key.Length == 0)
+        {
+            var withoutKeys = new Pkcs12LoaderLimits { IgnorePrivateKeys = true };
+            chain.AddRange(
+                X509CertificateLoader.LoadPkcs12CollectionFromFile(_settings.Certificate, _settings.Password, loaderLimits: withoutKeys));
             return X509CertificateLoader.LoadPkcs12FromFile(_settings.Certificate, _settings.Password);
+        }
+
         chain.ImportFromPemFile(_settings.Certificate);
         using var read = _settings.Password.Length > 0
             ? X509Certificate2.CreateFromEncryptedPemFile(_settings.Certificate, _settings.Password, _settings.Key)
@@ -97,13 +118,16 @@ internal sealed class Certificates
         }
     }
 
-    private static bool IsIssuedByAuthority(X509Certificate? presented, X509Certificate2Collection authorities)
+    private static bool IsIssuedByAuthority(X509Certificate? presented, X509Chain? sent, X509Certificate2Collection authorities)
     {
         if (presented is not X509Certificate2 certificate)
             return false;
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
+
+        // The intermediate authorities that the client has sent. They are not trusted by themselves.
+        chain.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientAuthenticationOid));
         return chain.Build(certificate);
