@@ -42,6 +42,9 @@ internal sealed class Connection : ITableWriter, IDisposable
         }
     }
 
+    /// <summary>The name of the native library, which the application can replace.</summary>
+    public static string LibraryName => raw.GetNativeLibraryName();
+
     public bool IsInTransaction => raw.sqlite3_get_autocommit(_database) == 0;
 
     /// <summary>Runs statements once.</summary>

@@ -11,7 +11,8 @@ namespace Akka.Smr.Sqlite;
 /// <remarks>It uses SQLite's own file handles, because closing another one would release the process's POSIX locks.</remarks>
 internal static unsafe class PageScrubber
 {
-    private const string Library = "e_sqlite3";
+    public const string Library = "e_sqlite3";
+
     private const int PageBytes = 4096;
     private const int LogHeaderBytes = 32;
     private const int FrameHeaderBytes = 24;

@@ -11,6 +11,11 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
 
     private static readonly string[] Suffixes = ["", WriteAheadLog, "-shm", "-journal"];
 
+    public string? ErasureWarning => Connection.LibraryName is not PageScrubber.Library and var other
+        ? $"removed values can stay in the unused parts of the table files, because the application uses the SQLite library {other}. They "
+            + $"are overwritten only with {PageScrubber.Library}. If they must be erased, use SQLitePCLRaw.bundle_e_sqlite3."
+        : null;
+
     public IReadOnlyList<string> List() => Paths.Exists(folder)
         ? [.. Directory.EnumerateFiles(folder, $"*{Extension}").Select(static path => Path.GetFileNameWithoutExtension(path))
             .Order(StringComparer.Ordinal)]

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
@@ -136,8 +137,8 @@ internal sealed class RunningGroup
     {
         JitWarmup.Start(system);
         settings = PluginInstances.DeclareAndValidate(system, settings);
-        if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)))
-            TableStorages.For(system, settings);
+        if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)) && TableStorages.For(system, settings).ErasureWarning is { } why)
+            system.Log.Warning("Group {0}: {1}", settings.Name, why);
         effectExecutor = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
             ? system.SystemActorOf(
                 EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))

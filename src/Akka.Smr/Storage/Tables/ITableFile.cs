@@ -39,6 +39,9 @@ internal interface ITableFile : ITableReader, IDisposable
 /// <summary>The table files of a node. A file must be closed before it is replaced, renamed or deleted.</summary>
 internal interface ITableStorage
 {
+    /// <summary>Why removed values can stay in the files, with the remedy; null if they cannot.</summary>
+    string? ErasureWarning => null;
+
     /// <summary>Returns the names of all files, in ordinal order.</summary>
     IReadOnlyList<string> List();
 
