@@ -17,7 +17,7 @@ public sealed class InteropTests
     [InlineData(Node.Sockets, Node.DotNetty, true, "ssl.require-mutual-authentication = false")]
     [InlineData(Node.DotNetty, Node.Sockets, true, "ssl.require-mutual-authentication = false")]
     [InlineData(
-        Node.Sockets, Node.Sockets, false, "sockets { send-queue-size = 1024b, send-stall-timeout = 0 s }, send-buffer-size = 65536b")]
+        Node.Sockets, Node.Sockets, false, "send-buffer-size = 65536b, sockets { send-queue-size = 1024b, send-stall-timeout = 0 s }")]
     public async Task Messages_of_all_sizes_arrive_in_order(string from, string to, bool usesTls, string settings)
     {
         using var certificate = new Certificate();
