@@ -25,9 +25,11 @@ public sealed class AggregateHistory
     internal AggregateHistory(RegionArchive archive) => _archive = archive;
 
     /// <summary>The read journal, with the standard queries of Akka.Persistence.Query. Its envelopes hold the aggregates' events.</summary>
-    public SmrReadJournal ReadJournal =>
+    /// <remarks>Its queries fail with <see cref="SmrInvalidPositionException"/> while the history has stopped.</remarks>
+    public SmrReadJournal ReadJournal => field ??=
         PersistenceQuery.Get(_archive.Smr.System)
-            .ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal);
+            .ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal)
+            .With(new StopCheck(_archive).Check);
 
     /// <summary>Returns the persistence id of an aggregate in the journal: the region's name, a '|' and the aggregate's id.</summary>
     /// <param name="id">The aggregate's id.</param>
@@ -110,7 +112,8 @@ public sealed class AggregateHistory
                     changed.Add(new ArchivePosition { Feed = number, Offset = next });
             }
 
-            if (changed.Count == 0 || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
+            if ((changed.Count == 0 && state.Stop is null)
+                || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
                 return [.. changed.Select(static one => one.Feed).Order()];
         }
     }

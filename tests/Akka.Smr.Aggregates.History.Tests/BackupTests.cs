@@ -98,6 +98,45 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Running_and_new_queries_of_a_stopped_history_fail_until_lost_events_are_skipped()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await BackUpJournalAndPurge(nodes);
+        var running = nodes.All(nodes.History.ReadJournal.EventsByPersistenceId(nodes.History.PersistenceIdOf("b"), 0, long.MaxValue));
+
+        await nodes.Stop(HistoryNodes.Journal);
+        nodes.Wipe(HistoryNodes.Journal);
+        nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{JournalFile}\"";
+        nodes.Start(HistoryNodes.Journal);
+
+        Assert.Contains("SkipLostEvents", (await Assert.ThrowsAsync<SmrInvalidPositionException>(() => running)).Message);
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(() => nodes.Retry(() => nodes.EventsOf("a")));
+        Assert.Equal([1], await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline)));
+        Assert.Equal(new Written("1"), Assert.Single(await nodes.Retry(() => nodes.EventsOf("a"))).Event);
+    }
+
+    [Fact]
+    public async Task First_query_after_a_restore_from_two_moments_fails_and_a_matching_region_ends_the_stop()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await BackUpJournalAndPurge(nodes);
+        await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
+
+        await Restore(nodes, journal: JournalFile);
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(() => nodes.Retry(() => nodes.EventsOf("a")));
+
+        await nodes.Stop("n1");
+        nodes.Wipe("n1");
+        nodes.Overrides = $"akka.smr.regions.notes.restore-from = \"{JournalFile}\"";
+        nodes.Start("n1");
+        await nodes.Current();
+        Assert.Single(await nodes.Retry(() => nodes.EventsOf("a")));
+
+        // Only a node's first query compares the two. The second relies on the journal's record.
+        Assert.Single(await nodes.Retry(() => nodes.EventsOf("a")));
+    }
+
+    [Fact]
     public async Task Backup_on_a_proxy_without_the_history_setting_is_refused_or_holds_the_journal()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
@@ -114,6 +153,16 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(["history"], alone.Omitted);
         Assert.Contains("akka.smr.regions.notes.history", refused.Message);
         Assert.Equal(["notes.1", "history"], whole.Groups.Select(static group => group.Group));
+    }
+
+    /// <summary>Backs up the journal with its region. Then archives a second event, and trims it from the feed.</summary>
+    private async Task BackUpJournalAndPurge(HistoryNodes nodes)
+    {
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(JournalFile));
+        await nodes.Send("a", new Write("2"));
+        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
     }
 
     private async Task Restore(HistoryNodes nodes, string journal)

@@ -39,6 +39,13 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     public async Task Run(CancellationToken cancellation)
     {
         _state = await archive.State(cancellation).ConfigureAwait(false);
+        if (_state.Stop is not null)
+        {
+            // This removes the stop if the region has been restored to a state that matches.
+            await archive.CheckPositions(cancellation).ConfigureAwait(false);
+            _state = await archive.State(cancellation).ConfigureAwait(false);
+        }
+
         if (_state.Positions.Count == 0)
             await archive.WhenAvailable(CheckFirstStart, archive.Settings.Group.RequestTimeout, cancellation).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

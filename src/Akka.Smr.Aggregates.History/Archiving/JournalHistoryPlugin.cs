@@ -109,6 +109,10 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
         {
             if (cancellation.IsCancellationRequested || failure is Streams.AbruptTerminationException)
                 return;
+
+            // The check records the stop, so that queries fail. If it cannot, the next attempt repeats it.
+            if (failure is SmrEventsGoneException or SmrInvalidPositionException)
+                await archive.CheckPositions(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (archiver.HasAdvanced || failure.Message != _lastFailure)
                 Report(failure);
             _lastFailure = failure.Message;

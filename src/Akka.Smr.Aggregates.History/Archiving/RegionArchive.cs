@@ -134,11 +134,7 @@ internal sealed class RegionArchive(Smr smr, string region)
     public async Task CheckNotArchivedElsewhere(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
     {
         if (await ShardsArchivedElsewhere(shards, cancellation).ConfigureAwait(false) is [var number, ..])
-            throw new SmrInvalidPositionException(
-                shards[number].Group,
-                0,
-                $"the history has stopped, because events of this shard were archived, but the journal \"{Settings.History}\" has none "
-                    + "of the region; name or restore the journal that has them, or call AggregateHistory.SkipLostEvents");
+            throw Stopped(ElsewhereIn(number));
     }
 
     /// <summary>Waits for positions. Throws if the archive has stopped, because they would then never be reached.</summary>
@@ -154,7 +150,7 @@ internal sealed class RegionArchive(Smr smr, string region)
                 cancellation).ConfigureAwait(false);
             if (isReached)
                 return;
-            await CheckPositions(await Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);
+            await CheckPositions(cancellation).ConfigureAwait(false);
             checkedAt = Stopwatch.GetTimestamp();
         }
     }
@@ -180,38 +176,62 @@ internal sealed class RegionArchive(Smr smr, string region)
         return ends;
     }
 
-    /// <summary>Throws if the archive cannot continue. Its positions may then be beyond events that it lacks.</summary>
+    /// <summary>
+    /// Throws if the archive cannot continue. Its positions may then be beyond events that it lacks. Records the result in the journal, for
+    /// the queries of all nodes.
+    /// </summary>
+    public async Task CheckPositions(CancellationToken cancellation) =>
+        await CheckPositions(await Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);
+
+    /// <summary>Returns the exception that describes a stop.</summary>
+    public SmrInvalidPositionException Stopped(ArchiveStop stop) => new(
+        _groups.NameOf(stop.Feed),
+        stop.Offset,
+        stop.IsArchivedElsewhere
+            ? $"the history has stopped, because events of this shard were archived, but the journal \"{Settings.History}\" has none "
+                + "of the region; name or restore the journal that has them, or call AggregateHistory.SkipLostEvents"
+            : "the history has stopped there, because the region or its journal was restored or recreated; restore both from one backup of "
+                + "the region, or call AggregateHistory.SkipLostEvents");
+
     private async Task CheckPositions(Dictionary<int, SmrClient> shards, CancellationToken cancellation)
     {
         var state = await State(cancellation).ConfigureAwait(false);
-        if (state.Positions.Count == 0)
+        var stop = await FindStop(state, shards, cancellation).ConfigureAwait(false);
+        if ((stop is null) != (state.Stop is null))
         {
-            await CheckNotArchivedElsewhere(shards, cancellation).ConfigureAwait(false);
-            return;
+            // The archiver repeats this check until the journal has the result.
+            Task recording = Journal.Execute(stop is null ? state.Append(region, [], []) : state.Record(stop));
+            await recording.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        if (stop is not null)
+            throw Stopped(stop);
+    }
+
+    private async Task<ArchiveStop?> FindStop(ArchiveRow state, Dictionary<int, SmrClient> shards, CancellationToken cancellation)
+    {
+        if (state.Positions.Count == 0)
+            return await ShardsArchivedElsewhere(shards, cancellation).ConfigureAwait(false) is [var first, ..] ? ElsewhereIn(first) : null;
 
         // The journal may be newer than the region, and have events of a shard that a later split has created.
         if (state.Positions.Where(one => one.Offset > 0 && !shards.ContainsKey(one.Feed)).ToList() is [_, ..] unknown)
         {
             var current = await Shards(cancellation).ConfigureAwait(false);
             if (unknown.Find(one => !current.ContainsKey(one.Feed)) is { } gone)
-                throw Stopped(gone);
+                return StopAt(gone);
         }
 
         var positions = shards.Keys.Select(state.PositionIn).ToList();
         var areValid = await Task.WhenAll(positions.Select(one => IsValid(shards[one.Feed], one, cancellation))).ConfigureAwait(false);
         if (areValid.All(static isValid => isValid))
-            return;
+            return null;
 
         // A feed may have been trimmed because the archive has advanced meanwhile.
         var later = await State(cancellation).ConfigureAwait(false);
-        if (positions.Where((position, i) => !areValid[i] && position.Equals(later.PositionIn(position.Feed))).FirstOrDefault() is { } lost)
-            throw Stopped(lost);
+        return positions.Where((one, i) => !areValid[i] && one.Equals(later.PositionIn(one.Feed))).Select(StopAt).FirstOrDefault();
     }
 
-    private SmrInvalidPositionException Stopped(ArchivePosition at) => new(
-        _groups.NameOf(at.Feed),
-        at.Offset,
-        "the history has stopped there, because the region or its journal was restored or recreated; restore both from one backup of the "
-            + "region, or call AggregateHistory.SkipLostEvents");
+    private ArchiveStop StopAt(ArchivePosition at) => new() { Source = region, Feed = at.Feed, Offset = at.Offset };
+
+    private ArchiveStop ElsewhereIn(int shard) => new() { Source = region, Feed = shard, IsArchivedElsewhere = true };
 }

@@ -114,7 +114,9 @@ internal sealed class ChangeWatch(JournalClient client)
                 continue;
             if (range.After > start)
                 changed.UnionWith([new Topic(Listing.All, ""), new Topic(Listing.Ids, "")]);
-            Signal(changed, index);
+
+            // The queries of a history that has stopped must read a page in order to fail.
+            Signal(page.Stops.Count > 0 ? null : changed, index);
             return (range, index);
         }
 

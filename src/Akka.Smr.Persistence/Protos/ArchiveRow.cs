@@ -19,6 +19,10 @@ internal sealed partial class ArchiveRow
     public AppendArchived Append(string source, IEnumerable<ArchivePosition> changed, IEnumerable<ArchivedEvent> events) =>
         new() { Source = source, Revision = Revision, Fingerprint = Fingerprint(), Positions = { changed }, Events = { events } };
 
+    /// <summary>Returns the command that records a stop at these positions, and has no effect at any others.</summary>
+    public AppendArchived Record(ArchiveStop stop) =>
+        new() { Source = stop.Source, Revision = -1, Fingerprint = Fingerprint(), Stop = stop };
+
     /// <summary>Returns the next revision, in which these positions replace those of their feeds.</summary>
     public ArchiveRow Next(IEnumerable<ArchivePosition> changed) => new()
     {

@@ -8,13 +8,27 @@ internal sealed partial class JournalMachine
 {
     private static string ArchiveKey(string source) => $"archive:{source}";
 
+    private static ArchiveStop? StopOf(HeadRow head, string source) => head.Stops.FirstOrDefault(stop => stop.Source == source);
+
     private void DeclareArchives()
     {
-        Change<AppendArchived>(command => Refusal() ?? AppendArchived(command));
-        Query<GetArchive>(query => Refusal() ?? (object)new ArchiveRow(ArchiveOf(query.Source)) { Sweeping = IsSweeping });
+        Change<AppendArchived>(
+            command => Refusal() ?? (HasMarks && command.Stop is not null ? RecordStop(command) : AppendArchived(command)));
+        Query<GetArchive>(query =>
+            Refusal() ?? (object)new ArchiveRow(ArchiveOf(query.Source)) { Sweeping = IsSweeping, Stop = StopOf(Head, query.Source) });
     }
 
     private ArchiveRow ArchiveOf(string source) => ArchiveRow.Parser.ParseFrom(_meta.Get(ArchiveKey(source)) ?? []);
+
+    private bool RecordStop(AppendArchived command)
+    {
+        var head = Head;
+        if (command.Fingerprint != ArchiveOf(command.Source).Fingerprint() || StopOf(head, command.Source) is not null)
+            return false;
+        head.Stops.Add(command.Stop);
+        Head = head;
+        return true;
+    }
 
     private object AppendArchived(AppendArchived append)
     {
@@ -34,6 +48,8 @@ internal sealed partial class JournalMachine
             SetStream(id, stream);
         }
 
+        if (StopOf(head, append.Source) is { } stop)
+            head.Stops.Remove(stop);
         Head = head;
         _meta[ArchiveKey(append.Source)] = archive.Next(append.Positions).ToByteArray();
         return true;

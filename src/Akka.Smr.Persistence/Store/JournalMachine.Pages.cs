@@ -22,7 +22,7 @@ internal sealed partial class JournalMachine
     {
         var (head, stream) = (Head, query.Listing == Listing.Stream ? StreamOf(query.Name) : null);
         var (after, until) = (Math.Max(query.After, stream?.DeletedTo ?? 0), Math.Min(query.Until, stream?.Highest ?? head.LastOffset));
-        var page = new Page { DeletedTo = stream?.DeletedTo ?? 0 };
+        var page = new Page { DeletedTo = stream?.DeletedTo ?? 0, Stops = { head.Stops } };
         var hasHiddenRows = query.Listing is Listing.All or Listing.Tag && _deletions.Range(1).Count > 0;
         var (examined, bytes, isFull) = (0, 0, false);
         while (after < until && !isFull && examined < query.MaxRows)
