@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
@@ -19,16 +20,21 @@ internal sealed partial class RegionRecovery
 
         // The lost part may have held the first transaction with a region that only the nodes of the shards have started.
         var hosts = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard, new GetHoldings()))).ConfigureAwait(false);
+        var lost = RestoredPlan.ShardsOf(_calls.Plan).Select(static shard => shard.Number).Except(holdings.Keys).ToList();
+        var own = new AuditFindings(audit.Losses(audit), audit.Obstacle);
         var findings = await new RestoreComparison(coordinator.System, groups, _calls.Plan, cancellationToken)
-            .OnHosts(hosts.Select(static held => held.Host).OfType<ShardHost>(), new AuditFindings(audit.Losses(audit), Obstacle: null))
+            .OnHosts(hosts.Select(static held => held.Host).OfType<ShardHost>(), own, lost)
             .ConfigureAwait(false);
         var losses = findings.Losses.Where(loss => loss.Region == Region && recovered.Contains(loss.Shard)).ToList();
         var unaccepted =
-            (audit.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
+            (findings.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
         if (unaccepted.Count > 0)
         {
             var cause = audit.Obstacle is { } obstacle
                 ? $"may leave transactions partly applied. {obstacle} Recover that region, and then this one again."
+                : findings.Obstacle is { } remote
+                ? $"may leave transactions partly applied. A node could not compare it with its other regions. {remote} Remove the cause, "
+                    + "or call on a node that has started all regions."
                 : $"would leave transactions partly applied: {string.Join("; ", losses)}. Restore a backup instead.";
             throw new SmrRejectedException(
                 SmrRejection.InvalidChange,

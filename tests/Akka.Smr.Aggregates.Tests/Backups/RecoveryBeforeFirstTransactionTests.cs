@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -50,12 +51,61 @@ public sealed class RecoveryBeforeFirstTransactionTests
 
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 
-        void Start(string node)
-        {
-            var smr = Smr.Get(world[node].Start());
-            _ = node is "n4" or "n5" ? smr.StartAggregatesProxy(Orders) : smr.StartAggregates(Orders, Props.Create<Account>());
-            if (node != "n5")
-                _ = node == "n4" ? smr.StartAggregates(Vault, Props.Create<Account>()) : smr.StartAggregatesProxy(Vault);
-        }
+        void Start(string node) => StartRegions(world, node);
     });
+
+    /// <summary>Here n6 hosts "orders" too, so that each of the four nodes lacks a shard.</summary>
+    [Fact]
+    public void Recovery_without_the_other_region_finds_the_loss_if_a_whole_shard_is_lost_too() => SimulatedWorld.Run(1, static world =>
+    {
+        string[] hosts = ["n1", "n2", "n3", "n6"];
+        string[] all = [.. Nodes, "n6"];
+        var config = ConfigurationFactory.ParseString($$"""
+            akka.smr {
+              random-seed = "{{world.Seed}}"
+              region { beacon-interval = 1 s, away-after = 4 s, replace-after = 1 h }
+              regions.{{Orders}} { members = [{{string.Join(", ", hosts.Select(Member))}}], shards = 4, replicas = 3 }
+              regions.{{Vault}} { members = [{{Member("n4")}}], shards = 1, replicas = 1 }
+            }
+            """).WithFallback(SimulatedGroup.NodeSettings);
+        foreach (var node in all)
+            world.AddNode(node, ConfigurationFactory.ParseString($"akka.smr.node-name = {node}").WithFallback(config));
+        Array.ForEach(all, Start);
+        world.RunFor(TimeSpan.FromSeconds(15));
+        var region = Smr.Get(world["n5"].System).Region(Orders);
+        var plan = Await(region.Plan()).Value!;
+        var survivor = plan.Groups[0].Members.First(node => plan.Groups.Any(group => !group.Members.Contains(node)));
+        int[] lost = [.. plan.Groups.Where(group => !group.Members.Contains(survivor)).Select(static group => group.Number)];
+        var id = Enumerable.Range(0, 100).Select(static number => $"id-{number}").First(one => !lost.Contains(plan.Slices[Slices.Of(one)]));
+        world[survivor].Crash();
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var both = Smr.Get(world["n4"].System).Transaction().Execute(Orders, id, new Deposit(1)).Execute(Vault, "bob", new Deposit(1));
+        Assert.True(Await(both.Commit()).IsDone);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        foreach (var node in hosts.Where(node => node != survivor))
+            world[node].Crash();
+        Start(survivor);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var options = new RecoveryOptions { MissingMembersAreStopped = true, AcceptLossOfShards = lost };
+
+        var refused = Assert.Throws<SmrRejectedException>(() => Await(region.Recover(Await(region.InspectSurvivors()), options)));
+
+        Assert.Contains("lacks its part of transactions of vault.1", refused.Message, StringComparison.Ordinal);
+        options = options with { AcceptLossOfShards = [.. lost, plan.Slices[Slices.Of(id)]] };
+        Await(region.Recover(Await(region.InspectSurvivors()), options));
+
+        static string Member(string node) => $"\"{node}=akka.tcp://sim@{node}:2552\"";
+
+        T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
+
+        void Start(string node) => StartRegions(world, node);
+    });
+
+    private static void StartRegions(SimulatedWorld world, string node)
+    {
+        var smr = Smr.Get(world[node].Start());
+        _ = node is "n4" or "n5" ? smr.StartAggregatesProxy(Orders) : smr.StartAggregates(Orders, Props.Create<Account>());
+        if (node != "n5")
+            _ = node == "n4" ? smr.StartAggregates(Vault, Props.Create<Account>()) : smr.StartAggregatesProxy(Vault);
+    }
 }

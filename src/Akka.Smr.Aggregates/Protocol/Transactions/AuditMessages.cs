@@ -5,7 +5,12 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// <summary>Asks a node to compare a region with the other regions that it has started. The reply is an <see cref="AuditReply"/>.</summary>
 /// <param name="Number">Identifies the request.</param>
 /// <param name="Region">The region.</param>
-internal sealed record AuditRequest(long Number, string Region) : IRegionMessage;
+internal sealed record AuditRequest(long Number, string Region) : IRegionMessage
+{
+    /// <summary>The shards of the region that have no survivor in a running recovery. They are not read.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<int> LostShards { get; init; } = [];
+}
 
 /// <summary>The reply to an <see cref="AuditRequest"/>.</summary>
 internal sealed record AuditReply(long Number, AuditFindings Findings) : IRegionMessage;

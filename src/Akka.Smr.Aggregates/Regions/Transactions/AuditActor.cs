@@ -30,7 +30,8 @@ internal sealed class AuditActor : UntypedActor
                 _lastNumber = Math.Max(_lastNumber + 1, Context.System.Scheduler.Now.UtcTicks);
                 _pending[_lastNumber] = ask;
                 _timers.StartSingleTimer(ask, new Overdue(_lastNumber), ask.Patience);
-                Context.ActorSelection($"{ask.Address}/system/{Name}").Tell(new AuditRequest(_lastNumber, ask.Region), Self);
+                Context.ActorSelection($"{ask.Address}/system/{Name}")
+                    .Tell(new AuditRequest(_lastNumber, ask.Region) { LostShards = ask.LostShards }, Self);
                 break;
             case AuditRequest request:
                 _ = Serve(Context.System, request, Sender);
@@ -56,16 +57,18 @@ internal sealed class AuditActor : UntypedActor
 
     private static async Task Serve(ActorSystem system, AuditRequest request, IActorRef requester)
     {
-        var findings = await RestoreComparison.ForOtherNode(system, request.Region).ConfigureAwait(false);
+        var findings = await RestoreComparison.ForOtherNode(system, request.Region, request.LostShards).ConfigureAwait(false);
         requester.Tell(new AuditReply(request.Number, findings), ActorRefs.NoSender);
     }
 
     /// <summary>Sends an <see cref="AuditRequest"/> to a node.</summary>
     /// <param name="Address">The node's address.</param>
     /// <param name="Region">The restored region.</param>
+    /// <param name="LostShards">The shards that must not be read.</param>
     /// <param name="Patience">The time to wait for the reply.</param>
     /// <param name="Caller">Receives the <see cref="AuditFindings"/> as the value.</param>
-    internal sealed record AskNode(string Address, string Region, TimeSpan Patience, RequestCompletion Caller) : ILocalMessage;
+    internal sealed record AskNode(
+        string Address, string Region, IReadOnlyList<int> LostShards, TimeSpan Patience, RequestCompletion Caller) : ILocalMessage;
 
     private sealed record Overdue(long Number) : ILocalMessage;
 }

@@ -24,7 +24,7 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     {
         try
         {
-            var comparison = await Of(system, region).ConfigureAwait(false);
+            var comparison = await Of(system, region, lostShards: []).ConfigureAwait(false);
             var (own, findings) = await comparison.With(_ => others, optional: []).ConfigureAwait(false);
 
             // A loss within the region can only be one that a recovery has accepted.
@@ -43,11 +43,11 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     }
 
     /// <summary>Compares a region with those that were started on this node, for a node that has not started them.</summary>
-    public static async Task<AuditFindings> ForOtherNode(ActorSystem system, string region)
+    public static async Task<AuditFindings> ForOtherNode(ActorSystem system, string region, IReadOnlyList<int> lostShards)
     {
         try
         {
-            var (comparison, started) = (await Of(system, region).ConfigureAwait(false), RegionExtension.Of(system).Names);
+            var (comparison, started) = (await Of(system, region, lostShards).ConfigureAwait(false), RegionExtension.Of(system).Names);
             return (await comparison.With(own => own.Partners.Intersect(started), started).ConfigureAwait(false)).Findings;
         }
         catch (SmrRejectedException rejected)
@@ -66,11 +66,11 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
         var (own, findings) = await With(
             clocks => clocks.Partners.Except(clocks.Hosts.SelectMany(static host => host.Regions).Except(started)), started)
             .ConfigureAwait(false);
-        return (own, await OnHosts(own.Hosts, findings).ConfigureAwait(false));
+        return (own, await OnHosts(own.Hosts, findings, lostShards: []).ConfigureAwait(false));
     }
 
     /// <summary>Adds the findings of those nodes that have started a region which this node lacks.</summary>
-    public async Task<AuditFindings> OnHosts(IEnumerable<ShardHost> hosts, AuditFindings findings)
+    public async Task<AuditFindings> OnHosts(IEnumerable<ShardHost> hosts, AuditFindings findings, IReadOnlyList<int> lostShards)
     {
         var regions = RegionExtension.Of(system);
         var covered = regions.Names.ToHashSet();
@@ -79,7 +79,7 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             // That node reads each region twice, and waits for the plan and then for the shards.
             var patience = 4 * (host.Regions.Count + 1) * groups.Settings.Group.RequestTimeout;
             var (_, caller, asked) = groups.ClientOf(0, plan).NewCall<AuditFindings>(cancellationToken);
-            regions.Auditor.Tell(new AuditActor.AskNode(host.Address, Region, patience, caller), ActorRefs.NoSender);
+            regions.Auditor.Tell(new AuditActor.AskNode(host.Address, Region, lostShards, patience, caller), ActorRefs.NoSender);
             var result = await asked.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             var more = result.Value ?? throw new SmrRejectedException(SmrRejection.Unavailable, result.Detail ?? "");
@@ -94,9 +94,11 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     public Task Confirm(RegionClocks own, AuditFindings findings) => Confirm(
         own, findings, [.. own.Partners.Union(findings.Losses.Select(OtherRegionOf)).Where(other => other != Region)]);
 
-    private static async Task<RestoreComparison> Of(ActorSystem system, string region)
+    private static async Task<RestoreComparison> Of(ActorSystem system, string region, IReadOnlyList<int> lostShards)
     {
         var plan = await RegionClocks.ReadPlan(system, region, CancellationToken.None).ConfigureAwait(false);
+        if (lostShards.Count > 0)
+            plan = plan with { Groups = [.. plan.Groups.Where(group => !lostShards.Contains(group.Number))] };
         return new RestoreComparison(system, RegionExtension.Of(system).GroupsOf(region), plan, CancellationToken.None);
     }
 
