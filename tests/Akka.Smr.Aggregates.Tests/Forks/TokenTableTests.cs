@@ -114,7 +114,7 @@ public sealed class TokenTableTests
         if (world.Kind == Replacement.Bootstrap)
         {
             Assert.Equal(1, next);
-            Assert.Throws<SmrCommandFailedException>(() => world.JournalAfter(lost));
+            Assert.Empty(world.JournalAfter(lost));
             return;
         }
 
