@@ -11,24 +11,27 @@ internal sealed class BlobClient(JournalClient client)
     private const int Window = 8;
 
     /// <summary>Stages the bytes. They expire unless a command claims the returned blob.</summary>
-    public async Task<Blob> Stage(ByteString bytes)
+    public Task<Blob> Stage(ByteString bytes) => StageParts(
+    [
+        .. from number in Enumerable.Range(0, (bytes.Length + Limits.RowBytes - 1) / Limits.RowBytes)
+           let start = number * Limits.RowBytes
+           select UnsafeByteOperations.UnsafeWrap(bytes.Memory.Slice(start, Math.Min(Limits.RowBytes, bytes.Length - start))),
+    ]);
+
+    /// <summary>Like <see cref="Stage"/>, for parts of at most <see cref="Limits.RowBytes"/> each.</summary>
+    public async Task<Blob> StageParts(List<ByteString> parts)
     {
         var blob = new Blob
         {
             Id = ByteString.CopyFrom(Guid.NewGuid().ToByteArray()),
-            Length = bytes.Length,
-            Parts = (bytes.Length + Limits.RowBytes - 1) / Limits.RowBytes,
+            Length = parts.Sum(static part => part.Length),
+            Parts = parts.Count,
         };
         foreach (var numbers in Enumerable.Range(0, blob.Parts).Chunk(Window))
             await Task.WhenAll(numbers.Select(Send)).ConfigureAwait(false);
         return blob;
 
-        Task Send(int number)
-        {
-            var start = number * Limits.RowBytes;
-            var data = UnsafeByteOperations.UnsafeWrap(bytes.Memory.Slice(start, Math.Min(Limits.RowBytes, bytes.Length - start)));
-            return client.Execute(new StagePart { Blob = blob.Id, Number = number, Data = data });
-        }
+        Task Send(int number) => client.Execute(new StagePart { Blob = blob.Id, Number = number, Data = parts[number] });
     }
 
     /// <summary>Moves a payload's bytes to a staged blob if they might not fit in a row with its metadata.</summary>

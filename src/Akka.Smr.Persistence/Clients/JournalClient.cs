@@ -19,11 +19,14 @@ internal sealed class JournalClient
 {
     private const int ReplyOverheadBytes = 1024;
     private const int MaxPageBytes = 256 << 10;
+    private const string Incomplete = "This standby has not copied the rest of a long write yet. Try again later.";
     private static readonly TimeSpan OverloadDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly IScheduler _scheduler;
     private readonly TimeSpan _requestTimeout;
     private readonly SiteContext _site;
+    private readonly Lock _lock = new();
+    private Task _storing = Task.CompletedTask;
 
     public JournalClient(ExtendedActorSystem system, SmrClient group, JournalSettings settings, TimeSpan requestTimeout, int messageBytes)
     {
@@ -80,7 +83,7 @@ internal sealed class JournalClient
     /// </summary>
     public async Task<object?> ExecuteUnlessLost(IMessage command, string persistenceId, Fence? known)
     {
-        if (known is { Seen: > 0 })
+        if (known is { Seen: > 0 } or { RecoveredAt.GroupOrigin: not 0 })
         {
             var (stream, _) = await Query<StreamRow>(new GetStream { PersistenceId = persistenceId, Known = known }).ConfigureAwait(false);
             if (stream.IsLost || stream.Highest < known.Seen)
@@ -90,7 +93,20 @@ internal sealed class JournalClient
         return await Execute(command).ConfigureAwait(false);
     }
 
-    /// <summary>Runs a query on any state that has applied the given log index, or linearizably if the index is zero.</summary>
+    /// <summary>
+    /// Makes the journal store the next rows of a long write. Its timer does that too, but is suspended after a restore. Concurrent callers
+    /// share one command, so that they do not hold up the writes of others.
+    /// </summary>
+    public Task StoreNextPart()
+    {
+        lock (_lock)
+            return _storing.IsCompleted ? _storing = Execute(new Sweep()) : _storing;
+    }
+
+    /// <summary>
+    /// Runs a query on any state that has applied the given log index, or linearizably if the index is zero. The read of a page waits until
+    /// its first event has a row.
+    /// </summary>
     public async Task<Answer<T>> Query<T>(IMessage query, long atLeast = 0, CancellationToken cancellationToken = default)
     {
         var deadline = _scheduler.MonotonicClock + _requestTimeout;
@@ -100,8 +116,23 @@ internal sealed class JournalClient
                 ? Group.Query<object?>(query, ReadBound.AtLeast(atLeast), cancellationToken)
                 : Group.Query<object?>(query, ReadConsistency.Linearizable, cancellationToken)).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            if (!IsWorthRetrying(result, deadline))
+            if (result.Value is Page { IsWaiting: true })
+            {
+                if (!IsCopy)
+                {
+                    await StoreNextPart().WaitAsync(cancellationToken).ConfigureAwait(false);
+                    (atLeast, deadline) = (0, _scheduler.MonotonicClock + _requestTimeout);
+                    continue;
+                }
+
+                if (_scheduler.MonotonicClock >= deadline)
+                    throw new SmrRejectedException(SmrRejection.Unavailable, Describe(Incomplete));
+            }
+            else if (!IsWorthRetrying(result, deadline))
+            {
                 return new Answer<T>((T)ValueOf(result)!, result.Index);
+            }
+
             await Delay(OverloadDelay).ConfigureAwait(false);
         }
     }

@@ -19,8 +19,6 @@ internal sealed record JournalSettings
 
     public required int MaxWriteBytes { get; init; }
 
-    public required int MaxWriteEvents { get; init; }
-
     public required int PageEvents { get; init; }
 
     public required TimeSpan RefreshInterval { get; init; }
@@ -35,7 +33,6 @@ internal sealed record JournalSettings
         {
             Journals = [.. section.Texts("journals")],
             MaxWriteBytes = section.Bytes("max-write-bytes"),
-            MaxWriteEvents = section.Count("max-write-events"),
             PageEvents = section.Count("page-events"),
             RefreshInterval = section.Time("refresh-interval"),
         };
@@ -43,7 +40,6 @@ internal sealed record JournalSettings
             GroupSettingsValidator.CheckName(name);
         var errors = new ValidationErrors(Path);
         errors.Between("max-write-bytes", settings.MaxWriteBytes, Limits.MessageBytes, 1 << 30);
-        errors.Between("max-write-events", settings.MaxWriteEvents, 1, 100_000_000);
         errors.Between("page-events", settings.PageEvents, 1, 10_000);
         errors.Between("refresh-interval", settings.RefreshInterval, TimeSpan.Zero, TimeSpan.FromMinutes(1));
         errors.Throw();

@@ -57,8 +57,8 @@ public sealed class WriterFencedException : AkkaException
     {
         FenceReason.Lost => new WriterFencedException(
             persistenceId,
-            $"Cannot {action} {sequenceNr} of \"{persistenceId}\": events that this actor has recovered or written were lost when the "
-            + "journal was restored, recovered or bootstrapped again, or a standby was promoted. The stored history ends at "
+            $"Cannot {action} {sequenceNr} of \"{persistenceId}\": events or snapshots that this actor has recovered or written were lost "
+            + "when the journal was restored, recovered or bootstrapped again, or a standby was promoted. The stored history ends at "
             + $"{reply.Highest}. Start the actor again."),
         FenceReason.Superseded => new WriterFencedException(
             persistenceId,

@@ -57,7 +57,6 @@ internal sealed class JournalWrite
     private Serialized Serialize(AtomicWrite write, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)
     {
         var (rows, writer, bytes, maxBytes) = (new List<EventRow>(), "", 0L, _client.Settings.MaxWriteBytes);
-        var counted = (long)write.Size;
         try
         {
             Payloads.Storable(write.PersistenceId, "persistence id");
@@ -66,12 +65,6 @@ internal sealed class JournalWrite
                 writer = Payloads.Storable(message.WriterGuid, "writer id");
                 rows.Add(RowOf(adapt(message), maxBytes));
                 bytes += rows[^1].CalculateSize();
-                if ((counted += rows[^1].Tags.Count) > _client.Settings.MaxWriteEvents)
-                {
-                    throw new ArgumentException(
-                        $"The atomic write has at least {counted} events and tags, but the limit is {_client.Settings.MaxWriteEvents}. "
-                        + $"Write fewer at once, or raise {JournalSettings.Path}.max-write-events.");
-                }
             }
 
             return bytes <= maxBytes
@@ -118,7 +111,7 @@ internal sealed class JournalWrite
             await _client.Blobs.StageIfLarge(append.Events[i], append.Events[i].Payload).ConfigureAwait(false);
 
         append.Fence = _client.Writers.FenceOf(actor, first.PersistenceId, first.Writer);
-        var reply = await _client.Execute(append).ConfigureAwait(false);
+        var reply = await (LongWrite.IsLong(append) ? LongWrite.Execute(_client, append) : _client.Execute(append)).ConfigureAwait(false);
         if (reply is Fenced fenced)
             throw WriterFencedException.Of(fenced, "write number", append.Events[0].SequenceNr, first.PersistenceId);
         _client.Writers.Wrote(actor, first.PersistenceId, first.Writer, append.Events[^1].SequenceNr, reply as Mark);

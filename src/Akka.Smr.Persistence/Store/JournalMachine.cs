@@ -8,47 +8,12 @@ using Google.Protobuf;
 namespace Akka.Smr.Persistence.Store;
 
 /// <summary>
-/// The journal as a replicated actor. It receives the messages of journal.proto. Payloads stay bytes, so a member needs none of the
-/// application's types.
+/// The journal as a replicated actor. It passes the messages of journal.proto to the classes that store and read the rows. Payloads stay
+/// bytes, so a member needs none of the application's types.
 /// </summary>
 [StateMachineVersion(2, Since = 1)]
-internal sealed partial class JournalMachine : TableStateMachine
+internal sealed class JournalMachine : TableStateMachine
 {
-    private const string HeadKey = "head";
-
-    // The HeadRow under HeadKey, and the SkippedOffsets under SkippedKey.
-    private readonly Table<string, byte[]> _meta;
-
-    // The EventRow at each offset.
-    private readonly Table<long, byte[]> _events;
-
-    // The offset of each persistence id and sequence number.
-    private readonly Table<(string Id, long Number), byte[]> _numbers;
-
-    // An empty row for each tag of each event.
-    private readonly Table<(string Tag, long Offset), byte[]> _tags;
-
-    // The StreamRow of each persistence id.
-    private readonly Table<string, byte[]> _streams;
-
-    // The persistence ids that have events, in UTF-8, by StreamRow.ListedAt.
-    private readonly Table<long, byte[]> _ids;
-
-    // The SnapshotRow of each persistence id and sequence number.
-    private readonly Table<(string Id, long Number), byte[]> _snapshots;
-
-    // The bytes of each blob's parts.
-    private readonly Table<(Guid Blob, int Number), byte[]> _parts;
-
-    // The UploadRow of each blob that has not been claimed.
-    private readonly Table<Guid, byte[]> _uploads;
-
-    // The number of parts that remain of each deleted blob.
-    private readonly Table<Guid, byte[]> _deletedBlobs;
-
-    // The deletion mark of each persistence id that still has rows up to it.
-    private readonly Table<string, byte[]> _deletions;
-
     private readonly Dictionary<Type, Func<IMessage, object?>> _commands = [];
 
     /// <summary>Called by the actor system.</summary>
@@ -58,45 +23,71 @@ internal sealed partial class JournalMachine : TableStateMachine
         if (!ActorBase.Context.System.Settings.Config.HasPath("akka.actor.serializers.smr-journal"))
             ActorBase.Context.System.Settings.InjectTopLevelFallback(JournalSettings.Reference);
 
-        _meta = Table<string, byte[]>("meta");
-        _events = Table<long, byte[]>("events");
-        _numbers = Table<(string, long), byte[]>("numbers");
-        _tags = Table<(string, long), byte[]>("tags");
-        _streams = Table<string, byte[]>("streams");
-        _ids = Table<long, byte[]>("ids");
-        _snapshots = Table<(string, long), byte[]>("snapshots");
-        _parts = Table<(Guid, int), byte[]>("parts");
-        _uploads = Table<Guid, byte[]>("uploads");
-        _deletedBlobs = Table<Guid, byte[]>("deleted-blobs");
-        _deletions = Table<string, byte[]>("deletions");
+        var (tables, sweep) = (DeclareTables(), new SweepTimer(Timers));
+        var marks = new OffsetMarks(tables, Apply, () => Definition.Runner is { } runner ? runner.Forks.OriginOf(runner.Group) : 0);
+        var blobs = new BlobTable(tables, Apply, Timers, sweep);
+        var events = new EventTable(tables, marks, blobs, sweep);
+        var appender = new EventAppender(tables, Apply, marks, events, blobs, sweep);
+        var snapshots = new SnapshotTable(tables, marks, blobs);
+        var importer = new RowImporter(tables, marks, events, snapshots, blobs);
+        var archives = new ArchiveTable(tables, marks, events, blobs);
+        var pages = new PageReader(tables, marks);
 
-        Change<Append>(Append);
-        Change<DeleteEvents>(
-            command => Refusal() ?? LossOf(command.PersistenceId, command.Known) ?? DeleteTo(command.PersistenceId, command.ToSequenceNr));
+        Change<Append>(appender.Append);
+        Change<AppendParts>(command => tables.Refusal() ?? appender.Commit(command));
+        Change<DeleteEvents>(command => tables.Refusal() ?? marks.LossOf(command.PersistenceId, command.Known)
+            ?? events.DeleteTo(command.PersistenceId, command.ToSequenceNr));
         Change<PutSnapshot>(
-            command => Refusal(command.WhileClosed) ?? LossOf(command.PersistenceId, command.Known) ?? PutSnapshot(command));
+            command => tables.Refusal(command.WhileClosed) ?? marks.LossOf(command.PersistenceId, command.Known) ?? snapshots.Put(command));
         Change<RemoveSnapshots>(command =>
-            Refusal(command.WhileClosed) ?? LossOf(command.Range.PersistenceId, command.Known) ?? RemoveSnapshots(command));
-        Command<StagePart>(StagePart);
-        Command<RunStaged>(RunStaged);
-        Command<Sweep>(_ => Sweep());
-        Command<ExpireUploads>(_ => ExpireUploads());
+            tables.Refusal(command.WhileClosed) ?? marks.LossOf(command.Range.PersistenceId, command.Known) ?? snapshots.Remove(command));
+        Command<StagePart>(blobs.Stage);
+        Command<RunStaged>(staged => RunStaged(staged, blobs));
+        Command<Sweep>(_ =>
+        {
+            events.RemoveDeleted();
+            blobs.RemoveDeleted();
+            appender.StoreNextPart();
+            if (tables.IsSweeping)
+                sweep.Start();
+            return (object?)null;
+        });
+        Command<ExpireUploads>(_ => blobs.Expire());
+        Query<GetHead>(query => tables.Refusal(query.WhileClosed) ?? (object)tables.Head);
+        Query<GetStream>(query => tables.Refusal(query.WhileClosed) ?? (object)marks.Describe(query));
+        Query<ReadPage>(query => tables.Refusal(query.WhileClosed) ?? marks.LostPosition(query) ?? (object)pages.Read(query));
+        Query<FindSnapshot>(query => tables.Refusal(query.WhileClosed) ?? snapshots.Find(query.Range));
+        Query<ReadPart>(blobs.Read);
 
-        Query<GetHead>(query => Refusal(query.WhileClosed) ?? (object)Head);
-        Query<GetStream>(query => Refusal(query.WhileClosed) ?? (object)Describe(query));
-        Query<ReadPage>(query => Refusal(query.WhileClosed) ?? LostPosition(query) ?? ReadPage(query));
-        Query<FindSnapshot>(query => Refusal(query.WhileClosed) ?? FindSnapshot(query.Range));
-        Query<ReadPart>(ReadPart);
-        DeclareTransfers();
-        DeclareArchives();
-        Definition.OnSuccession += OnSuccession;
+        Command<BeginImport>(_ => importer.Begin());
+        Change<ImportRows>(importer.Import);
+        Command<FinishImport>(importer.Finish);
+        Query<GetImport>(_ => importer.State);
+        Query<ListKeys>(pages.ListKeys);
+        Change<AppendArchived>(command => tables.Refusal() ?? archives.Append(command));
+        Query<GetArchive>(query => tables.Refusal() ?? (object)archives.Describe(query.Source));
+
+        Definition.OnSuccession += succession =>
+        {
+            if (!importer.TryDeferFork(succession.UtcMicroseconds))
+                marks.SkipOffsets(succession.UtcMicroseconds);
+        };
     }
 
-    private HeadRow Head
+    private JournalTables DeclareTables() => new()
     {
-        get => HeadRow.Parser.ParseFrom(_meta.Get(HeadKey) ?? []);
-        set => _meta[HeadKey] = value.ToByteArray();
-    }
+        Meta = Table<string, byte[]>("meta"),
+        Events = Table<long, byte[]>("events"),
+        Offsets = Table<(string, long), byte[]>("numbers"),
+        Tags = Table<(string, long), byte[]>("tags"),
+        Streams = Table<string, byte[]>("streams"),
+        Ids = Table<long, byte[]>("ids"),
+        Snapshots = Table<(string, long), byte[]>("snapshots"),
+        Parts = Table<(Guid, int), byte[]>("parts"),
+        Uploads = Table<Guid, byte[]>("uploads"),
+        DeletedBlobs = Table<Guid, byte[]>("deleted-blobs"),
+        Deletions = Table<string, byte[]>("deletions"),
+    };
 
     /// <summary>Declares a command that may also arrive as a staged blob.</summary>
     private void Change<T>(Func<T, object?> handler)
@@ -106,16 +97,12 @@ internal sealed partial class JournalMachine : TableStateMachine
         _commands.Add(typeof(T), message => handler((T)message));
     }
 
-    /// <summary>Returns the reply to an ordinary request if the journal is closed, and null otherwise.</summary>
-    private Closed? Refusal(bool whileClosed = false) =>
-        !whileClosed && Head.ClosedReason is { Length: > 0 } reason ? new Closed { Reason = reason } : null;
-
-    private object? RunStaged(RunStaged staged)
+    private object? RunStaged(RunStaged staged, BlobTable blobs)
     {
-        if (!TryClaim(staged.Command))
-            return Fail(UploadExpired);
-        var command = JournalSerializer.Parse(BytesOf(staged.Command), staged.Manifest);
-        DeleteBlob(staged.Command);
+        if (!blobs.TryClaim(staged.Command))
+            return BlobTable.Expired;
+        var command = JournalSerializer.Parse(blobs.BytesOf(staged.Command), staged.Manifest);
+        blobs.Delete(staged.Command);
         return _commands[command.GetType()](command);
     }
 }

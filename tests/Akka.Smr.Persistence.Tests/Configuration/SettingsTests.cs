@@ -19,7 +19,6 @@ public sealed class SettingsTests
     [InlineData("akka.smr.persistence.page-event = 5", "The closest valid key is page-events")]
     [InlineData("akka.smr.persistence.page-events = 0", "page-events = 0: it must be between 1 and 10000")]
     [InlineData("akka.smr.persistence.max-write-bytes = 1 KiB", "max-write-bytes = 1024")]
-    [InlineData("akka.smr.persistence.max-write-events = 0", "max-write-events = 0")]
     [InlineData("akka.smr.persistence.refresh-interval = 2 m", "refresh-interval = 120000 ms")]
     [InlineData("akka.smr.persistence.journals = [\"a b\"]", "a b")]
     public async Task Invalid_setting_is_refused_at_start(string setting, string message)
@@ -72,19 +71,6 @@ public sealed class SettingsTests
         static async Task Refused(string cause, Task request) =>
             Assert.Contains(cause, (await Assert.ThrowsAsync<ArgumentException>(() => request.WaitAsync(SingleNode.Timeout))).Message);
     }
-
-    [Fact]
-    public void Atomic_write_with_too_many_events_and_tags_is_rejected() => JournalWorld.Run(
-        journal =>
-        {
-            var actor = journal.Start("p1", "a");
-            object[][] writes = [["1", "2", "3", "4"], ["1", new Tagged("2", ["t", "u"])]];
-            Assert.All(writes, events =>
-                Assert.Contains("max-write-events", Assert.Throws<ArgumentException>(() => journal.Await(actor.Persist(events))).Message));
-            journal.Await(actor.Persist("1", new Tagged("2", ["t"])));
-            Assert.Equal(["1", "2"], journal.Start("p2", "a").Events);
-        },
-        "akka.smr.persistence.max-write-events = 3");
 
     [Fact]
     public void Largest_ids_tags_and_rows_fit_in_the_smallest_messages() => JournalWorld.Run(

@@ -49,6 +49,38 @@ public sealed class ForkedWriterTests
     });
 
     [Theory]
+    [Hazard(99)]
+    [InlineData("")]
+    [InlineData(FirstVersion)]
+    public void Actor_without_events_cannot_replace_its_successors_snapshot_after_a_bootstrap(string settings) => JournalForks.Run(
+        (journal, forks) =>
+        {
+            // The stale actor recovers at a higher log index than its successor, and the new log then passes that index.
+            ExtendLog(10);
+            var stale = journal.Start("p1", "a");
+            forks.Lose(Fork.Bootstrap, () => journal.Await(stale.SaveSnapshot("lost")));
+            var successor = journal.Start("p2", "a");
+            ExtendLog(40);
+            journal.Await(successor.SaveSnapshot("successor"));
+
+            Assert.Throws<WriterFencedException>(() => journal.Await(stale.SaveSnapshot("stale")));
+            Assert.Throws<WriterFencedException>(() => journal.Await(stale.DeleteSnapshots()));
+            Assert.Equal("successor", journal.Start("p2", "a").Snapshot);
+
+            // A restore keeps the journal's origin.
+            forks.Lose(Fork.Restore, static () => { });
+            journal.Await(successor.SaveSnapshot("after the restore"));
+
+            void ExtendLog(int entries)
+            {
+                var writer = journal.Start("p2", "other");
+                for (var i = 0; i < entries; i++)
+                    journal.Await(writer.Persist("event"));
+            }
+        },
+        settings);
+
+    [Theory]
     [InlineData(Fork.Restore)]
     [InlineData(Fork.Recovery)]
     public void Incarnation_whose_own_events_were_kept_continues(Fork fork) => JournalForks.Run((journal, forks) =>

@@ -1,0 +1,99 @@
+using System.Text;
+using Akka.Smr.Persistence.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Persistence.Store;
+
+/// <summary>Stores and deletes events with their index rows. A deletion hides events at once, and removes their rows in steps.</summary>
+internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTable blobs, SweepTimer sweep)
+{
+    /// <summary>
+    /// Stores an event with its index rows at a free offset, and lists its id. The caller claims the event's blob, updates the highest
+    /// number and the last offset, and stores the stream's row.
+    /// </summary>
+    public void Put(long offset, EventRow row, StreamRow stream)
+    {
+        tables.Events[offset] = row.ToByteArray();
+        tables.Offsets[(row.PersistenceId, row.SequenceNr)] = Numbers.ToRow(offset);
+        foreach (var tag in row.Tags)
+            tables.Tags[(tag, offset)] = [];
+        if (marks.AreStored)
+            stream.LastOffset = Math.Max(stream.LastOffset, offset);
+        ListId(row.PersistenceId, stream, offset);
+    }
+
+    /// <summary>Lists an id at an offset, unless it is listed. The caller stores the stream's row.</summary>
+    public void ListId(string persistenceId, StreamRow stream, long offset)
+    {
+        if (stream.ListedAt != 0)
+            return;
+        stream.ListedAt = offset;
+        tables.Ids[offset] = Encoding.UTF8.GetBytes(persistenceId);
+    }
+
+    /// <summary>Removes an existing event with its index rows and its blob. The caller updates the stream's row.</summary>
+    public void Remove(long offset)
+    {
+        var row = EventRow.Parser.ParseFrom(tables.Events[offset]);
+        tables.Events.Remove(offset);
+        tables.Offsets.Remove((row.PersistenceId, row.SequenceNr));
+        foreach (var tag in row.Tags)
+            tables.Tags.Remove((tag, offset));
+        blobs.Delete(row.Payload.Blob);
+    }
+
+    /// <summary>Deletes the events of a persistence id up to a number. Returns the reply, which is null.</summary>
+    public object? DeleteTo(string persistenceId, long sequenceNr)
+    {
+        var stream = tables.StreamOf(persistenceId);
+        var mark = Math.Min(sequenceNr, stream.Highest);
+        if (mark <= stream.DeletedTo)
+            return null;
+        stream.DeletedTo = mark;
+        if (marks.AreStored)
+            stream.LastOffset = marks.LastOffsetOf(persistenceId, stream);
+        UnlistIfEmpty(persistenceId, stream);
+        tables.SetStream(persistenceId, stream);
+        if (RemoveUpTo(persistenceId, mark, SweepTimer.Rows) == SweepTimer.Rows)
+        {
+            tables.Deletions[persistenceId] = Numbers.ToRow(mark);
+            sweep.StartUnlessActive();
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes the next rows of deleted events.</summary>
+    public void RemoveDeleted()
+    {
+        var left = SweepTimer.Rows;
+        while (left > 0 && tables.Deletions.Range(1) is [var (persistenceId, mark)])
+        {
+            left -= RemoveUpTo(persistenceId, Numbers.FromRow(mark), left);
+            if (left-- > 0)
+                tables.Deletions.Remove(persistenceId);
+        }
+    }
+
+    /// <summary>Removes an id from the list if it has no events after its deletion mark. The caller stores the stream's row.</summary>
+    private void UnlistIfEmpty(string persistenceId, StreamRow stream)
+    {
+        if (stream.ListedAt == 0 || tables.Offsets.Scan((persistenceId, stream.DeletedTo + 1), (persistenceId, long.MaxValue), 1).Count > 0
+            || tables.Head.Unfinished.Any(write => write.PersistenceId == persistenceId && write.LastSequenceNr > stream.DeletedTo))
+        {
+            return;
+        }
+
+        tables.Ids.Remove(stream.ListedAt);
+        stream.ListedAt = 0;
+    }
+
+    /// <summary>Removes the first events of an id up to a number, and returns how many there were.</summary>
+    private int RemoveUpTo(string persistenceId, long mark, int limit)
+    {
+        var rows = tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit);
+        foreach (var (_, offset) in rows)
+            Remove(Numbers.FromRow(offset));
+        return rows.Count;
+    }
+}
