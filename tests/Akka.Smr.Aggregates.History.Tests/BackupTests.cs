@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Smr.Persistence;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -137,7 +136,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Backup_on_a_proxy_without_the_history_setting_is_refused_or_holds_the_journal()
+    public async Task Backup_on_a_proxy_without_the_history_setting_holds_the_journal_without_starting_it()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
         await nodes.Send("a", new Write("1"));
@@ -146,13 +145,12 @@ public sealed class BackupTests : IDisposable
         var region = Smr.Get(proxy).Region(HistoryNodes.Region);
 
         var alone = await nodes.Retry(() => region.Backup(RegionFile, new BackupOptions { Except = ["history"] }));
-        var refused = await Assert.ThrowsAsync<SmrRejectedException>(() => region.Backup(RegionFile));
-        ReplicatedJournal.Get(proxy);
         var whole = await nodes.Retry(() => region.Backup(RegionFile));
 
         Assert.Equal(["history"], alone.Omitted);
-        Assert.Contains("akka.smr.regions.notes.history", refused.Message);
         Assert.Equal(["notes.1", "history"], whole.Groups.Select(static group => group.Group));
+        Assert.Equal(whole.Id, SmrBackups.Verify(RegionFile).Id);
+        Assert.DoesNotContain(Smr.Get(proxy).Groups, static group => group.Name == "history");
     }
 
     /// <summary>Backs up the journal with its region. Then archives a second event, and trims it from the feed.</summary>

@@ -29,7 +29,10 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
                 throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
             var clocks = await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false);
             return ([.. clocks.Partners], clocks.Histories);
-        });
+        })
+        {
+            Nodes = [.. plan.Nodes.Select(static node => node.Address)],
+        };
     }
 
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>

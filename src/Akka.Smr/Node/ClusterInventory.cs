@@ -1,25 +1,72 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
 
-/// <summary>Lists the groups and regions of which a node knows without having started them.</summary>
+/// <summary>Lists the groups and regions that a node has not started, although its configuration or another node names them.</summary>
 internal static class ClusterInventory
 {
     private const string Journals = "akka.smr.persistence.journals";
 
-    /// <summary>
-    /// Returns the sorted names from the node's configuration, and from the reports of the other nodes of its site. A proxy is not started
-    /// for them here, because the application could then no longer start a replica.
-    /// </summary>
-    public static IEnumerable<string> NotStarted(Smr smr)
+    /// <summary>Returns the sorted names from the node's configuration, from the nodes of its site, and from a survey.</summary>
+    public static IEnumerable<string> NotStarted(Smr smr, IReadOnlyList<NodeInventory> surveyed)
     {
         var (config, site) = (smr.System.Settings.Config, SiteContext.Of(smr.System));
         var groups = smr.Settings.Groups.Concat(config.GetStringList(Journals, []))
             .Concat(site.Peers.Values.SelectMany(static hello => hello.Groups))
+            .Concat(surveyed.SelectMany(static node => node.Groups).Select(static group => group.Name))
             .Where(group => !site.Settings.Lease.IsEnabled || group != site.Settings.Lease.Group);
-        var regions = SettingsWarnings.ConfiguredRegions(config).Concat(site.Peers.Values.SelectMany(static hello => hello.Regions));
+        var regions = SettingsWarnings.ConfiguredRegions(config).Concat(site.Peers.Values.SelectMany(static hello => hello.Regions))
+            .Concat(surveyed.SelectMany(static node => node.Regions));
         return groups.Except(smr.Groups.Select(static group => group.Name)).Union(regions.Except(smr.BackupRegions.Keys))
             .Order(StringComparer.Ordinal);
     }
+
+    /// <summary>Returns this node's reply to a survey.</summary>
+    public static NodeInventory Describe(Smr smr, GetInventory request)
+    {
+        string[] self = [smr.System.Provider.DefaultAddress.ToString()];
+        var groups = smr.GroupsOutsideRegions.Order(StringComparer.Ordinal).Select(name => new InventoryGroup(
+            name, [.. smr.Client(name).ListedMembers.Select(static member => member.Address).Union(smr.HasReplica(name) ? self : [])]));
+        return new NodeInventory(request.Number, [.. groups], [.. smr.BackupRegions.Keys.Order(StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Returns the addresses of a group's current members, or of the listed ones if no replica answers.</summary>
+    public static async Task<IEnumerable<string>> MembersOf(SmrClient group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await group.Status(cancellationToken).ConfigureAwait(false)).Members.Select(static member => member.Address);
+        }
+        catch (SmrRejectedException)
+        {
+            return group.ListedMembers.Select(static member => member.Address);
+        }
+    }
+
+    /// <summary>Asks some nodes, and the other members of Akka.Cluster, what they have started.</summary>
+    public static async Task<IReadOnlyList<NodeInventory>> Survey(
+        Smr smr, IEnumerable<string> addresses, CancellationToken cancellationToken)
+    {
+        var own = smr.System.Provider.DefaultAddress;
+        var nodes = addresses.Select(static address => AddressCache.TryParse(address, out var node) ? node : null).OfType<Address>()
+            .Concat(BootstrapValidator.IsInCluster(smr.System) ? ClusterMembers(smr.System) : [])
+            .Where(node => node.HasGlobalScope && node != own).Distinct().Order().ToList();
+        if (nodes.Count == 0 || own.HasLocalScope)
+            return [];
+        var caller = new TaskRequestCompletion<List<NodeInventory>>(Continuations.In(smr.System));
+        smr.Guardian.Tell(new SurveyInventories(nodes, caller), ActorRefs.NoSender);
+        await Task.WhenAny(caller.Result, smr.System.WhenTerminated).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return caller.Result.IsCompleted
+            ? (await caller.Result.ConfigureAwait(false)).Value!
+            : throw new SmrRejectedException(SmrRejection.NodeLeaving, "Cannot take a backup: the actor system has terminated.");
+    }
+
+    private static IEnumerable<Address> ClusterMembers(ActorSystem system) => Cluster.Cluster.Get(system).State.Members
+        .Where(static member => member.Status != MemberStatus.Down).Select(static member => member.Address);
 }

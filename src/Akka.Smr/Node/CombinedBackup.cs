@@ -1,5 +1,6 @@
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
@@ -16,6 +17,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
     private readonly List<string> _regions = [];
     private readonly SortedSet<string> _groups = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _omitted = new(StringComparer.Ordinal);
+
+    // The journals of histories that were not started on this node.
+    private readonly Dictionary<string, TemporaryProxy> _proxies = new(StringComparer.Ordinal);
 
     /// <summary>Writes the backup of a region that was started on this node.</summary>
     public async Task<BackupInfo> OfRegion(string region, Stream destination)
@@ -34,23 +38,33 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         }
     }
 
-    /// <summary>Writes the backup of all groups and regions that this node knows of.</summary>
+    /// <summary>Writes the backup of all groups and regions. Throws if this node has not started one of them.</summary>
     public async Task<BackupInfo> OfCluster(Stream destination)
     {
-        if (ClusterInventory.NotStarted(smr).Where(IsWanted).ToList() is [_, ..] missing)
-        {
-            throw Rejected(
-                $"This node has not started {string.Join(", ", missing)}, which its configuration or another node names. Start each of "
-                + "them here, at least as a proxy, or take the backup on a node that has. To leave one out, "
-                + "name it in BackupOptions.Except.");
-        }
-
+        ThrowIfNotStarted([]);
         _groups.UnionWith(smr.GroupsOutsideRegions.Where(IsWanted));
         foreach (var region in smr.BackupRegions.Keys.Order(StringComparer.Ordinal).Where(IsWanted))
             Include(region);
-        return _groups.Count + _regions.Count > 0
-            ? await Write(BackupManifest.Cluster, destination).ConfigureAwait(false)
-            : throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
+        if (_groups.Count + _regions.Count == 0)
+            throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
+
+        var members = await Task.WhenAll(_groups.Select(group => ClusterInventory.MembersOf(smr.Client(group), cancellationToken)))
+            .ConfigureAwait(false);
+        var scopes = await DescribeRegions().ConfigureAwait(false);
+        var nodes = members.SelectMany(static group => group).Concat(scopes.SelectMany(static scope => scope.Nodes));
+        ThrowIfNotStarted(await ClusterInventory.Survey(smr, nodes, cancellationToken).ConfigureAwait(false));
+        return await Write(BackupManifest.Cluster, destination).ConfigureAwait(false);
+
+        void ThrowIfNotStarted(IReadOnlyList<NodeInventory> surveyed)
+        {
+            if (ClusterInventory.NotStarted(smr, surveyed).Where(IsWanted).ToList() is [_, ..] missing)
+            {
+                throw Rejected(
+                    $"This node has not started {string.Join(", ", missing)}, which its configuration or another node names. Start each "
+                    + "of them here, at least as a proxy, or take the backup on a node that has. To leave one out, "
+                    + "name it in BackupOptions.Except.");
+            }
+        }
 
         static SmrRejectedException Rejected(string cause) => new(SmrRejection.Unavailable, $"Cannot back up the cluster. {cause}");
     }
@@ -82,14 +96,41 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             Include(other);
     }
 
+    private Task<BackupScope[]> DescribeRegions() =>
+        Task.WhenAll(_regions.Select(region => smr.BackupRegions[region].Describe(cancellationToken)));
+
+    /// <summary>Connects to a journal that this node has not started, at the addresses that the nodes of its region know.</summary>
+    private async Task Connect(string journal, string region, BackupScope scope)
+    {
+        var nodes = await ClusterInventory.Survey(smr, scope.Nodes, cancellationToken).ConfigureAwait(false);
+        var addresses = nodes.SelectMany(static node => node.Groups).Where(group => group.Name == journal)
+            .SelectMany(static group => group.Addresses).Distinct().Order(StringComparer.Ordinal).ToList();
+        _proxies[journal] =
+            addresses.Count > 0 ? new TemporaryProxy(smr.System, journal, addresses) : throw HistoryNotFound(region, journal);
+    }
+
+    private SmrClient ClientOf(string group) => _proxies.GetValueOrDefault(group)?.Client ?? smr.Client(group);
+
     private async Task<BackupInfo> Write(string subject, Stream destination)
+    {
+        try
+        {
+            return await CutAndCopy(subject, destination).ConfigureAwait(false);
+        }
+        finally
+        {
+            foreach (var proxy in _proxies.Values)
+                proxy.Dispose();
+        }
+    }
+
+    private async Task<BackupInfo> CutAndCopy(string subject, Stream destination)
     {
         for (var failures = 0; ;)
         {
-            var scopes = await Task.WhenAll(_regions.Select(region => smr.BackupRegions[region].Describe(cancellationToken)))
-                .ConfigureAwait(false);
+            var scopes = await DescribeRegions().ConfigureAwait(false);
             using var attempt = new BackupAttempt(
-                [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(smr.Client)], options, cancellationToken);
+                [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(ClientOf)], options, cancellationToken);
             var partners = new List<(string Region, string Partner)>();
             var histories = new List<(string Region, string Journal)>();
             try
@@ -117,9 +158,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
 
             if (histories.Find(pair => !_groups.Contains(pair.Journal) && IsWanted(pair.Journal)) is { Journal: not null } history)
             {
-                IncludeHistory(smr.GroupsOutsideRegions.Contains(history.Journal)
-                    ? history.Journal
-                    : throw HistoryNotStarted(history.Region, history.Journal));
+                if (!smr.GroupsOutsideRegions.Contains(history.Journal))
+                    await Connect(history.Journal, history.Region, scopes[_regions.IndexOf(history.Region)]).ConfigureAwait(false);
+                IncludeHistory(history.Journal);
                 continue;
             }
 
@@ -133,15 +174,15 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         }
     }
 
-    private static SmrRejectedException HistoryNotStarted(string region, string journal) => new(
+    private static SmrRejectedException HistoryNotFound(string region, string journal) => new(
         SmrRejection.Unavailable,
-        $"Cannot back up the region \"{region}\". Its history is in the journal \"{journal}\", which was not started on this node. Add "
-        + $"that journal and set akka.smr.regions.{region}.history here too, or take the backup on a node of the region. To leave the "
-        + "history out, name the journal in BackupOptions.Except.");
+        $"Cannot back up the region \"{region}\". Its history is in the journal \"{journal}\", which was not started on this node, and "
+        + "no node of the region has reported its members. Try again, or take the backup on a node of the region. To leave the history "
+        + "out, name the journal in BackupOptions.Except.");
 
     private static SmrRejectedException PartnerNotStarted(string region, string partner) => new(
         SmrRejection.Unavailable,
         $"Cannot back up the region \"{region}\". It shares transactions with the region \"{partner}\", and both must be saved together. "
         + $"The region \"{partner}\" was not started on this node: call StartAggregates or StartAggregatesProxy first. If it was removed "
-        + "for good, retire it with RetireRegion.");
+        + "permanently, retire it with RetireRegion.");
 }

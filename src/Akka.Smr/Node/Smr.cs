@@ -158,7 +158,7 @@ public sealed class Smr : IExtension
     /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The description of the backup, which lists what it holds.</returns>
     /// <exception cref="SmrRejectedException">
-    /// A group has no leader or cannot deliver its data, or this node knows of a group or region that it has not started.
+    /// A group has no leader or cannot deliver its data, or this node has not started a group or region that another node has.
     /// </exception>
     /// <exception cref="IOException">The file can't be written, or it exists and is not a backup.</exception>
     public Task<BackupInfo> Backup(string file, BackupOptions? options = null, CancellationToken cancellationToken = default)
@@ -192,6 +192,9 @@ public sealed class Smr : IExtension
 
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;
+
+    /// <summary>The node's <see cref="SmrGuardian"/>.</summary>
+    internal IActorRef Guardian => _guardian;
 
     /// <summary>The actor system that this extension belongs to.</summary>
     internal ExtendedActorSystem System => _system;

@@ -74,6 +74,12 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 foreach (var warning in SqliteLogCheck.Warnings(Context.System.Settings.Config, check.Settings))
                     _log.Warning(warning);
                 break;
+            case SurveyInventories survey:
+                Context.ActorOnSameDispatcher(InventorySurvey.Props(survey));
+                break;
+            case GetInventory request:
+                Sender.Tell(ClusterInventory.Describe(Smr.Get(Context.System), request));
+                break;
             case StartOverdue:
                 foreach (var section in _notStarted.Values)
                     _log.Warning("{0}", SettingsWarnings.NeverStarted(section, StartExpectedWithin));

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Node;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -64,6 +65,25 @@ public sealed class ClusterBackupTests : IDisposable
 
         Assert.Contains("has not started total, vault", refused.Message, StringComparison.Ordinal);
         Assert.True(SmrBackups.Describe(_folder.File) is { Regions: [Orders], Omitted: [Total, Vault], Groups.Count: 2 });
+    });
+
+    [Fact]
+    public void Group_that_only_another_node_knows_is_omitted_only_on_request() => SimulatedWorld.Run(4, world =>
+    {
+        var application = new Application(world);
+        var total = GroupSettings.Create(Total, world["n1"].System.Settings.Config);
+        application.On().Start(total with { Name = "hidden" }, Props.Create<Sum>());
+
+        var refused = Assert.Throws<SmrRejectedException>(() => application.Await(application.On("n2").Backup(_folder.File)));
+        var partial = application.Await(application.On("n2").Backup(_folder.File, new BackupOptions { Except = ["hidden"] }));
+
+        Assert.Contains("has not started hidden", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(["hidden"], partial.Omitted);
+
+        // A node that is down must not prevent a backup.
+        world["n3"].Crash();
+        string[] nodes = ["akka.tcp://sim@n1:2552", "akka.tcp://sim@n3:2552"];
+        Assert.Single(application.Await(ClusterInventory.Survey(application.On("n2"), nodes, CancellationToken.None)));
     });
 
     [Fact]

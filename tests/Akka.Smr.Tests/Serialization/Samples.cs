@@ -323,6 +323,8 @@ internal static class Samples
         new AwaitIndex(0, 0, TimeSpan.Zero),
         new IndexKnown(3, 12),
         new IndexKnown(0, 0),
+        new GetInventory(1),
+        new NodeInventory(1, [new InventoryGroup("notes", ["here"])], ["bank"]),
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

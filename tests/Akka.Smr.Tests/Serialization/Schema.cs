@@ -20,6 +20,7 @@ internal static class Schema
             GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
             FetchEntries or FetchedEntries => message.GetType().Name,
+            GetInventory or NodeInventory => nameof(Proto.SiteMessage),
             _ when message.GetType().Namespace == typeof(SiteState).Namespace => nameof(Proto.SiteMessage),
             _ => message.GetType().Name,
         };

@@ -22,4 +22,8 @@ internal interface IBackupRegion
 /// </param>
 [ExtensionApi]
 internal sealed record BackupScope(
-    byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<(IReadOnlyList<string> Partners, IReadOnlyList<string> Histories)>> Confirm);
+    byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<(IReadOnlyList<string> Partners, IReadOnlyList<string> Histories)>> Confirm)
+{
+    /// <summary>The addresses of the region's nodes.</summary>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
+}

@@ -74,6 +74,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<AdministrationDone>("AO1", AdministrationCodec.Write, b => AdministrationCodec.ReadDone(b)),
         Row<ReadBackup>("AB1", BackupCodec.Write, b => BackupCodec.ReadRequest(b)),
         Row<BackupPart>("AP1", BackupCodec.Write, b => BackupCodec.ReadPart(b)),
+        Row<GetInventory>("NQ1", SiteCodec.Write, b => SiteCodec.Read<GetInventory>(b)),
+        Row<NodeInventory>("NI1", SiteCodec.Write, b => SiteCodec.Read<NodeInventory>(b)),
         Row<ResumeScheduledWork>("AW1", _ => [], _ => ResumeScheduledWork.Instance),
 
         Row<ReadEvents>("ER1", FeedCodec.Write, b => FeedCodec.ReadRequest(b)),
