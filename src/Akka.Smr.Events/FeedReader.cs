@@ -44,8 +44,10 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            var page = await client.ReadEntries(position.After, options.Decode).ConfigureAwait(false);
-            return CutAtUnreadable(page, page is [.., { Origin: not 0 and var origin }] ? WithOrigin(position, origin) : position);
+            var (page, origin) = await client.ReadPage(position.After, options.Decode).ConfigureAwait(false);
+
+            // A reader that has passed no event loses nothing in a new bootstrap.
+            return CutAtUnreadable(page, origin != 0 && (page.Count > 0 || position.After > 0) ? WithOrigin(position, origin) : position);
         }
         catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {

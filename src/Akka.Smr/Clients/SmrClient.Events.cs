@@ -73,11 +73,14 @@ public sealed partial class SmrClient
         ExecuteFeedCommand(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
     /// <summary>As <see cref="ReadEvents"/>, but also returns entries for unreadable events and for gaps.</summary>
-    internal Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default) =>
-        ReadEntries(after, decode: null, cancellationToken);
+    internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default) =>
+        (await ReadPage(after, decode: null, cancellationToken).ConfigureAwait(false)).Entries;
 
-    /// <summary>Reads entries, and decodes their payloads with a function instead of their serializers unless that is null.</summary>
-    internal async Task<List<FeedEntry>> ReadEntries(
+    /// <summary>
+    /// Reads entries with their <see cref="EventsPage.Origin"/>. Decodes their payloads with a function instead of their serializers unless
+    /// that is null.
+    /// </summary>
+    internal async Task<(List<FeedEntry> Entries, ulong Origin)> ReadPage(
         long? after, Func<ReadOnlyMemory<byte>, object?>? decode, CancellationToken cancellationToken = default)
     {
         var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
@@ -93,7 +96,7 @@ public sealed partial class SmrClient
         var entries = FeedEntry.Decode(Group, page, decode ?? (payload => UserPayload.Decode(System.Serialization, payload)));
         if (after is null ? page.StartsAfterGap : page.First - 1 > after)
             entries.Insert(0, new FeedEntry(page.First - 1, 0, null, null) { EndsGap = true });
-        return entries;
+        return (entries, page.Origin);
     }
 
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>

@@ -147,9 +147,7 @@ public sealed class ForkTests
     public void Running_event_stream_continues_after_a_restore_and_fails_after_a_bootstrap(Replacement kind) => Run(Counter, kind, world =>
     {
         // The stream's stage completes its reads on other threads, which a simulation does not allow.
-        var guest = Smr.Get(world.StartGuest("guest"));
-        guest.StartProxy(Counter);
-        var reader = new FeedReader(guest.Client(Counter), EventStreamOptions.Default);
+        var (client, reader) = GuestReader(world);
         world.AddNumber(1);
         var (position, _) = world.Await(reader.Next(new FeedPosition(0))).Value;
         world.EndPrefix();
@@ -158,13 +156,52 @@ public sealed class ForkTests
         world.Replace();
         world.AddNumber(2);
         world.AddNumber(3);
-        world.Done(() => guest.Client(Counter).Query<int>(new GetHistory()));
+        world.Done(() => client.Query<int>(new GetHistory()));
         var (_, page) = world.Await(reader.Next(position)).Value;
 
         if (kind == Replacement.Bootstrap)
             Assert.IsType<SmrInvalidPositionException>(Assert.Single(page).Failure);
         else
             Assert.Equal(new Add(2), page.Find(static entry => !entry.EndsGap)!.Event);
+    });
+
+    [Fact]
+    [Hazard(98)]
+    public void Subscriber_of_a_lost_event_fails_and_cannot_commit_it() => Run(Counter, Replacement.Restore, world =>
+    {
+        var (client, reader) = GuestReader(world);
+        world.AddNumber(1);
+        world.Done(() => client.CommitEvents("mailer", 1));
+        world.EndPrefix();
+        world.AddNumber(2);
+        var (position, page) = world.Await(reader.Next(Subscribe(world, reader))).Value;
+        world.Done(() => client.CommitEvents("mailer", page[^1].Sequence));
+
+        world.Replace();
+        world.AddNumber(3);
+        world.Done(() => client.Query<int>(new GetHistory()));
+
+        Assert.IsType<SmrInvalidPositionException>(Assert.Single(world.Await(reader.Next(position)).Value.Item2).Failure);
+        Assert.Equal(SmrOutcome.Failed, world.Await(client.CommitEvents("mailer", page[^1].Sequence)).Outcome);
+        Assert.Equal(new Add(3), world.Await(reader.Next(Subscribe(world, reader))).Value.Item2[^1].Event);
+    });
+
+    [Fact]
+    [Hazard(98)]
+    public void Subscriber_that_has_only_waited_fails_after_a_bootstrap() => Run(Counter, Replacement.Bootstrap, world =>
+    {
+        var (client, reader) = GuestReader(world);
+        world.AddNumber(1);
+        world.Done(() => client.CommitEvents("mailer", 1));
+        var (position, page) = world.Await(reader.Next(Subscribe(world, reader))).Value;
+        Assert.Empty(page);
+
+        world.Replace();
+        world.AddNumber(2);
+        world.AddNumber(3);
+        world.Done(() => client.Query<int>(new GetHistory()));
+
+        Assert.IsType<SmrInvalidPositionException>(Assert.Single(world.Await(reader.Next(position)).Value.Item2).Failure);
     });
 
     [Fact]
@@ -179,6 +216,16 @@ public sealed class ForkTests
         Assert.NotEqual(old.Id, other.Id);
         world.Until(() => old.Ended.IsCancellationRequested);
     });
+
+    private static (SmrClient Client, FeedReader Reader) GuestReader(ForkWorld world)
+    {
+        var guest = Smr.Get(world.StartGuest("guest"));
+        guest.StartProxy(Counter);
+        return (guest.Client(Counter), new FeedReader(guest.Client(Counter), EventStreamOptions.Default));
+    }
+
+    private static FeedPosition? Subscribe(ForkWorld world, FeedReader reader) =>
+        world.Await(reader.Next(new FeedPosition(After: null) { Subscription = "mailer" })).Value.Item1;
 
     private static void Reshape(ForkWorld world, Func<RegionClient, Task<SmrResult<RegionPlan>>> change)
     {

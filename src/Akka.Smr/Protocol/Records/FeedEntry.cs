@@ -14,9 +14,6 @@ internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Ex
     /// <summary>True if the entry is not an event, but marks the end of the sequence numbers that a restore skipped.</summary>
     public bool EndsGap { get; init; }
 
-    /// <inheritdoc cref="EventsPage.Origin" />
-    public ulong Origin { get; init; }
-
     public static FeedEntry Failed(Exception failure) => new(0, 0, null, failure);
 
     /// <summary>Deserializes each event of a page separately, so that an unreadable one does not affect the others.</summary>
@@ -30,12 +27,12 @@ internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Ex
             try
             {
                 var decoded = decode(payload) ?? throw new InvalidDataException("The event is null.");
-                entries.Add(new FeedEntry(sequence, utcTicks, decoded, null) { Origin = page.Origin });
+                entries.Add(new FeedEntry(sequence, utcTicks, decoded, null));
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)
             {
                 var failure = new SmrUnreadableEventException(group, sequence, EventTypeName.Of(payload, cause), cause);
-                entries.Add(new FeedEntry(sequence, utcTicks, null, failure) { Origin = page.Origin });
+                entries.Add(new FeedEntry(sequence, utcTicks, null, failure));
             }
         }
 

@@ -271,8 +271,8 @@ internal sealed class FeedActor : UntypedActor
         _compressor.Tell(reader.ReplyTo, page, _replica, traffic, bytes.Length);
     }
 
-    private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
-        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap }, _replica);
+    private void Answer(ServeEvents reader, EventsAnswer answer, long first) => reader.ReplyTo.Tell(
+        new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap, Origin = _origin }, _replica);
 
     private void OnChunksCounted()
     {
