@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Raft.Tests;
@@ -111,6 +112,25 @@ public sealed class JournalReplayTests
         AssertCorrupt("belongs to group", first, second with { Group = second.Group with { Epoch = 2 } });
         AssertCorrupt("two writers", first with { Incarnation = 9 }, second);
         AssertCorrupt("two writers", first, second, second);
+    }
+
+    /// <summary>The records of version 1.1.0 have no commit index.</summary>
+    [Fact]
+    [Hazard(101)]
+    public void Receipt_shows_that_its_entries_are_committed()
+    {
+        var start = Samples.Snapshot.Id;
+        var entries = new[] { At(1, EntryKind.Command, []), At(2, EntryKind.Command, []) };
+        var receipt = At(3, EntryKind.Receipt, Receipt.Encode(ReceiptKind.Results, entries[0].Index.Value, [7]));
+        var commands = Stored(new StorageRecord(1, null, Samples.Snapshot, null, entries));
+
+        Assert.Equal(LogIndex.Zero, Recover([commands]).Committed);
+        Assert.Equal(entries[0].Index, Recover([commands, Stored(new StorageRecord(2, null, null, null, new[] { receipt }))]).Committed);
+
+        Entry At(int offset, EntryKind kind, byte[] payload) =>
+            new(new EntryId(new LogIndex(start.Index.Value + offset), start.Term), kind, 0, 0, payload);
+
+        static StoredRecord Stored(StorageRecord record) => new(Samples.Snapshot.Group, RecordHistory.Self, 1, 1, default, record);
     }
 
     [Fact]

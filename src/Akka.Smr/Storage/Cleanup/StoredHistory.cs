@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Storage.Cleanup;
 
@@ -30,7 +31,7 @@ internal sealed class StoredHistory
             _termHashes.Clear();
         }
 
-        var record = stored.Record;
+        var record = CommitEvidence.Complete(stored.Record);
         if (record.Snapshot is { } snapshot)
         {
             Commit(snapshot.Id);

@@ -53,7 +53,7 @@ internal sealed class JournalReplay(Identity self)
     public void Add(StoredRecord stored)
     {
         Check(stored);
-        var record = stored.Record;
+        var record = CommitEvidence.Complete(stored.Record);
         if (Group is { } group && stored.Group != group)
             MoveToSuccessor();
         if (Records > 0 && record.Number > Last + 1)
