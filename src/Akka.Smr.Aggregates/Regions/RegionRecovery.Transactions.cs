@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
@@ -21,7 +22,7 @@ internal sealed partial class RegionRecovery
         // The lost part may have held the first transaction with a region that only the nodes of the shards have started.
         var hosts = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard, new GetHoldings()))).ConfigureAwait(false);
         var lost = RestoredPlan.ShardsOf(_calls.Plan).Select(static shard => shard.Number).Except(holdings.Keys).ToList();
-        var own = new AuditFindings(audit.Losses(audit), audit.Obstacle);
+        var own = new AuditFindings(audit.Losses(audit), audit.Obstacle) { Unread = audit.Unread };
         var findings = await new RestoreComparison(coordinator.System, groups, _calls.Plan, cancellationToken)
             .OnHosts(hosts.Select(static held => held.Host).OfType<ShardHost>(), own, lost)
             .ConfigureAwait(false);
@@ -41,6 +42,15 @@ internal sealed partial class RegionRecovery
                 $"The recovery of the region \"{Region}\" has stopped, because it {cause} To go on and correct the aggregates yourself, "
                 + $"recover again and name the shards {string.Join(", ", unaccepted.Order())} in "
                 + $"RecoveryOptions.{nameof(RecoveryOptions.AcceptLossOfShards)}, or with the tool's --accept-loss-of.");
+        }
+
+        // Stopping here would block the recovery of two unrelated regions that have both lost their majority.
+        foreach (var other in findings.Unread)
+        {
+            var warning = $"{Region}: the region \"{other}\" has not answered, so the two were not compared. If their first transaction "
+                + "was in the lost part of a log, it is only partly applied. Check that with the TransactionId of the events.";
+            progress?.Report(warning);
+            coordinator.System.Log.Warning("{0}", warning);
         }
 
         // The clock passes the lost stamps, so that no ticket is issued twice and the loss is not reported again.

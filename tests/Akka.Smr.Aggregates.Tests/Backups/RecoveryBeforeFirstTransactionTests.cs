@@ -47,7 +47,12 @@ public sealed class RecoveryBeforeFirstTransactionTests
         var refused = Assert.Throws<SmrRejectedException>(() => Await(region.Recover(Await(region.InspectSurvivors()), options)));
 
         Assert.Contains("lacks its part of transactions of vault.1", refused.Message, StringComparison.Ordinal);
-        Await(region.Recover(Await(region.InspectSurvivors()), options with { AcceptLossOfShards = [1] }));
+
+        // Without the other region, no node can find the loss.
+        world["n4"].Crash();
+        var steps = new Steps();
+        Await(region.Recover(Await(region.InspectSurvivors()), options, steps));
+        Assert.Contains(steps, static step => step.Contains("\"vault\" has not answered", StringComparison.Ordinal));
 
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 
@@ -100,6 +105,11 @@ public sealed class RecoveryBeforeFirstTransactionTests
 
         void Start(string node) => StartRegions(world, node);
     });
+
+    private sealed class Steps : List<string>, IProgress<string>
+    {
+        public void Report(string value) => Add(value);
+    }
 
     private static void StartRegions(SimulatedWorld world, string node)
     {

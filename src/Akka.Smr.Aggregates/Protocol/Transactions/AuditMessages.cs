@@ -20,6 +20,10 @@ internal sealed record AuditReply(long Number, AuditFindings Findings) : IRegion
 /// <param name="Obstacle">The reason why the comparison is incomplete; null if it is complete.</param>
 internal sealed record AuditFindings(IReadOnlyList<TransactionLoss> Losses, string? Obstacle)
 {
+    /// <summary>The regions that have not answered, and with which the region is not known to share a transaction.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> Unread { get; init; } = [];
+
     /// <summary>Describes the losses, or else the obstacle; null if there is neither.</summary>
     public string? Problem() => Losses.Count > 0 ? $"Some transactions are only partly applied: {string.Join("; ", Losses)}." : Obstacle;
 }

@@ -83,7 +83,10 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             var result = await asked.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             var more = result.Value ?? throw new SmrRejectedException(SmrRejection.Unavailable, result.Detail ?? "");
-            findings = new AuditFindings([.. findings.Losses.Union(more.Losses)], findings.Obstacle ?? more.Obstacle);
+            findings = new AuditFindings([.. findings.Losses.Union(more.Losses)], findings.Obstacle ?? more.Obstacle)
+            {
+                Unread = [.. findings.Unread.Union(more.Unread)],
+            };
             covered.UnionWith(host.Regions);
         }
 
@@ -112,7 +115,7 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     {
         var (own, first) = await Audit().ConfigureAwait(false);
         var (_, second) = await Audit().ConfigureAwait(false);
-        return (own, new AuditFindings(first.Losses(second), first.Obstacle ?? second.Obstacle));
+        return (own, new AuditFindings(first.Losses(second), first.Obstacle ?? second.Obstacle) { Unread = first.Unread });
 
         async Task<(RegionClocks Own, TransactionAudit Audit)> Audit()
         {

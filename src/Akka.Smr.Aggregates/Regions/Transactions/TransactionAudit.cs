@@ -18,6 +18,9 @@ internal sealed class TransactionAudit
     /// <summary>Names a region that shares transactions with this one and cannot be read, with the cause; null if there is none.</summary>
     public string? Obstacle { get; }
 
+    /// <inheritdoc cref="AuditFindings.Unread" />
+    public IReadOnlyList<string> Unread { get; private init; } = [];
+
     /// <summary>
     /// Reads the other regions of this node. One of them may remember a transaction of which this region has lost every trace.
     /// </summary>
@@ -40,12 +43,15 @@ internal sealed class TransactionAudit
             {
                 obstacle ??= partners.Contains(other)
                     ? $"It shares transactions with the region \"{other}\", with which it cannot be compared. {unreadable.Message} "
-                        + "If that region was removed for good, retire it with RetireRegion."
+                        + "If that region was removed permanently, retire it with RetireRegion."
                     : null;
             }
         }
 
-        return new TransactionAudit(regions, obstacle);
+        return new TransactionAudit(regions, obstacle)
+        {
+            Unread = [.. optional.Except(partners).Except(regions.Select(static read => read.Region))],
+        };
     }
 
     /// <summary>Returns each shard that lacks an entry on which a shard relies, where at least one of the two is in this region.</summary>
