@@ -85,7 +85,7 @@ internal sealed class HandoverDriver : UntypedActor
                 break;
             case RequestCompleted { Result: var result }:
                 _lastError = $"Shard {_protocol.Next.Shard}: {result.Detail}";
-                if (IsPermanentFailure(result))
+                if (IsPermanentFailure(_protocol.Next.Request, result))
                     _protocol.Fail(_lastError);
                 ScheduleRetry();
                 break;
@@ -98,10 +98,13 @@ internal sealed class HandoverDriver : UntypedActor
         }
     }
 
-    // A chunk can be too large if nodes have different max-command-bytes.
-    private static bool IsPermanentFailure(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
+    /// <summary>Returns true if a retry would keep slices out of service until an operator acts.</summary>
+    /// <remarks>A chunk can be too large if nodes have different max-command-bytes. Version 1.1.0 cannot read a forked one.</remarks>
+    internal static bool IsPermanentFailure(object request, in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
         or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }
-        or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
+        or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply }
+        || (request is ForkedTransfer
+            && result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled });
 
     private void ScheduleRetry() => _timers.StartSingleTimer(this, new RetryDue(), _settings.Group.Raft.HeartbeatInterval);
 
@@ -112,7 +115,7 @@ internal sealed class HandoverDriver : UntypedActor
         var (shard, request) = _protocol.Next;
 
         // Both shards have answered by the first chunk, and its batch has taken no slice out of service.
-        if (_recordAt is { } coordinator && request is TransferChunk or TransferPage)
+        if (_recordAt is { } coordinator && request is TransferChunk or TransferPage or ForkedTransfer)
         {
             var record = new RecordBootstraps([_handover.From, _handover.To]);
             coordinator.Submit(ProxyApi.Idempotent(record), MessageKind.Command, new ActorCompletion(Self, record));

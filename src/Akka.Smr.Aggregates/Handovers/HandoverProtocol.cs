@@ -67,8 +67,10 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
                 Forward(chunk, chunk.Length);
                 break;
             case TransferPage page:
-                // A batch of several pages counts as at least twice the intended size.
-                Forward(page, page.Chunk.Length + (string.IsNullOrEmpty(_after) ? 0 : 2L * chunkBytes));
+                Forward(page, SizeOfPages(page.Chunk));
+                break;
+            case ForkedTransfer forked:
+                Forward(forked, forked.IsPage ? SizeOfPages(forked.Chunk) : forked.Chunk.Length);
                 break;
             case TransferAck { Decision: null } missing:
                 _after = missing.After ?? _after;
@@ -90,9 +92,12 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// </summary>
     public void Fail(string reason)
     {
-        if (Next.Request is ReadTransferChunk or TransferChunk or TransferPage)
+        if (Next.Request is ReadTransferChunk or TransferChunk or TransferPage or ForkedTransfer)
             Next = (handover.To, new RejectTransferBatch(_open.Open!.Value, reason));
     }
+
+    // A batch of several pages counts as at least twice the intended size.
+    private long SizeOfPages(TransferChunk last) => last.Length + (string.IsNullOrEmpty(_after) ? 0 : 2L * chunkBytes);
 
     /// <summary>Passes a chunk on to the target, and sizes the next batch from the size of this one.</summary>
     private void Forward(object chunk, long batchBytes)

@@ -74,6 +74,17 @@ internal sealed record TransferChunk([property: JsonPropertyName("Leg")] Transfe
 /// </summary>
 internal sealed record TransferPage(TransferChunk Chunk) : IRegionMessage;
 
+/// <summary>
+/// A chunk from a shard whose slices have a <see cref="SliceOffsets.Fork"/>. It has a type of its own, so that a version that would ignore
+/// the fork, and then compute other aggregate versions, refuses it.
+/// </summary>
+/// <param name="Chunk">The chunk.</param>
+/// <param name="IsPage">True if it would otherwise be a <see cref="TransferPage"/>.</param>
+internal sealed record ForkedTransfer(TransferChunk Chunk, bool IsPage) : IRegionMessage;
+
+/// <summary>A snapshot part without content. It makes a version that would ignore the forks of received slices refuse a snapshot.</summary>
+internal sealed record ForkedSlices : IShardPart, IRegionMessage;
+
 /// <summary>Tells the target shard to reject a batch unless it is already decided. The reply is a <see cref="TransferAck"/>.</summary>
 internal sealed record RejectTransferBatch(
     [property: JsonPropertyName("Leg")] TransferBatchId Batch, [property: JsonPropertyName("Why")] string Reason) : IRegionMessage;

@@ -28,6 +28,10 @@ internal sealed partial class HandoverParticipant(
     /// </summary>
     public bool IsSourceChecked => options.Number <= options.InitialShards || Ownership.HasCheckedSource;
 
+    /// <summary>True if a slice that the shard has received, or is sending, has a <see cref="SliceOffsets.Fork"/>.</summary>
+    public bool HasForkedSlices =>
+        Ownership.Received.Values.Concat(Ownership.OutgoingBatch?.Slices.Values ?? []).Any(static offsets => offsets.Fork != 0);
+
     private SessionTable Sessions => shard.Sessions;
 
     public void Restore(SliceOwnership ownership) => (Ownership, _packed) = (ownership, null);
@@ -76,7 +80,10 @@ internal sealed partial class HandoverParticipant(
             : new HandoverProgress(null, [.. slices.Where(slice => ShardOf(slice) == to)]);
     }
 
-    /// <summary>Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open.</summary>
+    /// <summary>
+    /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
+    /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
+    /// </summary>
     public object? Read(ReadTransferChunk query)
     {
         if (Ownership.OutgoingBatch is not { } batch || batch.Id != query.Batch)
@@ -87,6 +94,8 @@ internal sealed partial class HandoverParticipant(
         var whole = _packed.Value.Whole;
         var offset = Math.Min(query.Offset, whole.Length);
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
+        if (shard.LastForkIndex != 0 || HasForkedSlices)
+            return new ForkedTransfer(chunk, IsPage: after is not null);
         return after is null ? chunk : new TransferPage(chunk);
     }
 

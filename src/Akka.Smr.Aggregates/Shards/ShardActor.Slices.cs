@@ -24,6 +24,8 @@ internal sealed partial class ShardActor
     /// </summary>
     private SliceOwnership[] OwnershipParts => ReferenceEquals(_slices.Ownership, SliceOwnership.Untouched) ? [] : [_slices.Ownership];
 
+    private ForkedSlices[] ForkParts => _slices.HasForkedSlices ? [new ForkedSlices()] : [];
+
     // Declared before the aggregate's handlers, because a proxy uses the first matching type and an aggregate may handle any object.
     private void DeclareHandovers()
     {
@@ -31,6 +33,7 @@ internal sealed partial class ShardActor
         DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Advance);
         DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
         DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
+        DeclareHandoverStep<ForkedTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
         DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
         DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));

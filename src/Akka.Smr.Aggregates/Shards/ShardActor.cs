@@ -126,7 +126,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareState(AggregateRecordCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
-            () => OwnershipParts.Concat<IShardPart>(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View())),
+            () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View())),
             () =>
             {
                 _store.Clear();
@@ -265,6 +265,8 @@ internal sealed partial class ShardActor : StateMachineBase
 
     private void RestorePart(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
     {
+        if (part is ForkedSlices)
+            return;
         if (part is SliceOwnership ownership)
         {
             _slices.Restore(ownership);

@@ -58,6 +58,30 @@ public sealed class HandoverRules
         Assert.Equal(7000, _two.StoredFork());
     }
 
+    /// <summary>Version 1.1.0 would ignore the fork. It cannot read the types that carry one, so its shard rejects them.</summary>
+    [Fact]
+    [Hazard(98)]
+    public void Forked_slice_stays_in_service_until_all_members_of_the_target_can_read_its_fork()
+    {
+        _one.Run("a", new Deposit(5));
+        _one.MarkRestored(7000);
+        var protocol = StartHandover("a");
+        Until(protocol, static request => request is ForkedTransfer);
+        var refusal = new SmrResult<object?> { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.NotYetHandled };
+        Assert.True(HandoverDriver.IsPermanentFailure(protocol.Next.Request, refusal));
+        protocol.Fail("n3 can't run it");
+        Until(protocol, static request => request is ForkedTransfer);
+
+        Assert.Equal("n3 can't run it", protocol.Refusal);
+        Assert.Equal(6, _one.Run("a", new Deposit(1)));
+        Assert.Empty(_two.Parts().OfType<ForkedSlices>());
+
+        Assert.Equal([Slices.Of("a")], Finish(protocol));
+        Assert.Single(_two.Parts().OfType<ForkedSlices>());
+        Finish(StartHandover("a", from: 2));
+        Assert.DoesNotContain(_sent, static sent => sent.Request is TransferChunk);
+    }
+
     [Fact]
     public void Slice_that_a_recovery_returns_to_its_intact_source_gets_a_fork()
     {

@@ -123,11 +123,14 @@ internal sealed class LoggedShard
         });
     }
 
+    /// <summary>Returns the parts of a snapshot, as another replica reads them.</summary>
+    public IEnumerable<object?> Parts() =>
+        Inner.Copy.Declared.Take(part => Inner.Encode(part!)).Select(bytes => UserPayload.Decode(_system.Serialization, bytes));
+
     /// <summary>Returns the fork in the stored record of the shard's only aggregate.</summary>
     public long StoredFork()
     {
-        var parts = Inner.Copy.Declared.Take(part => Inner.Encode(part!)).Select(bytes => UserPayload.Decode(_system.Serialization, bytes));
-        for (var reader = new ProtoReader(parts.OfType<ShardPart>().Single().Aggregates.Single().Record); reader.Next();)
+        for (var reader = new ProtoReader(Parts().OfType<ShardPart>().Single().Aggregates.Single().Record); reader.Next();)
         {
             if (reader.Field == 100)
                 return reader.Count();

@@ -130,6 +130,8 @@ public sealed class StoredPlanRules
             new ReadTransferChunk(BatchId, 1, 2, 3) { After = "AQ==" }),
         ("receipt-1", """{"Bytes":0,"Verdict":null,"After":""}""", new TransferAck(0, null) { After = "" }),
         ("transfer-page-1", $$"""{"Chunk":{{ChunkJson}}}""", new TransferPage(Chunk)),
+        ("forked-transfer-1", $$"""{"Chunk":{{ChunkJson}},"IsPage":true}""", new ForkedTransfer(Chunk, IsPage: true)),
+        ("forked-slices-1", "{}", new ForkedSlices()),
         ("move-to-disk-1", "{}", new MoveToDisk()),
         ("get-disk-status-1", "{}", new GetDiskStatus()),
         ("disk-status-1", """{"IsOnDisk":true,"Next":{"Step":4},"Obstacle":"no"}""", new DiskStatus(true, new UpgradeRows(4), "no")),

@@ -81,6 +81,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["assign-slices-1"] = typeof(AssignSlices),
         ["assign-forked-slices-1"] = typeof(AssignForkedSlices),
         ["transfer-page-1"] = typeof(TransferPage),
+        ["forked-transfer-1"] = typeof(ForkedTransfer),
+        ["forked-slices-1"] = typeof(ForkedSlices),
         ["move-to-disk-1"] = typeof(MoveToDisk),
         ["get-disk-status-1"] = typeof(GetDiskStatus),
         ["disk-status-1"] = typeof(DiskStatus),
