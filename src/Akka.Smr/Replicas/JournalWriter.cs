@@ -39,7 +39,7 @@ internal sealed class JournalWriter(
         _bytes = SizeOf(record.Entries.Span);
         _startedAt = _host.PreciseClock;
         _stallDetector.Started(record.Number, _host.Clock);
-        recorder.Write(new WriteRecord(incarnation.Core.Group, record));
+        recorder.Write(new WriteRecord(incarnation.Core.Group, record) { MayBeClone = _host.MayBeClone });
         ScheduleStallCheck();
     }
 

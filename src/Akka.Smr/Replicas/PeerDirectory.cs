@@ -38,7 +38,7 @@ internal sealed class PeerDirectory
         UpdateStaticList(settings.Members);
     }
 
-    /// <summary>True if this replica's storage was last used at another address, so that it may belong to a clone.</summary>
+    /// <summary>True if this replica's storage was used at another address, so that it may belong to a clone.</summary>
     public bool HasMoved { get; set; }
 
     /// <summary>Returns a number that identifies the process of a replica; zero if the ref is not a replica's own.</summary>

@@ -91,6 +91,9 @@ internal sealed class ReplicaContext
 
     public KnownCopies Copies { get; }
 
+    /// <inheritdoc cref="Protocol.Records.StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; set; }
+
     public RandomSource Random { get; }
 
     /// <summary>The address of this node.</summary>

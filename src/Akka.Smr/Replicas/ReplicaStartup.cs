@@ -168,6 +168,7 @@ internal sealed class ReplicaStartup
             Direct = _direct,
             IsBootstrapDurable = true,
             Fence = found.Fence,
+            MayBeClone = found.MayBeClone,
         });
     }
 

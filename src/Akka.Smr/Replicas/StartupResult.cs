@@ -50,6 +50,9 @@ internal sealed record StartupResult(
     /// <summary>The stored fence, which forbids running a core.</summary>
     public RecoveryFence Fence { get; init; }
 
+    /// <inheritdoc cref="StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; init; }
+
     /// <summary>The group that this replica must first found from a backup; null for none.</summary>
     public FoundingOrder? Restore { get; init; }
 

@@ -46,13 +46,16 @@ internal sealed class CloneWorld(SimulatedWorld world)
         foreach (var machine in machines)
         {
             var system = world[machine].Start();
-            var settings = GroupSettings.Create(Name, system.Settings.Config) with
-            {
-                Members = [.. listed.Select(static one => new MemberAddress($"n{one[1]}", AddressOf(one)))],
-                Bootstrap = listed.Contains(machine) ? BootstrapMode.New : BootstrapMode.Join,
-            };
-            Smr.Get(system).Start(settings, Props.Create<Notebook>());
+            var bootstrap = listed.Contains(machine) ? BootstrapMode.New : BootstrapMode.Join;
+            Smr.Get(system).Start(SettingsOf(system, listed) with { Bootstrap = bootstrap }, Props.Create<Notebook>());
         }
+    }
+
+    /// <summary>Adds a machine that has only a proxy.</summary>
+    public void StartProxy(string[] listed, string machine)
+    {
+        var system = world.AddNode(machine, SimulatedGroup.NodeSettings).Start();
+        Smr.Get(system).StartProxy(SettingsOf(system, listed));
     }
 
     public void Kill(params string[] machines) => Array.ForEach(machines, machine => world[machine].Kill());
@@ -101,4 +104,9 @@ internal sealed class CloneWorld(SimulatedWorld world)
             Assert.True(world.Now < end, $"Seed {world.Seed}: the result is still {result}.");
         }
     }
+
+    private static GroupSettings SettingsOf(ActorSystem system, string[] listed) => GroupSettings.Create(Name, system.Settings.Config) with
+    {
+        Members = [.. listed.Select(static one => new MemberAddress($"n{one[1]}", AddressOf(one)))],
+    };
 }

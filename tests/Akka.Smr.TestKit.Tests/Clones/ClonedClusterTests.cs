@@ -96,6 +96,36 @@ public sealed class ClonedClusterTests
     });
 
     [Fact]
+    public void Restarted_clone_does_not_lead_its_proxies_to_a_member_that_its_list_omits() => Run(8, clones =>
+    {
+        clones.Start(Production, "p4");
+        clones.Until(() => clones["p1"].AddMember("n4", AddressOf("p4")), static result => result.IsDone);
+        clones.World.RunFor(TimeSpan.FromSeconds(2));
+        clones.Clone(Staging);
+        var cut = clones.World.Network.Across(Staging, [.. Production, "p4"]).Partition();
+        for (var start = 0; start < 3; start++)
+        {
+            if (start > 0)
+                clones.Kill(Staging);
+            clones.Start(Staging, Staging);
+            clones.Write("s1", 100 + start);
+            Array.ForEach(Staging, machine => clones.AwaitMember(machine, machine));
+            clones.World.RunFor(TimeSpan.FromSeconds(2));
+        }
+
+        cut.Heal();
+        clones.StartProxy(Staging, "s5");
+        clones.Write("s5", 103);
+        Assert.Equal([1, 2, 3, 100, 101, 102, 103], clones.Read("s1"));
+
+        // Without a leader, the proxy tries every address that it knows.
+        clones.Kill(Staging);
+        Assert.All([104, 105, 106], number => Assert.False(clones.TryWrite("s5", number)));
+        Assert.Equal([1, 2, 3], clones.Read("p4"));
+        clones.AssertGroupOf([.. Production, "p4"]);
+    });
+
+    [Fact]
     public void Clone_of_a_standby_does_not_follow_the_primary_of_its_source() => SiteWorld.Run(5, sites =>
     {
         sites.Write("e1", 1, 3);

@@ -35,6 +35,7 @@ internal static class HistorySamples
             },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Stopped) { LastCommitted = start, Lineage = lineage },
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record)),
+            JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record) { MayBeClone = true }),
         ];
     }
 }

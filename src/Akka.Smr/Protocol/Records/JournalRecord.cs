@@ -43,6 +43,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         writer.UInt64(12, stored.Fence.Round);
         writer.Int64(13, record.Committed.Value);
         writer.String(14, record.Conflict);
+        writer.Bool(195, stored.MayBeClone);
         EndBody(ref writer, start);
         return writer;
     }
@@ -58,6 +59,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var vote = default(Identity);
         var fence = default(RecoveryFence);
         long incarnation = 0, number = 0, term = 0, neededFrom = 0, committed = 0;
+        var mayBeClone = false;
         string? conflict = null;
         SnapshotMeta? snapshot = null;
         LogIndex? truncateFrom = null;
@@ -108,6 +110,9 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
                 case 14:
                     conflict = reader.String();
                     break;
+                case 195:
+                    mayBeClone = reader.Bool();
+                    break;
             }
         }
 
@@ -117,6 +122,6 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
             Committed = new LogIndex(committed),
             Conflict = conflict,
         };
-        return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { Fence = fence };
+        return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { Fence = fence, MayBeClone = mayBeClone };
     }
 }

@@ -17,4 +17,10 @@ internal sealed record StoredRecord(
 {
     /// <summary>The fence that applies as long as this is the last record.</summary>
     public RecoveryFence Fence { get; init; }
+
+    /// <summary>
+    /// True if the storage was once used at another address, and has addresses that its node's member list lacks. Those may belong to the
+    /// source of a clone. The last record counts, because the log forgets the move when it is compacted.
+    /// </summary>
+    public bool MayBeClone { get; init; }
 }

@@ -41,10 +41,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         var mayHaveMoved = hasMoved || (isRemote && _stored.Own is null && !host.Site.HasCopies);
         _asked = mayHaveMoved ? [.. _stored.ListedElsewhere(host.Settings.Members, host.Settings.NodeName)] : [];
         if (hasMoved)
-        {
             _asked.Add(_stored.Own!);
-            host.Peers.HasMoved = true;
-        }
+        host.MayBeClone = (hasMoved || startup.MayBeClone) && _stored.HasUnlisted(host.Settings.Members, startup.Self);
+        host.Peers.HasMoved |= hasMoved || host.MayBeClone;
 
         if (_asked.Count == 0 || _unanswered > AddressProbes.Count || !startup.IsBootstrapDurable)
         {

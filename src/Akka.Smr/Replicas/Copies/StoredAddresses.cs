@@ -27,6 +27,10 @@ internal sealed record StoredAddresses(Address? Own, IReadOnlyList<Member> Membe
     public static Address? AddressOf(Member member) =>
         AddressCache.TryParse(MemberNames.AddressOf(member), out var address) && address.Host is not null ? address : null;
 
+    /// <summary>Returns true if the configuration has another member than this one at an address that a list lacks.</summary>
+    public bool HasUnlisted(IReadOnlyList<MemberAddress> list, Identity self) =>
+        Members.Any(member => member.Identity != self && list.All(listed => listed.Address != MemberNames.AddressOf(member)));
+
     /// <summary>Returns the addresses at which a list has other members than this one, and the configuration does not.</summary>
     public IEnumerable<Address> ListedElsewhere(IReadOnlyList<MemberAddress> list, string ownName)
     {

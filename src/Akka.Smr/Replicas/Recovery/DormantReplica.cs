@@ -140,7 +140,11 @@ internal sealed class DormantReplica(
 
     private void Write(GroupId group, HardState hard, SnapshotMeta? snapshot, RecoveryFence fence)
     {
-        _writing = new WriteRecord(group, new StorageRecord(_lastRecord + 1, hard, snapshot, null, default)) { Fence = fence };
+        _writing = new WriteRecord(group, new StorageRecord(_lastRecord + 1, hard, snapshot, null, default))
+        {
+            Fence = fence,
+            MayBeClone = host.MayBeClone,
+        };
         stored.Recorder.Tell(_writing, host.Me);
         var timeout = ReplicaSignals.CheckJournalStall.Instance;
         host.Timers.StartSingleTimer(timeout, timeout, host.Settings.JournalWriteTimeout);

@@ -23,6 +23,9 @@ internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State
     /// <summary>The fence of the last record.</summary>
     public RecoveryFence Fence { get; init; }
 
+    /// <inheritdoc cref="StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; init; }
+
     /// <summary>The alternative to sending records to the actor; null if the journal has none. A replica never uses both.</summary>
     public DirectJournal? Direct { get; init; }
 }
@@ -45,6 +48,9 @@ internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocal
 {
     /// <inheritdoc cref="StoredRecord.Fence" />
     public RecoveryFence Fence { get; init; }
+
+    /// <inheritdoc cref="StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; init; }
 }
 
 /// <summary>Sent by the journal when this record and all earlier ones are durable.</summary>

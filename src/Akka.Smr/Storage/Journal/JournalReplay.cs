@@ -47,6 +47,9 @@ internal sealed class JournalReplay(Identity self)
     /// <summary>The fence of the last record.</summary>
     public RecoveryFence Fence { get; private set; }
 
+    /// <inheritdoc cref="StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; private set; }
+
     private bool IsTrimmed => First > 1 && !_hasMoved;
 
     /// <summary>Adds the next record. Throws <see cref="CorruptJournalException"/> if it is not a valid successor.</summary>
@@ -65,6 +68,7 @@ internal sealed class JournalReplay(Identity self)
         Incarnation = stored.Incarnation;
         HardState = stored.HardState;
         Fence = stored.Fence;
+        MayBeClone = stored.MayBeClone;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);
         if (IsTrimmed)
             Hold(record);

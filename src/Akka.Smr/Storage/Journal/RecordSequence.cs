@@ -33,7 +33,11 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
                 + $"{Writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
-        Writing = new StoredRecord(write.Group, self, _incarnation, retained.NeededFrom, _hardState, write.Record) { Fence = write.Fence };
+        Writing = new StoredRecord(write.Group, self, _incarnation, retained.NeededFrom, _hardState, write.Record)
+        {
+            Fence = write.Fence,
+            MayBeClone = write.MayBeClone,
+        };
         return JournalRecord.ToStore(Writing);
     }
 

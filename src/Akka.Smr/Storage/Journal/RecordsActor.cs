@@ -231,6 +231,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self)
         {
             Fence = _replay.Fence,
+            MayBeClone = _replay.MayBeClone,
             Direct = _appender is null ? null : new DirectJournal(_appender, _records, LastSequenceNr, _replica, Context),
         });
         _replay = null;
