@@ -34,8 +34,11 @@ internal sealed partial class ReplicaActor
     private bool _isDeactivated;
     private CopyCheck _copyCheck;
 
-    private CopyCheck CreateCopyCheck() =>
-        new(_host, () => Describe(isStopped: _isDeactivated || _host.Health.Fault != ReplicaFault.None), StopAsCopy);
+    private CopyCheck CreateCopyCheck() => new(
+        _host,
+        () => Describe(isStopped: _isDeactivated || _host.Health.Fault != ReplicaFault.None),
+        StopAsCopy,
+        detail => EndIncarnation(ReplicaFault.DiskFault, detail));
 
     /// <summary>Stops, and reports nothing of the log. Its addresses would lead this node's tools and recoveries to the original.</summary>
     private void StopAsCopy(string detail)

@@ -186,6 +186,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _lastLog = _incarnation is { } ended ? SurvivorReports.Of(ended.Core, _host) : null;
         (_dormant, _awaitsSite, _host.Metrics.Standby) = (null, false, null);
         _host.Timers.CancelAll();
+        _copyCheck.OnIncarnationEnded();
         _host.Metrics.Role = ReplicaRole.None;
         _host.Metrics.HasLeader = false;
         _host.Health.SetStuckHandler(null);

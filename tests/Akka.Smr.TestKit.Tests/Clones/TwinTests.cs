@@ -55,6 +55,57 @@ public sealed class TwinTests
         Assert.Equal(ReplicaFault.CopiedStorage, clones.Status("s3").FaultKind);
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Refused_twin_stays_refused_when_it_restarts_while_the_original_is_down(bool reachesOriginal) => Run(6, clones =>
+    {
+        clones.Clone("s3");
+        if (!reachesOriginal)
+            clones.Partition("s3", "p3");
+        clones.Start(TwinsList, "s3");
+        clones.AwaitStoppedAsCopy("s3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+
+        AssertRefusedAfterRestart(clones);
+    });
+
+    [Fact]
+    public void Refusal_is_stored_once_the_disk_has_space_again() => Run(7, clones =>
+    {
+        clones.Clone("s3");
+        var cut = clones.Partition("s3", Production);
+        clones.Start(TwinsList, "s3");
+        clones.World.RunFor(Settling);
+        clones.World["s3"].Disk.Fill();
+        cut.Heal();
+        clones.AwaitStoppedAsCopy("s3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+
+        clones.World["s3"].Disk.Free();
+        clones.World.RunFor(Settling);
+
+        AssertRefusedAfterRestart(clones);
+    });
+
+    [Fact]
+    public void Refusal_does_not_apply_to_a_log_that_the_original_has_continued() => Run(8, clones =>
+    {
+        clones.Clone("s3");
+        clones.Start(TwinsList, "s3");
+        clones.AwaitStoppedAsCopy("s3");
+        clones.Write("p3", 4);
+        clones.World.RunFor(TimeSpan.FromSeconds(2));
+        clones.Kill("p3", "s3");
+
+        // As in a shared database, the disk then has both the refusal and the latest records.
+        clones.Clone("s3");
+        clones.Start(TwinsList, "s3");
+
+        clones.AwaitMember("p1", "s3");
+        Assert.Equal([1, 2, 3, 4], clones.Read("s3"));
+    });
+
     [Fact]
     public void Original_that_restarts_after_the_group_has_followed_its_copy_stops() => Run(4, clones =>
     {
@@ -88,6 +139,20 @@ public sealed class TwinTests
         AssertNamesBoth(clones.AwaitStoppedAsCopy("p3").Fault);
         Assert.Equal([1, 2, 3, 4], clones.Read("p1"));
     });
+
+    private static void AssertRefusedAfterRestart(CloneWorld clones)
+    {
+        clones.Kill("p3", "s3");
+        clones.Start(TwinsList, "s3");
+        clones.World.RunFor(Settling);
+
+        var status = clones.Status("s3");
+        Assert.Equal(ReplicaFault.CopiedStorage, status.FaultKind);
+        AssertNamesBoth(status.Fault);
+        clones.Start(Production, "p3");
+        clones.Write("p3", 4);
+        clones.AssertGroupOf(Production);
+    }
 
     private static void AssertNamesBoth(string? text)
     {

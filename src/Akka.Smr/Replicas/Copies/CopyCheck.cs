@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Copies;
 
@@ -14,8 +16,10 @@ namespace Akka.Smr.Replicas.Copies;
 /// <param name="host">The replica.</param>
 /// <param name="describe">Returns the replica's identity, group and log, as far as they are known.</param>
 /// <param name="stop">Stops the replica until its process is restarted.</param>
-internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> describe, Action<string> stop)
+/// <param name="fail">Ends the incarnation after a failure of its storage.</param>
+internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> describe, Action<string> stop, Action<string> fail)
 {
+    private readonly StoredRefusal _refusal = new(host);
     private StoredAddresses _stored = new(null, []);
 
     // The member and group of the storage, once the journal has been read.
@@ -29,6 +33,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
 
     // The address of the member that this replica, or its cluster, is a copy of; null unless the replica has stopped for that.
     private string? _originalAt;
+
+    // The end of the log at the start, if a refusal would have to be stored. Only storage at a new address looks for one.
+    private LogIndex? _startedWith;
 
     /// <summary>Calls <paramref name="proceed"/> unless the storage is a copy: at once if it has not moved.</summary>
     public void Start(StartupResult startup, Action<StartupResult> proceed)
@@ -45,21 +52,36 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         host.MayBeClone = (hasMoved || startup.MayBeClone) && _stored.HasUnlisted(host.Settings.Members, startup.Self);
         host.Peers.HasMoved |= hasMoved || host.MayBeClone;
 
+        var last = startup.State.Entries is [.., var entry] ? entry.Index : startup.State.Snapshot?.Id.Index ?? LogIndex.Zero;
+        _startedWith = hasMoved ? last : null;
         if (_asked.Count == 0 || _unanswered > AddressProbes.Count || !startup.IsBootstrapDurable)
         {
             _proceed = null;
             proceed(startup);
-        }
-        else
-        {
-            (_proceed, _unanswered) = (() => proceed(startup), 0);
-            host.Announce(
-                LogLevel.InfoLevel,
-                $"member {host.Settings.NodeName} has other addresses in its storage than in its settings, and checks that it is no copy.");
+            Probe();
+            return;
         }
 
-        Probe();
+        Action waiting = () => proceed(startup);
+        (_proceed, _unanswered) = (waiting, 0);
+        host.Announce(
+            LogLevel.InfoLevel,
+            $"member {host.Settings.NodeName} has other addresses in its storage than in its settings, and checks that it is no copy.");
+        if (!hasMoved)
+        {
+            Probe();
+            return;
+        }
+
+        _refusal.Load(startup.Self.Storage, last, (originalAt, failure) =>
+        {
+            if (ReferenceEquals(_proceed, waiting))
+                OnRefusalRead(_refusal.IdOf(startup.Self.Storage), originalAt, failure);
+        });
     }
+
+    /// <summary>Abandons a start that is waiting for the check.</summary>
+    public void OnIncarnationEnded() => _proceed = null;
 
     /// <summary>Returns true if the message needs no further handling. It must see every message of the replica first.</summary>
     public bool TryHandle(object message)
@@ -81,6 +103,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             case ProbeDue:
                 Probe();
                 return true;
+            case SnapshotStoreCall.Answered answer:
+                _refusal.OnAnswered(answer);
+                return true;
             case MovedPeers.ProbeDue:
                 host.MovedPeers.Probe();
                 return true;
@@ -89,10 +114,32 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         }
     }
 
+    private void OnRefusalRead(string id, string? originalAt, string? failure)
+    {
+        if (failure is not null)
+        {
+            fail($"Cannot read {id} from the snapshot store, which tells whether this storage was refused as a copy: {failure}");
+        }
+        else if (originalAt is not null)
+        {
+            _startedWith = null;
+            Stop(
+                originalAt,
+                $"The storage at {host.Address} was refused at an earlier start, as a copy of the member at {originalAt}. If both nodes "
+                + $"use the same database, it is no copy: stop the other node, delete the snapshot {id}, and restart this one. Otherwise "
+                + "it is outdated.");
+        }
+        else
+        {
+            Probe();
+        }
+    }
+
     private void Probe()
     {
         if (_originalAt is not null)
         {
+            _refusal.RetrySave();
             Report();
             return;
         }
@@ -186,10 +233,13 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
 
     private void Stop(string originalAt, string finding)
     {
+        var last = describe().Last.Index;
         (_originalAt, _asked, _proceed) = (originalAt, [], null);
         stop(
             $"{finding} This replica has stopped, and keeps its data. Stop this node, and wipe the copy. To move a member, stop its node "
             + "before you copy its storage. To clone a cluster, restore a backup into empty storage.");
+        if (_startedWith is { } first)
+            _refusal.Save(_self!.Identity.Storage, last > first ? last : first, originalAt);
         Report();
     }
 
