@@ -18,6 +18,9 @@ internal static class ActorSystemValidator
     /// </summary>
     private const int JitterTicks = 15;
 
+    private const string AppliedAdapters = "akka.remote.dot-netty.tcp.applied-adapters";
+    private const string AddressCheck = "check-address";
+
     private static readonly TimeSpan MaxHeartbeatPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MinQuarantineSilence = TimeSpan.FromDays(30);
 
@@ -68,6 +71,13 @@ internal static class ActorSystemValidator
                 + "from another node until one of them is restarted, because both connect at the same time and one keeps writing to a "
                 + "connection that the other no longer reads. Set it to off, unless clients behind NAT or a firewall connect to this node: "
                 + "they get replies only with on.";
+
+        // The list replaces that of the defaults, which declare the adapter.
+        if (usesRemoting && config.HasPath($"akka.remote.adapters.{AddressCheck}")
+            && config.GetStringList(AppliedAdapters, []) is var adapters && !adapters.Contains(AddressCheck))
+            yield return $"{AppliedAdapters} = [{string.Join(", ", adapters)}] lacks {AddressCheck}: a connection that reaches another "
+                + $"node while a DNS record is outdated stays open, and the group may be down until nodes are restarted. Add "
+                + $"{AddressCheck} to the list.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (usesRemoting && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))

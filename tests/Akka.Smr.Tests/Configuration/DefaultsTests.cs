@@ -125,6 +125,22 @@ public sealed class DefaultsTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("", true, false)]
+    [InlineData("applied-adapters = [trttl, check-address]", true, false)]
+    [InlineData("applied-adapters = [trttl]", true, true)]
+    [InlineData("applied-adapters = []", true, true)]
+    [InlineData("applied-adapters = [trttl]", false, false)]
+    public void Applied_adapters_without_the_address_check_get_a_warning(string setting, bool usesRemoting, bool warns)
+    {
+        var config = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp {{\nport = 0\n{setting}\n}}")
+            .WithFallback(SmrDefaults.Config).WithFallback(AkkaDefaults);
+
+        var warnings = ActorSystemValidator.Warnings(config, new GroupSettings { Name = "g" }, usesRemoting);
+
+        Assert.Equal(warns, warnings.Any(warning => warning.Contains($"{setting} lacks check-address", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(Internal, "", 1, 4)]
     [InlineData(Internal, "", 24, 24)]
     [InlineData(Internal, "", 128, 64)]
