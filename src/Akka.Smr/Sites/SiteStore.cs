@@ -32,12 +32,20 @@ internal sealed class SiteStore(
 
     public void OnAnswered(SnapshotStoreCall.Answered answer) => _store.OnAnswered(answer);
 
-    /// <summary>Reads the state, and calls back with it, or with null if the node has stored none.</summary>
+    /// <summary>
+    /// Reads the state, and calls back with it, or with null if the node has stored none. Fails if the node has stored it elsewhere.
+    /// </summary>
     public void Load(Action<SiteState?> loaded) => _store.LoadHighest(_id, long.MaxValue, outcome =>
     {
         if (outcome.Failure is not null || outcome.Found is not (null or SiteState))
         {
             onFailed($"The stored role of the site can't be read: {outcome.Failure ?? "its format is unknown."}");
+            return;
+        }
+
+        if (outcome.Found is null && FindAbandonedRole() is { } problem)
+        {
+            onFailed(problem);
             return;
         }
 
@@ -88,6 +96,18 @@ internal sealed class SiteStore(
             Notify(waiters, state);
             Retry();
         });
+    }
+
+    private string? FindAbandonedRole()
+    {
+        try
+        {
+            return SiteStorage.FindAbandonedRole(context.System.Settings.Config, _id);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return $"A data folder that may have the stored role of the site can't be read: {failure.Message}";
+        }
     }
 
     private List<Action<SiteState>> TakeWaiters()
