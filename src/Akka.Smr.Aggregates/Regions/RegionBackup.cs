@@ -47,9 +47,11 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
     public async Task<SmrResult<bool>> Resume(bool acceptsPartialTransactions, CancellationToken cancellationToken)
     {
         RegionPlan plan;
+        Dictionary<string, SmrResult<bool>> unrecorded;
         try
         {
             plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false);
+            unrecorded = await RecordRestoredShards(plan, cancellationToken).ConfigureAwait(false);
             if (plan.IsSuspended || (acceptsPartialTransactions && plan.RestoredFrom is not null))
                 await VerifyTransactions(plan, acceptsPartialTransactions, cancellationToken).ConfigureAwait(false);
         }
@@ -63,7 +65,9 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
         }
 
         var shards = ShardsOf(plan);
-        var results = await Task.WhenAll(shards.Select(shard => Resume(shard, cancellationToken))).ConfigureAwait(false);
+        var results = await Task.WhenAll(shards.Select(
+                shard => unrecorded.TryGetValue(shard.Group, out var reason) ? Task.FromResult(reason) : Resume(shard, cancellationToken)))
+            .ConfigureAwait(false);
         if (Array.FindIndex(results, static result => !result.IsDone) is >= 0 and var failed)
             return results[failed] with { Detail = $"{shards[failed].Group} has not resumed, so call again. {results[failed].Detail}" };
         return plan.IsSuspended
@@ -74,12 +78,38 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
     /// <summary>Waits for the shard with a query first, because a change that is sent before its replicas exist is not repeated.</summary>
     private static async Task<SmrResult<bool>> Resume(SmrClient shard, CancellationToken cancellationToken)
     {
-        var probe = await shard.Query<Holdings>(new GetHoldings(), ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        var probe = await Probe(shard, cancellationToken).ConfigureAwait(false);
         if (probe.Value is { IsUnconfirmed: true })
             return new SmrResult<bool> { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = Unfinished };
-        return probe.IsDone
-            ? await shard.ResumeAfterRestore(cancellationToken).ConfigureAwait(false)
-            : new SmrResult<bool> { Outcome = probe.Outcome, Rejection = probe.Rejection, Unknown = probe.Unknown, Detail = probe.Detail };
+        return probe.IsDone ? await shard.ResumeAfterRestore(cancellationToken).ConfigureAwait(false) : FailureOf(probe);
+    }
+
+    private static Task<SmrResult<Holdings>> Probe(SmrClient shard, CancellationToken cancellationToken) =>
+        shard.Query<Holdings>(new GetHoldings(), ReadConsistency.Linearizable, cancellationToken);
+
+    private static SmrResult<bool> FailureOf(SmrResult<Holdings> probe) =>
+        new() { Outcome = probe.Outcome, Rejection = probe.Rejection, Unknown = probe.Unknown, Detail = probe.Detail };
+
+    /// <summary>
+    /// Makes the plan record the restored shards that it lacks. Wiped members would restore such a shard again, and repeat its timers and
+    /// effects. Returns the failure for each shard that still has no record, by its group's name.
+    /// </summary>
+    private async Task<Dictionary<string, SmrResult<bool>>> RecordRestoredShards(RegionPlan plan, CancellationToken cancellationToken)
+    {
+        var numbers = RestoredPlan.ShardsOf(plan).Where(shard => shard.IsRestored && BootstrapRecords.AwaitsRecord(plan, shard))
+            .Select(static shard => shard.Number).ToList();
+        var probes = await Task.WhenAll(numbers.Select(number => Probe(groups.ClientOf(number, plan), cancellationToken)))
+            .ConfigureAwait(false);
+        var failures = numbers.Zip(probes).Where(static shard => !shard.Second.IsDone)
+            .ToDictionary(shard => groups.NameOf(shard.First), static shard => FailureOf(shard.Second));
+        var answered = numbers.Where((_, index) => probes[index].IsDone).ToList();
+        if (answered.Count == 0)
+            return failures;
+        var recorded = await coordinator.Execute<bool>(new RecordBootstraps(answered), cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return recorded.IsDone
+            ? failures
+            : throw Rejected("resume", $"Its plan has not recorded that the shards are restored, so call again. {recorded.Detail}");
     }
 
     private Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>

@@ -127,6 +127,32 @@ public sealed class WipedShardTests : IDisposable
     }
 
     [Fact]
+    public void Restored_shard_is_recorded_by_the_resume_if_its_member_cannot_reach_group_0()
+    {
+        const string FourShards = $"{OneReplica}, shards = 4";
+        var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');
+        SimulatedWorld.Run(12, world => world.RunUntil(Filled(world, FourShards).Operator("n1").Backup(file), Long));
+        SimulatedWorld.Run(13, world =>
+        {
+            // The fourth node has a shard, and is no member of group 0. The fifth reaches both.
+            var region = new SimulatedRegion(world, 5, $"{FourShards}\n{Listing(4)}\nrestore-from = \"{file}\"");
+            region.Nodes.Take(4).ToList().ForEach(node => region.Start(node));
+            world.RunUntil(() => Enumerable.Range(1, 4).Any(shard => region.HasReplica(shard, "n4")), Long);
+            var number = Enumerable.Range(1, 4).First(shard => region.HasReplica(shard, "n4"));
+            world.Network.Across(["n4"], ["n1", "n2", "n3"]).Partition();
+            region.StartProxy("n5");
+            world.RunFor(TimeSpan.FromSeconds(2));
+            Assert.False(region.RunAdmin(static client => client.Plan()).Find(number)!.IsBootstrapped);
+
+            Assert.True(region.RunAdmin(_ => region.Operator("n5").ResumeAfterRestore()));
+
+            region.Kill("n4");
+            world.Network.Across(["n4"], ["n1", "n2", "n3"]).Heal();
+            AssertStaysLost(world, region, number);
+        });
+    }
+
+    [Fact]
     public void Region_that_was_created_without_the_records_gets_them() => SimulatedWorld.Run(8, world =>
     {
         var region = Started(new SimulatedRegion(world, 3, OneReplica) { BootstrapsWithCommands = true });
