@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Requests;
@@ -44,7 +45,7 @@ internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation, Decis
     /// <summary>Handles a report about the copy that runs a historical query.</summary>
     public void OnHistoricalStuck(HandlerStuck stuck)
     {
-        _historical = Report(_historical, stuck, "It runs for a historical query, and delays only other such queries. Fix the handler.");
+        _historical = Report(_historical, stuck, ReplicaConditions.HistoricalQueryRemedy);
         UpdateHealth();
     }
 

@@ -34,6 +34,11 @@ public sealed class VerdictRules
     [InlineData("voter voter voter:diverged voter voter", "degraded 1 n3=fault")]
     [InlineData("voter voter:diverged voter:diverged", "degraded 0 n2=fault n3=fault")]
     [InlineData("voter:stuck voter voter", "unavailable -1 n1=fault")]
+    [InlineData("voter:historical", "degraded 0 n1=fault")]
+    [InlineData("voter:historical voter voter", "degraded 1 n1=fault")]
+    [InlineData("voter voter voter:historical", "degraded 1 n3=fault")]
+    [InlineData("voter voter voter:historical-replaying", "degraded 0 n3=fault")]
+    [InlineData("voter:historical voter:down voter:down", "unavailable -1 n1=fault n2=silent n3=silent")]
     [InlineData("voter voter voter:resting", "degraded 0 n3=fault")]
     [InlineData("voter voter voter:unknown-fault", "degraded 0 n3=fault")]
     [InlineData("voter voter voter:recovering", "degraded 0 n3=starting")]
@@ -59,6 +64,7 @@ public sealed class VerdictRules
     [InlineData(SiteRole.Standby, "standby standby standby", "healthy 1")]
     [InlineData(SiteRole.Standby, "standby standby:down standby:resting", "degraded -1 n2=silent n3=fault")]
     [InlineData(SiteRole.Standby, "standby:resting", "unavailable -1 n1=fault")]
+    [InlineData(SiteRole.Standby, "standby:historical", "degraded 0 n1=fault")]
     [InlineData(SiteRole.Halted, "standby standby standby", "unavailable -1")]
     [InlineData(SiteRole.HandingOver, "voter voter voter", "unavailable -1")]
     [InlineData(SiteRole.Primary, "voter voter voter", "healthy 1")]
@@ -186,6 +192,12 @@ public sealed class VerdictRules
         "short-log" => status with { LastLogIndex = 10 },
         "replaying" => status with { IsReplaying = true },
         "stuck" => status with { IsHealthy = false, FaultKind = ReplicaFault.HandlerStuck, Fault = "Stuck." },
+        "historical" => With("stuck", status) with
+        {
+            // The text of version 1.1.0.
+            Fault = "Stuck. It runs for a historical query, and delays only other such queries. Fix the handler.",
+        },
+        "historical-replaying" => With("historical", status) with { IsReplaying = true },
         "diverged" => status with { IsHealthy = false, FaultKind = ReplicaFault.Diverged, Fault = "Diverged." },
         "resting" => status with { Role = "Resting", Leader = null, IsHealthy = false, FaultKind = ReplicaFault.DiskFault, Fault = "" },
         "unknown-fault" => status with { IsHealthy = false, FaultKind = (ReplicaFault)200, Fault = "New." },

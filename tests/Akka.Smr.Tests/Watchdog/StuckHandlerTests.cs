@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
@@ -105,7 +106,9 @@ public sealed class StuckHandlerTests() : ReplicaTest(
         var replica = Start(Settings);
         replica.Tell(new PastQuery(Query(new BlockingQuery()), new StateAt(1)), CreateTestProbe().Ref);
 
-        Assert.Contains("historical query", AwaitStuck(replica, typeof(BlockingQuery).FullName!).Fault);
+        var status = AwaitStuck(replica, typeof(BlockingQuery).FullName!);
+        Assert.Contains("historical query", status.Fault);
+        Assert.Equal(HealthLevel.Degraded, HealthRules.Judge(new GroupObservation(status.Members, [status])).Level);
         Assert.Equal(new Total(1), Value<Total>(Execute(replica, new Pay(1))));
         _gate.Open();
         AwaitServing(replica);

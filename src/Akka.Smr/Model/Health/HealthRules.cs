@@ -38,14 +38,14 @@ internal static class HealthRules
     private static GroupVerdict JudgeAtOtherSite(GroupObservation seen)
     {
         List<HealthProblem> problems = [.. seen.Members.Select(member => MemberProblems.OfCopy(member, seen)).OfType<HealthProblem>()];
-        var margin = seen.Members.Margin(member => seen.StatusOf(member) is { IsHealthy: true });
+        var margin = seen.Members.Margin(member => seen.StatusOf(member)?.AppliesEntries() == true);
         if (seen.Site != SiteRole.Standby)
         {
             return new GroupVerdict(
                 HealthLevel.Unavailable, Math.Min(margin, -1), seen.Leader?.Node, "This site takes no commands.", "", problems);
         }
 
-        return seen.Members.Any(member => seen.StatusOf(member) is { IsHealthy: true })
+        return seen.Members.Any(member => seen.StatusOf(member)?.AppliesEntries() == true)
             ? new GroupVerdict(LevelOf(problems), margin, null, $"Follows the primary. {TextOf(problems)}".Trim(), "", problems)
             : new GroupVerdict(HealthLevel.Unavailable, margin, null, "No replica follows the primary.", "", problems);
     }
@@ -57,7 +57,7 @@ internal static class HealthRules
         List<HealthProblem> problems = [.. rules.List()];
         if (rules.Leader is not { } leader)
             return Unavailable(seen, rules, [.. problems, NoLeader]);
-        if (seen.Leader is { IsHealthy: false } || members.Margin(rules.Stores) < 0)
+        if (seen.Leader?.AppliesEntries() == false || members.Margin(rules.Stores) < 0)
             return Unavailable(seen, rules, problems);
 
         if (seen.Placement is { } placement && problems.Count == 0
@@ -86,8 +86,11 @@ internal static class HealthRules
             return false;
 
         // Such a voter can win the next election, and then applies no command.
-        return !members.Any(member => member.Votes()
-            && seen.StatusOf(member) is { IsReplaying: true, FaultKind: ReplicaFault.None } or { FaultKind: ReplicaFault.HandlerStuck });
+        return !members.Any(member => member.Votes() && seen.StatusOf(member) switch
+        {
+            { FaultKind: ReplicaFault.HandlerStuck } stuck => stuck.IsReplaying || !stuck.AppliesEntries(),
+            var other => other is { IsReplaying: true, FaultKind: ReplicaFault.None },
+        });
     }
 
     private static GroupVerdict Unavailable(GroupObservation seen, MemberProblems rules, List<HealthProblem> problems)
@@ -98,7 +101,7 @@ internal static class HealthRules
         var (summary, advice) =
             running < 0 ? (CannotWrite, $"It needs a majority, but only {voters.Count - missing.Count} of {voters.Count} voters can vote. "
                 + $"Restart {string.Join(" or ", missing)}. Local reads still work.")
-            : seen.Leader is { IsHealthy: false } || !voters.Exists(member => seen.StatusOf(member) is { IsHealthy: true })
+            : seen.Leader?.AppliesEntries() == false || !voters.Exists(member => seen.StatusOf(member)?.AppliesEntries() == true)
                 ? (CannotWrite, "A majority is running, but no member with a working state machine leads. See their faults.")
             : rules.Leader is null ? ("There is no leader at the moment.", "An election takes a second or two. Commands wait for it.")
             : (CannotWrite, $"Too few members store the entries of {rules.Leader}. {TextOf(problems)}");

@@ -71,7 +71,8 @@ internal sealed class MemberProblems
             ?? InService(status)
         : Silent(member);
 
-    private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status && OfReplica(status) is null;
+    private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status
+        && (status.IsHealthy ? OfReplica(status) is null : status.AppliesEntries());
 
     /// <summary>
     /// Of two followers that cannot reach each other, the one whose name sorts last does not count, so all that count can elect a leader.
