@@ -27,7 +27,7 @@ internal sealed class CloneWorld(SimulatedWorld world)
     public static void Run(ulong seed, Action<CloneWorld> script) => SimulatedWorld.Run(seed, world =>
     {
         var clones = new CloneWorld(world);
-        foreach (var machine in Production.Concat(Staging).Append("p4"))
+        foreach (var machine in Production.Concat(Staging).Concat(["p4", "t3", "t5"]))
         {
             var own = ConfigurationFactory.ParseString($$"""akka.smr { node-name = n{{machine[1]}}, random-seed = "{{seed}}" }""");
             world.AddNode(machine, own.WithFallback(SimulatedGroup.NodeSettings));

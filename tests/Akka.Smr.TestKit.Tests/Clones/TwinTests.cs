@@ -71,6 +71,41 @@ public sealed class TwinTests
     });
 
     [Fact]
+    public void Refused_twin_stays_refused_at_yet_another_address() => Run(9, clones =>
+    {
+        clones.Clone("s3");
+        clones.Start(TwinsList, "s3");
+        clones.AwaitStoppedAsCopy("s3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+        clones.Kill("p3", "s3");
+
+        clones.World["s3"].Disk.CloneOnto(clones.World["t3"].Disk);
+        clones.Start(["p1", "p2", "t3"], "t3");
+
+        Assert.Contains("refused at an earlier start", clones.AwaitStoppedAsCopy("t3").Fault, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Refusal_in_a_shared_database_does_not_apply_to_the_original() => Run(10, clones =>
+    {
+        clones.Clone("s3");
+        clones.Start(TwinsList, "s3");
+        clones.AwaitStoppedAsCopy("s3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+        clones.Kill("p3", "s3");
+        clones.World["s3"].Disk.CloneOnto(clones.World["p3"].Disk);
+        clones.Start(Production, "p3");
+        clones.Write("p3", 4);
+
+        clones.Clone("t3");
+        clones.Start(["p1", "p2", "t3"], "t3");
+        clones.AwaitStoppedAsCopy("t3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+
+        clones.AssertGroupOf(Production);
+    });
+
+    [Fact]
     public void Refusal_is_stored_once_the_disk_has_space_again() => Run(7, clones =>
     {
         clones.Clone("s3");
@@ -120,6 +155,13 @@ public sealed class TwinTests
         AssertNamesBoth(clones.AwaitStoppedAsCopy("p3").Fault);
         clones.World.RunFor(Settling);
         clones.AssertGroupOf(TwinsList);
+
+        // Its storage lacks what the copy has acknowledged, so it must not return while the copy is down either.
+        clones.Kill("p3", "s3");
+        clones.Start(Production, "p3");
+        Assert.Contains("refused at an earlier start", clones.AwaitStoppedAsCopy("p3").Fault, StringComparison.Ordinal);
+        clones.World.RunFor(Settling);
+        Assert.Contains(clones.Status("p1").Members, static member => member.Address == AddressOf("s3"));
     });
 
     [Fact]

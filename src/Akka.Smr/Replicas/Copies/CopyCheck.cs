@@ -30,12 +30,16 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
     private List<Address> _asked = [];
     private Action? _proceed;
     private int _unanswered;
+    private int _incarnation;
 
     // The address of the member that this replica, or its cluster, is a copy of; null unless the replica has stopped for that.
     private string? _originalAt;
 
-    // The end of the log at the start, if a refusal would have to be stored. Only storage at a new address looks for one.
-    private LogIndex? _startedWith;
+    // The end of the log at the start, which a stored refusal is compared with.
+    private LogIndex _startedWith;
+
+    // Storage at its recorded address looks for a refusal only when a member doubts that address, so a usual start reads nothing.
+    private bool _hasReadRefusal;
 
     /// <summary>Calls <paramref name="proceed"/> unless the storage is a copy: at once if it has not moved.</summary>
     public void Start(StartupResult startup, Action<StartupResult> proceed)
@@ -52,8 +56,8 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         host.MayBeClone = (hasMoved || startup.MayBeClone) && _stored.HasUnlisted(host.Settings.Members, startup.Self);
         host.Peers.HasMoved |= hasMoved || host.MayBeClone;
 
-        var last = startup.State.Entries is [.., var entry] ? entry.Index : startup.State.Snapshot?.Id.Index ?? LogIndex.Zero;
-        _startedWith = hasMoved ? last : null;
+        _startedWith = startup.State.Entries is [.., var entry] ? entry.Index : startup.State.Snapshot?.Id.Index ?? LogIndex.Zero;
+        _hasReadRefusal = hasMoved;
         if (_asked.Count == 0 || _unanswered > AddressProbes.Count || !startup.IsBootstrapDurable)
         {
             _proceed = null;
@@ -73,15 +77,11 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             return;
         }
 
-        _refusal.Load(startup.Self.Storage, last, (originalAt, failure) =>
-        {
-            if (ReferenceEquals(_proceed, waiting))
-                OnRefusalRead(_refusal.IdOf(startup.Self.Storage), originalAt, failure);
-        });
+        ReadRefusal(ifNone: Probe);
     }
 
     /// <summary>Abandons a start that is waiting for the check.</summary>
-    public void OnIncarnationEnded() => _proceed = null;
+    public void OnIncarnationEnded() => (_proceed, _hasReadRefusal, _incarnation) = (null, true, _incarnation + 1);
 
     /// <summary>Returns true if the message needs no further handling. It must see every message of the replica first.</summary>
     public bool TryHandle(object message)
@@ -94,6 +94,8 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
                 return true;
             case GetIdentity { IsAddressCheck: true } request when request.GroupName == host.Settings.Name:
                 Answer();
+                if (!_hasReadRefusal && _self is not null)
+                    ReadRefusal(ifNone: null);
                 return true;
             case BootstrapHello hello when hello.GroupName == host.Settings.Name:
                 return OnHello(hello);
@@ -114,25 +116,32 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         }
     }
 
-    private void OnRefusalRead(string id, string? originalAt, string? failure)
+    private void ReadRefusal(Action? ifNone)
     {
-        if (failure is not null)
+        var (storage, incarnation) = (_self!.Identity.Storage, _incarnation);
+        var id = _refusal.IdOf(storage);
+        _hasReadRefusal = true;
+        _refusal.Load(storage, _startedWith, (originalAt, failure) =>
         {
-            fail($"Cannot read {id} from the snapshot store, which tells whether this storage was refused as a copy: {failure}");
-        }
-        else if (originalAt is not null)
-        {
-            _startedWith = null;
-            Stop(
-                originalAt,
-                $"The storage at {host.Address} was refused at an earlier start, as a copy of the member at {originalAt}. If both nodes "
-                + $"use the same database, it is no copy: stop the other node, delete the snapshot {id}, and restart this one. Otherwise "
-                + "it is outdated.");
-        }
-        else
-        {
-            Probe();
-        }
+            if (incarnation != _incarnation)
+                return;
+            if (failure is not null)
+            {
+                fail($"Cannot read {id} from the snapshot store, which tells whether this storage was refused as a copy: {failure}");
+            }
+            else if (originalAt is not null)
+            {
+                Stop(
+                    originalAt,
+                    $"The storage at {host.Address} was refused at an earlier start, as a copy of the member at {originalAt}. If both "
+                    + $"nodes use the same database, it is no copy: stop the other node, delete the snapshot {id}, and restart this one. "
+                    + "Otherwise it is outdated.");
+            }
+            else
+            {
+                ifNone?.Invoke();
+            }
+        });
     }
 
     private void Probe()
@@ -238,8 +247,8 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         stop(
             $"{finding} This replica has stopped, and keeps its data. Stop this node, and wipe the copy. To move a member, stop its node "
             + "before you copy its storage. To clone a cluster, restore a backup into empty storage.");
-        if (_startedWith is { } first)
-            _refusal.Save(_self!.Identity.Storage, last > first ? last : first, originalAt);
+        if (_self is not null)
+            _refusal.Save(_self.Identity.Storage, last > _startedWith ? last : _startedWith, originalAt);
         Report();
     }
 

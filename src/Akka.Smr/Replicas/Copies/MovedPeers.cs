@@ -103,6 +103,9 @@ internal sealed class MovedPeers(ReplicaContext host)
         {
             _claims.Add(claim = new Claim(member, host.Sender));
             Ask(current);
+
+            // The sender then looks for a stored refusal, and stops before it could be followed.
+            Ask(address);
         }
 
         if (claim is not null && process != 0)

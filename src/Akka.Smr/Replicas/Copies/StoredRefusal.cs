@@ -8,13 +8,11 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Copies;
 
-/// <summary>
-/// Stores that a storage was refused as a copy at this node's address, so that a restart does not turn the copy into a move.
-/// </summary>
+/// <summary>Stores that a storage was refused as a copy, so that a restart does not turn the copy into a move.</summary>
 /// <remarks>
-/// The copy may share a database with the original. So the record is in the snapshot store, under an id that includes the copy's address.
-/// Its sequence number is the index after the end of the copy's log. A log that has reached this index was continued by the original or
-/// copied again, and the refusal does not apply to it.
+/// The copy may share a database with the original. So the record is in the snapshot store, and names the address of the original, to which
+/// it does not apply. Its sequence number is the index after the end of the copy's log. A log that has reached this index was continued by
+/// the original or copied again, and the refusal does not apply to it either.
 /// </remarks>
 internal sealed class StoredRefusal(ReplicaContext host)
 {
@@ -25,7 +23,7 @@ internal sealed class StoredRefusal(ReplicaContext host)
     private SnapshotStoreClient Store => _store ??= new SnapshotStoreClient(host.Context, host.Settings);
 
     /// <summary>Returns the persistence id of the record.</summary>
-    public string IdOf(StorageId storage) => JournalIds.Refusal(host.Settings, storage, host.Address);
+    public string IdOf(StorageId storage) => JournalIds.Refusal(host.Settings, storage);
 
     /// <summary>Reads the record.</summary>
     /// <param name="storage">The storage id.</param>
@@ -35,7 +33,8 @@ internal sealed class StoredRefusal(ReplicaContext host)
         IdOf(storage),
         long.MaxValue,
         outcome => done(
-            outcome.Found is SnapshotPiece piece && outcome.Number > last.Value ? Encoding.UTF8.GetString(piece.Bytes.Span) : null,
+            outcome.Found is SnapshotPiece piece && outcome.Number > last.Value
+                && Encoding.UTF8.GetString(piece.Bytes.Span) is var originalAt && originalAt != host.Address ? originalAt : null,
             outcome.Failure));
 
     /// <summary>Writes the record for a log that ends at <paramref name="last"/>.</summary>

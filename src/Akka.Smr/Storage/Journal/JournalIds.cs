@@ -1,5 +1,4 @@
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -18,9 +17,8 @@ internal static class JournalIds
     /// <summary>The persistence id of the high-water mark, in the snapshot store.</summary>
     public static string Mark(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:mark";
 
-    /// <summary>The persistence id of the refusal of a copy at an address, in the snapshot store. The hash limits its length.</summary>
-    public static string Refusal(GroupSettings settings, StorageId storage, string address) =>
-        $"{Records(settings, storage)}:copy-{MemberNames.IdOf(address).Value:x16}";
+    /// <summary>The persistence id of the refusal of a copy, in the snapshot store.</summary>
+    public static string Refusal(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:copy";
 
     /// <summary>
     /// The persistence id of the storage ids that are being erased, in the snapshot store. It cannot collide with a group name.
