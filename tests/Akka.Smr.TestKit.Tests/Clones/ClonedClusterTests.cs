@@ -96,7 +96,7 @@ public sealed class ClonedClusterTests
     });
 
     [Fact]
-    public void Restarted_clone_does_not_lead_its_proxies_to_a_member_that_its_list_omits() => Run(8, clones =>
+    public void Restarted_clone_leads_neither_proxies_nor_new_members_to_a_member_that_its_list_omits() => Run(8, clones =>
     {
         clones.Start(Production, "p4");
         clones.Until(() => clones["p1"].AddMember("n4", AddressOf("p4")), static result => result.IsDone);
@@ -112,6 +112,11 @@ public sealed class ClonedClusterTests
             Array.ForEach(Staging, machine => clones.AwaitMember(machine, machine));
             clones.World.RunFor(TimeSpan.FromSeconds(2));
         }
+
+        clones.Start(Staging, "t5");
+        var refused = clones.Await(clones["s1"].AddMember("n5", AddressOf("t5")));
+        Assert.Contains("has not heard from n4", refused.Detail, StringComparison.Ordinal);
+        clones.Kill("t5");
 
         cut.Heal();
         clones.StartProxy(Staging, "s5");

@@ -41,6 +41,17 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             return;
         }
 
+        if (FindUnconfirmedMember(change.Name) is { } silent)
+        {
+            var name = MemberNames.NameOf(silent);
+            Refuse(
+                _host.Sender,
+                $"Cannot add {change.Name}: this group has moved, and has not heard from {name} at {MemberNames.AddressOf(silent)}, which "
+                + $"its member list lacks. If this group is a clone, {name} would take the new member for one of its own group. Remove "
+                + $"{name} or start it, and then try again.");
+            return;
+        }
+
         var adding = new ReplicaSignals.PendingAddition(change, address, _host.Sender, _host.Clock + (_host.Settings.RequestTimeout / 2));
         if (_adding.TryAdd(change.Name, adding))
             RequestIdentity(adding);
@@ -179,6 +190,16 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
 
         AgreeOnSessionsLater();
     }
+
+    /// <summary>
+    /// Returns a member that may belong to the source of a clone. It refuses copies, but a new member is no copy. A region cannot follow
+    /// the advice, because it adds a replica before it removes one. Its plan withholds such addresses instead.
+    /// </summary>
+    private Member? FindUnconfirmedMember(string added) => _host is { MayBeClone: true, Settings.Region.Length: 0 }
+        ? incarnation.Core.Configuration?.Members.ToArray().FirstOrDefault(member => member.Identity != incarnation.Self
+            && MemberNames.NameOf(member) != added && _host.Peers.ObservedAddressOf(member.Identity) is null
+            && _host.Settings.Members.All(listed => listed.Name != MemberNames.NameOf(member)))
+        : null;
 
     private void RequestChange(ChangeMembership change, Member? introduced, IActorRef requester)
     {
