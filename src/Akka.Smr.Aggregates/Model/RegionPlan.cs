@@ -106,9 +106,9 @@ public sealed record RegionPlan : IRegionMessage
     internal bool MayErase(RegionGroup shard, string node) =>
         !IsRecovering && shard.HasLeft(node) && (shard.MembersSinceRecovery.Count == 0 || shard.MembersSinceRecovery.Contains(node));
 
-    /// <summary>Returns the addresses of a group's members.</summary>
+    /// <summary>Returns the addresses of a group's members, except those with <see cref="RegionNode.IsAddressWithheld"/>.</summary>
     internal IReadOnlyList<string> AddressesOf(RegionGroup group) =>
-        [.. group.Members.Select(Find).OfType<RegionNode>().Select(static node => node.Address)];
+        [.. group.Members.Select(Find).Where(static node => node is { IsAddressWithheld: false }).Select(static node => node!.Address)];
 
     /// <summary>Returns the addresses of a group's members; empty if there is no such group.</summary>
     internal IReadOnlyList<string> AddressesOf(int number) => Find(number) is { } group ? AddressesOf(group) : [];
@@ -134,6 +134,14 @@ public sealed record RegionNode(string Name, string Address, string Zone)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal string? Backup { get; init; }
+
+    /// <summary>
+    /// True if the node is away, and has sent no heartbeat since another node changed its address. The plan may be that of a clone, and
+    /// this node may be part of the source. So no request is sent to its address.
+    /// </summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsAddressWithheld { get; init; }
 }
 
 /// <summary>One group of a region.</summary>

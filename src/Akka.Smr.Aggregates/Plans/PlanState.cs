@@ -19,6 +19,10 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public RecoveryState? Recovery { get; init; }
 
+    /// <summary>The cluster time at which a node last changed its address; null if none has since the plan records bootstraps.</summary>
+    [OmittedWhileEmpty]
+    public TimeSpan? AddressChangedAt { get; init; }
+
     /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
     public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {
@@ -35,7 +39,9 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         };
         if (!plan.IsFounded)
             plan = TryBootstrap(plan, node);
-        return this with { Plan = plan, Parameters = node.Parameters };
+        var hasMoved = plan.RecordsBootstraps && known is not null && known.Address != node.Address;
+        return (this with { Plan = plan, Parameters = node.Parameters, AddressChangedAt = hasMoved ? now : AddressChangedAt })
+            .WithholdAddresses(now);
     }
 
     /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
@@ -54,6 +60,18 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         var left = Plan.Nodes.Where(node => LivenessOf(node, now) != NodeLiveness.Gone
             || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
         return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
+    }
+
+    /// <summary>Sets <see cref="RegionNode.IsAddressWithheld"/>. The node's next heartbeat clears it.</summary>
+    private PlanState WithholdAddresses(TimeSpan now)
+    {
+        if (!Plan.Nodes.Any(IsDue))
+            return this;
+        var nodes = Plan.Nodes.Select(node => IsDue(node) ? node with { IsAddressWithheld = true } : node);
+        return this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = [.. nodes] } };
+
+        bool IsDue(RegionNode node) => !node.IsAddressWithheld && node.HeardAt <= AddressChangedAt
+            && LivenessOf(node, now) is NodeLiveness.Away or NodeLiveness.Gone;
     }
 
     /// <summary>Creates the initial placement once the required number of nodes has registered, all with the same backup.</summary>

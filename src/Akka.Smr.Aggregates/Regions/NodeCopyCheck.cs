@@ -27,6 +27,14 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
     /// <summary>True while the node must not send heartbeats.</summary>
     public bool IsBlocking => _other is not null && (Refusal is not null || _unanswered <= AddressProbes.Count);
 
+    /// <summary>
+    /// The reason why this node routes no request yet; null if there is none. A plan that has the node at another address may be a copy,
+    /// and lead to the shards of its source.
+    /// </summary>
+    public string? Obstacle => _other is null ? null
+        : $"The node at {_address} sends no requests until the plan of the region \"{settings.Name}\" has its new address instead of "
+            + $"{_other}. Check that group 0 has a majority of its members.";
+
     /// <summary>The reason why this node stays out of the region until it is restarted; null if it is no copy.</summary>
     public string? Refusal { get; private set; }
 

@@ -57,7 +57,10 @@ internal sealed class PlanWatch
     }
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
-    public string? LastError => CopyCheck.Refusal ?? _readError;
+    public string? LastError => CopyCheck.Refusal ?? _readError ?? (MayRoute ? null : CopyCheck.Obstacle);
+
+    /// <summary>False while requests must wait, because the plan may not be that of this node's region.</summary>
+    public bool MayRoute => Loss is null && !(SendsHeartbeats && CopyCheck.Obstacle is not null);
 
     /// <summary>The check that this node is the only one of its name. A reply about it is the plan that precedes a heartbeat.</summary>
     public NodeCopyCheck CopyCheck { get; }

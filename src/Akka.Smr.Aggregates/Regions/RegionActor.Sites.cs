@@ -61,6 +61,7 @@ internal sealed partial class RegionActor
         var entersService = IsInService && !_watch.SendsHeartbeats;
         (_watch.SendsHeartbeats, _watch.IsAtPrimary) = (IsInService, _site.Role == SiteRole.Primary);
         var plan = _followsPlan ? stored : standby!.ApplyTo(stored);
+        _groups.ExcludeFormerAddresses(followed && _followsPlan ? Plan : plan, plan);
 
         // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
         if (_replicas is null && plan.IsFounded)

@@ -43,7 +43,7 @@ internal sealed partial class RoutingTable(
     public bool TrySend(RoutedRequest request, TimeSpan now)
     {
         ref var route = ref _routes[request.Slice];
-        if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || watch.Loss is not null)
+        if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || !watch.MayRoute)
             return false;
         if (!recorder.IsRecorded(route.Shard))
         {

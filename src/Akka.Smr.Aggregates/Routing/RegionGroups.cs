@@ -12,6 +12,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     private const int PreferredLeaderPriority = 1;
 
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
+    private volatile string[] _excluded = [];
 
     public RegionSettings Settings => settings;
 
@@ -46,11 +47,36 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             : addresses;
 
     /// <summary>Returns a group's proxy, creating it if necessary with the given initial contact addresses.</summary>
-    public IActorRef Proxy(int number, IReadOnlyList<string> addresses) => smr.StartProxy(Of(number) with
+    public IActorRef Proxy(int number, IReadOnlyList<string> addresses)
     {
-        Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
-            static (address, index) => new MemberAddress($"{index + 1}", address))],
-    });
+        var proxy = smr.StartProxy(Of(number) with
+        {
+            Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
+                static (address, index) => new MemberAddress($"{index + 1}", address))],
+        });
+        if (_excluded is [_, ..] excluded)
+            proxy.Exclude(excluded);
+        return proxy;
+    }
+
+    /// <summary>
+    /// Keeps the region's proxies on this node from the addresses that nodes have left, and from those that the plan withholds. In a clone,
+    /// these are the addresses of its source. The member list is the operator's, so its addresses stay.
+    /// </summary>
+    public void ExcludeFormerAddresses(RegionPlan before, RegionPlan plan)
+    {
+        var inUse = plan.Nodes.Where(static node => !node.IsAddressWithheld).Select(static node => node.Address);
+        string[] excluded =
+        [
+            .. before.Nodes.Where(node => node.IsAddressWithheld || plan.Find(node.Name) is not null).Concat(plan.Nodes)
+                .Select(static node => node.Address).Except(inUse).Except(settings.Members.Select(static member => member.Address)),
+        ];
+        if (excluded.SequenceEqual(_excluded))
+            return;
+        _excluded = excluded;
+        foreach (var group in smr.Groups.Where(group => NumberOf(group.Name) is not null))
+            smr.Client(group.Name).Proxy.Exclude(excluded);
+    }
 
     /// <summary>Returns a group's proxy after updating its member addresses.</summary>
     public IActorRef Connect(int number, IReadOnlyList<string> addresses)

@@ -140,6 +140,9 @@ internal sealed partial class GroupProxy : UntypedActor
             case MembersKnown known:
                 _routing.Finder.UpdateMembers(known.Addresses, leader: null);
                 break;
+            case AddressesExcluded excluded:
+                _routing.Finder.Exclude(excluded.Addresses);
+                break;
             case ReplicaMoved moved:
                 _routing.OnReplicaMoved(moved);
                 _description.Refresh(Now);

@@ -8,7 +8,7 @@ namespace Akka.Smr.Clients;
 internal sealed class LeaderFinder
 {
     private readonly IReadOnlyList<string> _own;
-    private readonly IReadOnlyList<string> _listed;
+    private IReadOnlyList<string> _listed;
     private IReadOnlyList<string> _candidates;
     private string? _suspect;
     private string? _lastConfirmed;
@@ -30,6 +30,9 @@ internal sealed class LeaderFinder
     /// <summary>All known addresses, in the order in which they are tried.</summary>
     public IReadOnlyList<string> Candidates => _candidates;
 
+    /// <summary>The addresses that do not become candidates. A replica may still name one as the leader.</summary>
+    public IReadOnlyList<string> Excluded { get; private set; } = [];
+
     /// <summary>The address to send to; null if none is known.</summary>
     public string? Target { get; private set; }
 
@@ -39,9 +42,20 @@ internal sealed class LeaderFinder
     /// <summary>Applies the member addresses and the leader that the group reported.</summary>
     public void UpdateMembers(IEnumerable<string> addresses, string? leader)
     {
-        _candidates = [.. _own.Concat(addresses).Concat(_listed).Distinct(StringComparer.Ordinal)];
+        _candidates = [.. _own.Concat(addresses.Except(Excluded)).Concat(_listed).Distinct(StringComparer.Ordinal)];
         if (!IsConfirmed)
             Target = leader ?? Target ?? (_candidates.Count > 0 ? _candidates[0] : null);
+    }
+
+    /// <summary>Replaces <see cref="Excluded"/>. An excluded address of the static list is dropped permanently.</summary>
+    public void Exclude(IReadOnlyList<string> addresses)
+    {
+        if (addresses.SequenceEqual(Excluded))
+            return;
+        (Excluded, _listed) = (addresses, [.. _listed.Except(addresses)]);
+        if (!IsConfirmed && addresses.Contains(Target))
+            Target = null;
+        UpdateMembers(_candidates, leader: null);
     }
 
     /// <summary>Records that a replica has acted as the leader. Returns true if it is not the last confirmed leader.</summary>

@@ -36,6 +36,10 @@ internal static class ProxyApi
     public static void UpdateMembers(this IActorRef proxy, IReadOnlyList<string> addresses) =>
         proxy.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
 
+    /// <summary>Makes the proxy skip these addresses in its search for the leader, until the next call.</summary>
+    public static void Exclude(this IActorRef proxy, IReadOnlyList<string> addresses) =>
+        proxy.Tell(new AddressesExcluded(addresses), ActorRefs.NoSender);
+
     /// <summary>Returns a caller that replies to an actor or an <c>Ask</c>; null if the message had no sender.</summary>
     public static RequestCompletion? CallerFor(IActorRef sender, IActorContext context) =>
         sender.IsNobody() || sender.Equals(context.System.DeadLetters) ? null : new ActorRequestCompletion(sender, context.Self);

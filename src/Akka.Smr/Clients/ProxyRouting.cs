@@ -164,7 +164,9 @@ internal sealed class ProxyRouting
     public void OnReplicaMoved(ReplicaMoved moved)
     {
         var leader = Finder is { IsConfirmed: true, Target: { } target } ? target : null;
+        var excluded = Finder.Excluded;
         (Replicas, Finder) = Locate(moved.Replica, moved.Addresses);
+        Finder.Exclude(excluded);
         if (leader is not null)
             Finder.OnLeaderHint(leader);
         SubscribeToLeaders();

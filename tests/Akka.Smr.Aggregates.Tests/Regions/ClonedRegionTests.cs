@@ -14,14 +14,17 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 public sealed class ClonedRegionTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
+    private static readonly string[] Seeds = ["n1", "n2", "n3"];
+
+    private static string ClonesList => "akka.smr.regions.orders.members = "
+        + $"[{string.Join(", ", Seeds.Select(static node => $"\"{node}={SimulatedGroup.AddressOf($"copy-{node}")}\""))}]";
 
     [Fact]
     public void Clone_of_a_region_reaches_neither_the_plan_nor_the_shards_of_its_source() => SimulatedWorld.Run(1, world =>
     {
         var region = Start(world);
-        var list = string.Join(", ", Enumerable.Range(1, 3).Select(static n => $"\"n{n}={SimulatedGroup.AddressOf($"copy-n{n}")}\""));
 
-        var copies = region.Nodes.Select(node => StartCopy(world, node, $"akka.smr.regions.orders.members = [{list}]")).ToList();
+        var copies = region.Nodes.Select(node => StartCopy(world, node, ClonesList)).ToList();
 
         Assert.All(copies, copy => Assert.IsType<SmrRejectedException>(Write(world, copy)));
         AssertUnaffected(world, region);
@@ -41,6 +44,40 @@ public sealed class ClonedRegionTests
             plan.Groups.Where(group => group.Members.Contains(node)),
             group => region.StatusOf(group.Number, node).CopyWarning?.Contains($"copy-{node}", StringComparison.Ordinal) == true);
         AssertUnaffected(world, region);
+    });
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(1)]
+    public void Clone_that_started_in_isolation_sends_nothing_to_the_addresses_in_its_copied_plan(int copied) =>
+        SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world);
+        region.RunAdmin(static client => client.PauseRebalancing());
+        Assert.True(world.RunUntil(Smr.Get(world["n1"].System).Client("orders.0").TakeSnapshot(), Long).IsDone);
+        var copies = Seeds.Take(copied).Select(node => StartCopy(world, node, ClonesList)).ToList();
+        var machines = Seeds.Take(copied).Select(static node => $"copy-{node}").ToList();
+        var proxy = world.AddNode("copy-proxy", ConfigurationFactory.ParseString(ClonesList).WithFallback(world["n4"].Given)).Start();
+        var cut = world.Network.Across([.. machines, "copy-proxy"], region.Nodes).Partition();
+        world.RunFor(TimeSpan.FromSeconds(20));
+        var callers = copied == 1 ? copies : [copies[0], (proxy, Smr.Get(proxy).StartAggregatesProxy("orders"))];
+        world.RunFor(TimeSpan.FromSeconds(2));
+
+        // Without a leader, the proxies try every address that they know.
+        machines.Skip(1).ToList().ForEach(machine => world[machine].Kill());
+        var answers = new List<object>();
+        foreach (var (system, entry) in callers)
+        {
+            var collector = system.ActorOf(Props.Create(() => new Collector(answers)));
+            for (var id = 0; id < 8; id++)
+                entry.Tell(new ShardingEnvelope($"id-{id}", new Add(100)), collector);
+        }
+
+        cut.Heal();
+        world.RunUntil(() => answers.Count == 8 * callers.Count, Long);
+
+        Assert.All(answers, static answer => Assert.IsType<Status.Failure>(answer));
+        Assert.All(Enumerable.Range(0, 8), id => Assert.Equal(1, region.Ask<int>($"id-{id}", new Add(1))));
     });
 
     private static SimulatedRegion Start(SimulatedWorld world)
