@@ -64,6 +64,13 @@ internal static class HistoryRule
             throw new TwoHistoriesException(conflict);
     }
 
+    /// <summary>Halts the replica if the log that another has committed up to an entry contradicts its own.</summary>
+    public static void Check(RaftState state, EntryId committed, LogLineage lineage)
+    {
+        if (FindConflict(state, committed, lineage.UpTo(committed.Index), "has committed the entries up to") is { } conflict)
+            throw new TwoHistoriesException(conflict);
+    }
+
     /// <summary>Describes how an entry contradicts the log, or returns null if it does not.</summary>
     /// <param name="state">This replica.</param>
     /// <param name="other">A committed entry, or any entry of a leader whose term is not before this replica's.</param>
@@ -78,18 +85,21 @@ internal static class HistoryRule
     }
 
     /// <summary>Describes how a snapshot contradicts the log, or returns null if it does not.</summary>
-    public static string? FindConflict(RaftState state, SnapshotMeta other)
+    public static string? FindConflict(RaftState state, SnapshotMeta other) =>
+        FindConflict(state, other.Id, other.Lineage, "has a snapshot at");
+
+    private static string? FindConflict(RaftState state, EntryId last, LogLineage terms, string evidence)
     {
-        var (own, lineage) = (state.LastCommitted, other.Lineage.EndingAt(other.Id));
+        var (own, lineage) = (state.LastCommitted, terms.EndingAt(last));
         foreach (var start in lineage.Starts)
         {
             if (state.Log.Lineage.HasOtherElection(start))
                 return TermUsedTwice(start.Id.Term);
         }
 
-        return own.Id.Index <= other.Id.Index && lineage.HasOtherTerm(own.Id)
-            ? $"This replica has committed the entries up to {own.Id}, and another has a snapshot at {other.Id} without that entry."
-            : FindConflict(state, lineage.FingerprintOf(other.Id));
+        return own.Id.Index <= last.Index && lineage.HasOtherTerm(own.Id)
+            ? $"This replica has committed the entries up to {own.Id}, and another {evidence} {last} without that entry."
+            : FindConflict(state, lineage.FingerprintOf(last));
     }
 
     private static string TermUsedTwice(Term term) => $"This replica and another have entries of two different leaders of term {term}.";

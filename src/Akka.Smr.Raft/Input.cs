@@ -158,6 +158,13 @@ public readonly struct Input
     /// </summary>
     public static Input CommitRecordWanted() => new(InputKind.CommitRecordWanted);
 
+    /// <summary>
+    /// Another replica of the group has committed the entries up to this one, and has this lineage. The replica halts if they contradict
+    /// its own committed entries. A former member needs this, because no leader sends it anything.
+    /// </summary>
+    public static Input HistoryReported(EntryId committed, LogLineage lineage) =>
+        new(InputKind.HistoryReported, body: (committed, lineage));
+
     /// <summary>Passes on an observation of the host about a peer.</summary>
     public static Input PeerHint(MemberId member, PeerHintKind kind) => new(InputKind.PeerHint, member.Value, flag: (byte)kind);
 

@@ -91,4 +91,7 @@ public enum InputKind : byte
 
     /// <summary>The replica from which this one copies has reported its term.</summary>
     SourceTerm,
+
+    /// <summary>Another replica has reported its committed entries.</summary>
+    HistoryReported,
 }

@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Log;
+
 namespace Akka.Smr.Raft;
 
 /// <summary>The inputs of a host that compares its results with those in the log.</summary>
@@ -24,6 +26,10 @@ public sealed partial class RaftReplica
                 break;
             case InputKind.CommitRecordWanted:
                 _state.Storage.RequestCommitRecord(_state.Log, _state.Copied);
+                break;
+            case InputKind.HistoryReported:
+                var (committed, lineage) = ((EntryId, LogLineage))input.Body!;
+                HistoryRule.Check(_state, committed, lineage);
                 break;
             default:
                 throw new InvalidOperationException($"Input {input.Kind} has no handler.");

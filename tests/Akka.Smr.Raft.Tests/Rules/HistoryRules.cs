@@ -40,6 +40,24 @@ public sealed class HistoryRules
         Assert.Contains("more", group[2].Commands);
     }
 
+    [Theory]
+    [MemberData(nameof(Forks))]
+    public void Member_without_a_leader_halts_on_the_report_of_another_history(int later, int elections, Compacting compacts)
+    {
+        var group = Fork(elections, later, compacts);
+        var report = Input.HistoryReported(group[2].Replica.LastCommitted.Id, group[2].Replica.Lineage);
+        group[3].Step(report);
+        Assert.Empty(group[3].EffectsOf(EffectKind.Halt));
+        group[2].Crash();
+        group[3].Crash();
+        group[1].Restart();
+
+        group[1].Step(report);
+        group.Run(Second);
+
+        AssertHalted(group[1]);
+    }
+
     /// <summary>The leader's term starts after the member's last entry, so only an append or a snapshot shows the conflict.</summary>
     [Theory]
     [InlineData(0, Compacting.None)]

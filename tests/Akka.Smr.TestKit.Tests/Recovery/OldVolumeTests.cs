@@ -65,7 +65,18 @@ public sealed class OldVolumeTests
         Assert.Equal([1, 2, 3], group.Read("n1"));
     });
 
-    private static void Fork(RecoveryWorld group, bool compacts)
+    [Fact]
+    public void Member_that_was_removed_while_it_was_down_reports_the_lost_commands() => Run(4, 3, group =>
+    {
+        Fork(group, compacts: false, removes: true);
+
+        group.Crash("n1", "n2", "n3");
+        group.Start("n1");
+
+        AwaitFault(group);
+    });
+
+    private static void Fork(RecoveryWorld group, bool compacts, bool removes = false)
     {
         group.Write("n1", 1, 2);
         group.World.RunFor(Settling);
@@ -84,6 +95,8 @@ public sealed class OldVolumeTests
         group.World.RunFor(Settling);
         foreach (var node in compacts ? (string[])["n2", "n3"] : [])
             Assert.True(group.Await(group[node].TakeSnapshot()).IsDone);
+        if (removes)
+            group.Until(() => group["n2"].RemoveMember("n1"), static removed => removed.IsDone);
 
         group.Start("n1");
         AwaitFault(group);

@@ -89,10 +89,11 @@ public sealed class MembershipTests : PeeredTest
         N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, GroupId));
         ExpectRemovalNotice(3);
 
-        void ExpectRemovalNotice(long at) =>
-            Assert.Equal(
-                new GroupExists(Name, GroupId, new LogIndex(at)),
-                N3.Probe.FishForMessage(message => message is GroupExists, TimeSpan.FromSeconds(20)));
+        void ExpectRemovalNotice(long at)
+        {
+            var notice = (GroupExists)N3.Probe.FishForMessage(message => message is GroupExists, TimeSpan.FromSeconds(20));
+            Assert.Equal(Removed(at), notice with { Committed = default, Lineage = LogLineage.Unknown });
+        }
     }
 
     [Fact]

@@ -33,6 +33,7 @@ internal static class HistorySamples
             {
                 Replicas = [new ReplicaProgress("a", "a") { Stored = 3, Term = 2, TermStart = 1, TermHash = ulong.MaxValue }],
             },
+            new GroupExists("bank", group, snapshot.Id.Index) { Committed = snapshot.Id, Lineage = lineage },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Stopped) { LastCommitted = start, Lineage = lineage },
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record)),
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record) { MayBeClone = true }),

@@ -70,6 +70,12 @@ internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Rem
 
     /// <summary>The index of the sender's configuration if that has <see cref="MemberAt"/>; otherwise zero.</summary>
     public LogIndex RecordedAt { get; init; }
+
+    /// <summary>For a former member: the sender's last committed entry. Otherwise the default.</summary>
+    public EntryId Committed { get; init; }
+
+    /// <summary>For a former member: the terms of the sender's log, with which it compares its own.</summary>
+    public LogLineage Lineage { get; init; } = LogLineage.Unknown;
 }
 
 /// <summary>

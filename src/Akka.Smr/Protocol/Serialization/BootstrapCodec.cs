@@ -77,6 +77,8 @@ internal static class BootstrapCodec
             IsMember = notification.IsMember,
             MemberAt = notification.MemberAt ?? "",
             RecordedAt = notification.RecordedAt.Value,
+            Committed = notification.Committed == default ? null : CoreMessages.ToProto(new EntryFingerprint(notification.Committed, 0)),
+            Lineage = { notification.Lineage.Starts.ToArray().Select(CoreMessages.ToProto) },
         }.ToByteArray();
 
     public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
@@ -87,6 +89,8 @@ internal static class BootstrapCodec
             IsMember = message.IsMember,
             MemberAt = OrNull(message.MemberAt),
             RecordedAt = new LogIndex(Count(message.RecordedAt)),
+            Committed = message.Committed is { } committed ? CoreMessages.ToCore(committed).Id : default,
+            Lineage = CoreMessages.ToLineage(message.Lineage),
         };
     }
 

@@ -165,11 +165,12 @@ internal sealed class MembershipStatus(
 
     /// <summary>
     /// Handles a member's report of a configuration that excludes this replica. The report is ignored unless it is newer than the local
-    /// configuration, because a later configuration may include this replica again.
+    /// configuration, because a later configuration may include this replica again. Its history is compared in any case, because a
+    /// configuration of another history may have any index.
     /// </summary>
     public void OnGroupExists(GroupExists exists)
     {
-        if (exists.RemovedAt <= ConfiguredAt || exists.Group != incarnation.Core.Group
+        if ((exists.RemovedAt <= ConfiguredAt && exists.Committed == default) || exists.Group != incarnation.Core.Group
             || incarnation.Core.Configuration is not { } configuration)
             return;
         if (configuration.Find(_host.Peers.MemberAt(_host.Sender.Path.Address)) is null)
@@ -178,6 +179,11 @@ internal sealed class MembershipStatus(
             return;
         }
 
+        // A standby's replica does not halt, so that it can still be promoted.
+        if (exists.Committed != default && !incarnation.IsCopy)
+            incarnation.Step(Input.HistoryReported(exists.Committed, exists.Lineage));
+        if (exists.RemovedAt <= ConfiguredAt || incarnation.HasEnded || incarnation.Core.Role == RoleKind.Halted)
+            return;
         _removedAt = exists.RemovedAt;
         if (_host.Health.Fault == ReplicaFault.None)
             Report(RemovedMessage);
@@ -227,11 +233,17 @@ internal sealed class MembershipStatus(
         {
             // A member with the same name and new storage is at the same address, and must not get this notice.
             if (!configuration.Members.ToArray().Any(stays => stays.Id == member.Id))
-                _host.Peers.Tell(member.Identity, new GroupExists(_host.Settings.Name, incarnation.Core.Group, ConfiguredAt), _host.Me);
+                _host.Peers.Tell(member.Identity, CreateRemovalNotice(), _host.Me);
         }
 
         _removedMembers.Clear();
     }
+
+    private GroupExists CreateRemovalNotice() => new(_host.Settings.Name, incarnation.Core.Group, ConfiguredAt)
+    {
+        Committed = incarnation.Core.LastCommitted.Id,
+        Lineage = incarnation.Core.Lineage,
+    };
 
     private void ScheduleLeaderContactCheck()
     {
@@ -246,7 +258,7 @@ internal sealed class MembershipStatus(
         if (incarnation.HasEnded || incarnation.Core.Configuration is not { } configuration || ConfiguredAt > incarnation.Core.CommitIndex
             || configuration.Find(member) is not null)
             return false;
-        _host.Sender.Tell(new GroupExists(_host.Settings.Name, incarnation.Core.Group, ConfiguredAt), _host.Me);
+        _host.Sender.Tell(CreateRemovalNotice(), _host.Me);
         return true;
     }
 }
