@@ -39,7 +39,8 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation)
     {
         var why = $"The transfer was refused: {(transfer.To.Length > 0 ? $"{transfer.To} has not" : "no other voter has")} confirmed that "
             + "it is healthy and has applied its log; try again when it has caught up.";
-        requester.Tell(new AdministrationDone(false, false, why, null), _host.Me);
+        var leader = transfer.IsAutomatic ? null : incarnation.Leader?.Leader;
+        requester.Tell(new AdministrationDone(false, false, why, leader) { IsRetryable = !transfer.IsAutomatic }, _host.Me);
     }
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>

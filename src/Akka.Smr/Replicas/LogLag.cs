@@ -20,6 +20,11 @@ internal static class LogLag
                 && core.ClusterTimeAt(incarnation.Host.Now).Ticks - next.ClusterTimeTicks > limit.Ticks);
     }
 
+    /// <summary>See <see cref="GroupStatus.IsReplaying"/>.</summary>
+    public static bool IsReplaying(IReplicaIncarnation incarnation) => !incarnation.IsWitness && !incarnation.IsCopy
+        && (incarnation.Core.IsInstallingSnapshot
+            || Exceeds(incarnation, incarnation.Core.AppliedIndex, incarnation.Host.Settings.Raft.ElectionTimeoutMax));
+
     /// <summary>Adds the lag of the state machine to a status, and on the leader its view of the other members.</summary>
     public static GroupStatus WithLag(this GroupStatus status, IReplicaIncarnation incarnation)
     {
@@ -29,8 +34,7 @@ internal static class LogLag
             : [];
         return status with
         {
-            IsReplaying = !incarnation.IsWitness && !incarnation.IsCopy
-                && (core.IsInstallingSnapshot || Exceeds(incarnation, core.AppliedIndex, limit)),
+            IsReplaying = IsReplaying(incarnation),
 
             // A quiesced leader expects no responses. Its followers probe its node instead, and stop naming it if that fails.
             UnreachableMembers = NamesOf(member => !core.IsAsleep && !core.IsLive(member.Identity)),

@@ -150,6 +150,7 @@ internal sealed partial class ReplicaIncarnation
                 Step(Input.TimerFired());
                 Log.CheckFollowers();
                 LeaderZone.OnCoreActive();
+                Handover.Check();
                 break;
             case ReplicaSignals.TimerDue:
                 ScheduledWork.TimerDue();
@@ -269,6 +270,8 @@ internal sealed partial class ReplicaIncarnation
         if (!AdmitSender(envelope.From))
             return;
         Quiescence.OnMessage(envelope);
+        if (envelope.Body is Raft.Messages.TimeoutNow)
+            Handover.OnHandedOver(envelope.Term);
         var dropped = Core.DroppedMessages;
         Step(Input.Received(envelope));
         if (HasEnded)

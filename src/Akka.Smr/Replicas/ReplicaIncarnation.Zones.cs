@@ -12,6 +12,8 @@ internal sealed partial class ReplicaIncarnation
 
     private SuccessorSurvey Successors { get; }
 
+    private HandoverCorrection Handover { get; }
+
     private LeaderZoneDriver CreateLeaderZoneDriver() => new(
         this,
         mayTransfer: () => !Requests.Decisions.IsUnresponsive,
@@ -21,16 +23,30 @@ internal sealed partial class ReplicaIncarnation
 
     /// <summary>
     /// Transfers leadership to a member that has applied its log. Without one, a region's request is refused, because the region repeats
-    /// it. An operator gets the member that the request names, or else the best one there is.
+    /// it. An operator's proxy repeats a request for a member that is replaying. Without a name, the operator gets the best member.
     /// </summary>
     private void Transfer(TransferLeadership transfer, IActorRef requester)
     {
         var isNamed = transfer.To.Length > 0;
         if (!transfer.IsAutomatic)
             LeaderZone.OnOperatorsTransfer(transfer.To);
-        if (isNamed && !transfer.IsAutomatic)
+
+        // A replica asks for leadership in order to accept changed results, and applies nothing before that.
+        if (isNamed && !transfer.IsAutomatic && requester.Path.Elements.SequenceEqual(Host.Me.Path.Elements))
         {
             Start(transfer.To);
+            return;
+        }
+
+        if (isNamed && !transfer.IsAutomatic)
+        {
+            Successors.CheckReplaying(transfer.To, isReplaying =>
+            {
+                if (isReplaying)
+                    AdminRequests.RefuseUnfitSuccessor(transfer, requester);
+                else
+                    Start(transfer.To);
+            });
             return;
         }
 

@@ -103,6 +103,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Accepting = new AcceptanceDriver(this, ReceiptWriter);
         Transfers = new TransferGate(this, ReceiptWriter, Requests.Admission);
         Successors = new SuccessorSurvey(this);
+        Handover = new HandoverCorrection(this, Successors);
         LeaderZone = CreateLeaderZoneDriver();
         FinalSnapshot = new FinalSnapshot(this, Snapshots, Confirmations, Requests.Queries);
         var pauses = new BackupPauses(this, Requests.Admission);
@@ -292,6 +293,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 break;
             case EffectKind.LeaderReady:
                 ReceiptWriter.SetReady(true);
+                Handover.OnLeaderReady();
                 MemberChanges.CorrectAddressesLater();
                 MemberChanges.AgreeOnSessionsLater();
                 Requests.Switch.OnLeaderReady();

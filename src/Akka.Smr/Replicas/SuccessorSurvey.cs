@@ -33,22 +33,27 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation)
                orderby isPreferred descending, core.MatchOf(member.Identity).Value descending, member.Priority descending
                select member,
         ];
-        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onFound);
-        _searches.Add(search);
-        _host.Timers.StartSingleTimer(search, search, Patience * _host.Settings.Raft.HeartbeatInterval);
-        foreach (var member in candidates)
-            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
-        if (candidates.Count == 0)
-            End(search);
+        Start(candidates, search => onFound(search.Candidates.Find(search.Fit.Contains)));
     }
+
+    /// <summary>Reports true if the named voter answers that it has not applied its log. The core judges everything else.</summary>
+    public void CheckReplaying(string name, Action<bool> onChecked) => Start(
+        [
+            .. (incarnation.Core.Configuration?.Members.ToArray() ?? []).Where(member => member is { IsVoter: true, IsWitness: false }
+                && member.Identity != incarnation.Core.Self && MemberNames.NameOf(member) == name),
+        ],
+        search => onChecked(search.Replaying.Contains(name)));
 
     /// <summary>Records an answer. A search ends when its best remaining candidate is fit, or when none remains.</summary>
     public void OnStatus(GroupStatus status)
     {
-        var isFit = status is { IsHealthy: true, IsReplaying: false } && status.Term == incarnation.Core.Term.Value
-            && !LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
+        var lags = status.IsReplaying
+            || LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
+        var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value;
         foreach (var search in _searches.ToArray())
         {
+            if (lags && status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)
+                search.Replaying.Add(status.Node);
             if (isFit)
                 search.Fit.Add(status.Node);
             else
@@ -58,13 +63,13 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation)
         }
     }
 
-    /// <summary>Ends a search with the best member that is known to be fit.</summary>
+    /// <summary>Ends a search with the answers that it has.</summary>
     public void End(Search search)
     {
         if (!_searches.Remove(search))
             return;
         _host.Timers.Cancel(search);
-        search.OnFound(search.Candidates.Find(search.Fit.Contains));
+        search.OnEnded(search);
     }
 
     /// <summary>Called when the incarnation ends.</summary>
@@ -74,13 +79,26 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation)
             End(search);
     }
 
+    private void Start(List<Member> candidates, Action<Search> onEnded)
+    {
+        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded);
+        _searches.Add(search);
+        _host.Timers.StartSingleTimer(search, search, Patience * _host.Settings.Raft.HeartbeatInterval);
+        foreach (var member in candidates)
+            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
+        if (candidates.Count == 0)
+            End(search);
+    }
+
     /// <summary>One search, with its candidates from best to worst. It is also the message of its timeout.</summary>
-    internal sealed class Search(List<string> candidates, Action<string?> onFound) : ILocalMessage
+    internal sealed class Search(List<string> candidates, Action<Search> onEnded) : ILocalMessage
     {
         public List<string> Candidates => candidates;
 
         public HashSet<string> Fit { get; } = new(StringComparer.Ordinal);
 
-        public Action<string?> OnFound => onFound;
+        public HashSet<string> Replaying { get; } = new(StringComparer.Ordinal);
+
+        public Action<Search> OnEnded => onEnded;
     }
 }

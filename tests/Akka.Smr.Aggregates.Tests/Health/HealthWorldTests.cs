@@ -109,6 +109,42 @@ public sealed class HealthWorldTests
         Assert.Equal(others[1 - replaying], slow.Leaders[0]);
     });
 
+    [Fact]
+    public void Named_member_gets_leadership_only_after_it_has_loaded_its_state() => SimulatedWorld.Run(5, world =>
+    {
+        var slow = new SlowStart(world);
+        var (region, leader, others) = Start(world, slow);
+        slow.Restart(region, others[0]);
+        slow.Leaders.Clear();
+        var client = Smr.Get(world[leader].System).Client("orders.1");
+
+        var refused = world.RunUntil(client.TransferLeadership(others[0]), Minute);
+
+        Assert.Equal(SmrRejection.Unavailable, refused.Rejection);
+        Assert.Contains("has applied its log", refused.Detail, StringComparison.Ordinal);
+        Assert.Empty(slow.Leaders);
+        world[others[0]].Disk.ReadLatency = Latency.None;
+        Assert.True(world.RunUntil(client.TransferLeadership(others[0]), Minute).IsDone);
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Leadership_that_a_stalled_leader_gives_up_does_not_stay_with_a_replaying_member(int replaying) =>
+        SimulatedWorld.Run(3, world =>
+    {
+        var slow = new SlowStart(world);
+        var (region, leader, others) = Start(world, slow);
+        slow.Restart(region, others[replaying]);
+        slow.Leaders.Clear();
+
+        world[leader].Disk.Stall();
+        region.Ask<int>("order", new Add(1), others[1 - replaying]);
+
+        Assert.Equal(others[1 - replaying], slow.Leaders[^1]);
+        Assert.True(region.StatusOf(1, others[replaying]).IsReplaying);
+    });
+
     private static (SimulatedRegion Region, string Leader, string[] Others) Start(SimulatedWorld world, SlowStart? slow = null)
     {
         var region = new SimulatedRegion(world, nodes: 3, Settings) { Observer = slow is null ? null : slow.Observe }.StartAll();
