@@ -11,6 +11,7 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(50);
 
     // Quiesced groups share one request to each node.
     private readonly ConcurrentDictionary<string, Lazy<Task<GroupStatus?>>> _nodes = new(StringComparer.Ordinal);
@@ -48,12 +49,25 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
             member => member.Name == status.Node ? Task.FromResult<GroupStatus?>(status) : Ask(group, Address.Parse(member.Address)));
         var problem = await (isIdle ? FindLostMajority(status) : FindLag(status, answers)).ConfigureAwait(false);
         var statuses = (await Task.WhenAll(answers.Values).ConfigureAwait(false)).OfType<GroupStatus>().ToList();
+
+        // The first request starts the followers' probes of each other, and a working link answers within a round trip.
+        if (problem is null && statuses.Count == answers.Count && statuses.Exists(static one => one.IsCheckingLinks))
+        {
+            await Task.Delay(LinkDelay, cancellationToken).ConfigureAwait(false);
+            statuses = [.. await Task.WhenAll(statuses.Select(one => AskAgain(one, status))).ConfigureAwait(false)];
+        }
+
         var verdict = HealthRules.Judge(new GroupObservation(status.Members, statuses) { Site = site?.Kind ?? SiteRole.None });
 
         // Any other lag is measured directly, so that a node under load stays in service.
         problem ??= verdict.ProblemOf(status.Node) is { Kind: ProblemKind.CutOff } cutOff ? cutOff.Text : null;
         return new Readiness(group, problem, verdict);
     }
+
+    private async Task<GroupStatus> AskAgain(GroupStatus earlier, GroupStatus own) =>
+        earlier.IsCheckingLinks && own.Members.FirstOrDefault(member => member.Name == earlier.Node) is { } asked
+            ? await Ask(own.Group, Address.Parse(asked.Address)).ConfigureAwait(false) ?? earlier
+            : earlier;
 
     private async Task<string?> FindLostMajority(GroupStatus status)
     {

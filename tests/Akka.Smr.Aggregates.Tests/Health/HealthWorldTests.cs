@@ -60,7 +60,8 @@ public sealed class HealthWorldTests
             region.RunFor(TimeSpan.FromSeconds(10));
         world.Network.OneWay(others[0], others[1]).Partition();
 
-        Assert.True(StatusWithLinks(world, region, others[0]).IsCheckingLinks);
+        var first = region.Nodes.Select(node => StatusWithLinks(world, region, node)).ToList();
+        Assert.Equal(0, HealthRules.Judge(new GroupObservation(first[0].Members, first)).MayFail);
         var broken = JudgeWithLinks(world, region);
         world.Network.OneWay(others[0], others[1]).Heal();
         region.RunFor(TimeSpan.FromSeconds(10));

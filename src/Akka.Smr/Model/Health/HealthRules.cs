@@ -68,6 +68,7 @@ internal static class HealthRules
         var advice = mayFail switch
         {
             0 when members.Count(MemberKinds.Votes) == 1 => "The group has only one voter and stops if it fails.",
+            0 when IsCheckingLinks(seen) => "The followers are still checking whether they can reach each other.",
             0 => "One more failure would stop its writes.",
             _ => $"{(mayFail == 1 ? "One more member" : $"{mayFail} more members")} may fail without stopping writes.",
         };
@@ -78,7 +79,7 @@ internal static class HealthRules
     private static bool IsToleranceKnown(GroupObservation seen, IReadOnlyList<GroupMember> members)
     {
         // Only the leader knows whose acknowledgements arrive.
-        if (seen.Leader is not { } leader)
+        if (seen.Leader is not { } leader || IsCheckingLinks(seen))
             return false;
 
         // Version 1.1.0 does not report in which half of a change a witness votes.
@@ -92,6 +93,9 @@ internal static class HealthRules
             var other => other is { IsReplaying: true, FaultKind: ReplicaFault.None },
         });
     }
+
+    /// <summary>A broken link leaves both its followers without an answer. One alone may just be waiting for a node that is down.</summary>
+    private static bool IsCheckingLinks(GroupObservation seen) => seen.Statuses.Count(static status => status.IsCheckingLinks) > 1;
 
     private static GroupVerdict Unavailable(GroupObservation seen, MemberProblems rules, List<HealthProblem> problems)
     {
