@@ -12,12 +12,13 @@ namespace Akka.Smr.Node;
 /// status request wakes no group.
 /// </summary>
 #pragma warning disable CA1001 // PostStop disposes the metrics.
-internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
+internal sealed class HealthSurveyActor : UntypedActor
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly ActorTimers _timers = new(Context);
     private readonly HealthMetrics _metrics = new();
     private readonly HashSet<IActorRef> _replicas = [];
 
@@ -30,13 +31,18 @@ internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
         Judge,
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
     public static Props Props() => Actor.Props.Create(static () => new HealthSurveyActor());
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(Step.Ask, Step.Ask, Interval);
+    protected override void PreStart() => _timers.StartSingleTimer(Step.Ask, Step.Ask, Interval);
 
-    protected override void PostStop() => _metrics.Dispose();
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        _metrics.Dispose();
+    }
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -45,14 +51,8 @@ internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
             case GroupStarted { Replica: { } replica }:
                 _replicas.Add(replica);
                 break;
-            case Step.Ask when HealthMetrics.IsObserved:
-                _answers.Clear();
-                foreach (var replica in _replicas)
-                    replica.Tell(GetStatus.Instance, Self);
-                Timers.StartSingleTimer(Step.Judge, Step.Judge, ReplyTimeout);
-                break;
             case Step.Ask:
-                _metrics.Verdicts = [];
+                StartRound();
                 break;
             case StatusReport { Status: var own } when _replicas.Contains(Sender):
                 AskMembers(own);
@@ -77,6 +77,21 @@ internal sealed class HealthSurveyActor : UntypedActor, IWithTimers
     private static bool IsMember(GroupStatus own) =>
         !own.IsStandby() && own.Members.Any(member => member.Name == own.Node)
         && own is not ({ Role: RoleNames.Stopped, Fault: null } or { FaultKind: ReplicaFault.NotAMember });
+
+    private void StartRound()
+    {
+        _timers.StartSingleTimer(Step.Ask, Step.Ask, Interval);
+        if (!HealthMetrics.IsObserved)
+        {
+            _metrics.Verdicts = [];
+            return;
+        }
+
+        _answers.Clear();
+        foreach (var replica in _replicas)
+            replica.Tell(GetStatus.Instance, Self);
+        _timers.StartSingleTimer(Step.Judge, Step.Judge, ReplyTimeout);
+    }
 
     private void AskMembers(GroupStatus own)
     {

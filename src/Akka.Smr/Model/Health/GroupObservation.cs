@@ -1,6 +1,6 @@
 namespace Akka.Smr.Model.Health;
 
-/// <summary>What one node has learned by asking all members of a group for their status.</summary>
+/// <summary>The statuses that one node has collected from the members of a group.</summary>
 /// <param name="Members">The last known members; empty if none are known. The configuration of a leader that answers replaces them.</param>
 /// <param name="Statuses">The answers. A member without one counts as failed.</param>
 internal sealed record GroupObservation(IReadOnlyList<GroupMember> Members, IReadOnlyList<GroupStatus> Statuses)

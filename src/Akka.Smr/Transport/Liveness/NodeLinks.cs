@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Transport.Liveness;
 
-/// <summary>What a node knows about its link to another node.</summary>
+/// <summary>The state of a node's link to another node.</summary>
 internal enum LinkState
 {
     /// <summary>The first probes are neither answered nor overdue.</summary>
