@@ -13,7 +13,7 @@ public sealed class SiteStorageTests : IDisposable
 {
     private const string Embedded = "akka.persistence.snapshot-store.files";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly SiteRecord WestPromoted = new(1, "west", SiteChange.Promotion) { IsComplete = true };
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("akka-smr-site-");

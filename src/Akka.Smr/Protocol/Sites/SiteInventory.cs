@@ -37,8 +37,8 @@ internal sealed record SiteInventory
     /// <summary>Explains why a primary with empty storage waits for the other site, with the remedy.</summary>
     public static string DescribeWait(string names, SiteSettings site) =>
         $"The site {site.Name} does not bootstrap {names} until a majority of the nodes of {site.OtherName} has answered, because that "
-        + $"site may have the data, or be the primary by now. Start {site.OtherName}, or repair the link. If {site.OtherName} does not "
-        + "exist, set akka.smr.site.bootstrap-alone = on.";
+        + $"site may have the data, or be the primary by now. Start {site.OtherName}, or repair the link. For a first start without "
+        + $"{site.OtherName}, start the nodes of {site.Name} with akka.smr.site.bootstrap-alone = on.";
 
     public bool Equals(SiteInventory? other) =>
         IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere)
