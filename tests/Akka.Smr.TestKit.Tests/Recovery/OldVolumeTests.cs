@@ -65,10 +65,12 @@ public sealed class OldVolumeTests
         Assert.Equal([1, 2, 3], group.Read("n1"));
     });
 
-    [Fact]
-    public void Member_that_was_removed_while_it_was_down_reports_the_lost_commands() => Run(4, 3, group =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Member_that_was_removed_while_it_was_down_reports_the_lost_commands(bool knowsIt) => Run(4, 3, group =>
     {
-        Fork(group, compacts: false, removes: true);
+        Fork(group, compacts: false, removes: true, hasRemovedItself: knowsIt);
 
         group.Crash("n1", "n2", "n3");
         group.Start("n1");
@@ -76,13 +78,15 @@ public sealed class OldVolumeTests
         AwaitFault(group);
     });
 
-    private static void Fork(RecoveryWorld group, bool compacts, bool removes = false)
+    private static void Fork(RecoveryWorld group, bool compacts, bool removes = false, bool hasRemovedItself = false)
     {
         group.Write("n1", 1, 2);
         group.World.RunFor(Settling);
         var image = new DiskImage(group.World["n3"]);
         group.Crash("n2");
         group.Write("n1", 3, 1);
+        if (hasRemovedItself)
+            RemoveWhileLeading(group);
         group.World.RunFor(Settling);
         group.Crash("n1", "n3");
 
@@ -100,6 +104,17 @@ public sealed class OldVolumeTests
 
         group.Start("n1");
         AwaitFault(group);
+    }
+
+    /// <summary>A leader has the entry of its own removal. The change needs n2, whose disk is then put back too.</summary>
+    private static void RemoveWhileLeading(RecoveryWorld group)
+    {
+        var image = new DiskImage(group.World["n2"]);
+        group.Start("n2");
+        group.Until(() => group["n1"].TransferLeadership("n1"), static transferred => transferred.IsDone);
+        group.Until(() => group["n1"].RemoveMember("n1"), static removed => removed.IsDone);
+        group.Crash("n2");
+        image.Restore();
     }
 
     private static void AwaitFault(RecoveryWorld group) =>

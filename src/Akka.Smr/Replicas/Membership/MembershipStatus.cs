@@ -68,10 +68,14 @@ internal sealed class MembershipStatus(
         _needsCheck = false;
         if (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited)
             return;
-        var ownerDescription = startup.OwnerCheck.OwnerDescription;
-        Report(WasMember(startup.State)
+        var (ownerDescription, wasMember) = (startup.OwnerCheck.OwnerDescription, WasMember(startup.State));
+        Report(wasMember
             ? RemovedMessage
             : ownerDescription is null ? UnknownStorageMessage : $"{UnknownStorageMessage} {ownerDescription}");
+
+        // A replica that knows of its removal requests no votes. The members answer a hello with their history too.
+        if (wasMember && _host.Site.TakesCommands)
+            SendHellos();
     }
 
     /// <summary>
