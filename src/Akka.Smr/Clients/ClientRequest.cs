@@ -28,6 +28,3 @@ internal sealed record ReplicaMoved(IActorRef? Replica, IReadOnlyList<string> Ad
 
 /// <summary>To a proxy: member addresses that are more recent than the list that the proxy was created with.</summary>
 internal sealed record MembersKnown(IReadOnlyList<string> Addresses) : ILocalMessage;
-
-/// <summary>To a proxy: see <see cref="LeaderFinder.Excluded"/>.</summary>
-internal sealed record AddressesExcluded(IReadOnlyList<string> Addresses) : ILocalMessage;

@@ -141,7 +141,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 _routing.Finder.UpdateMembers(known.Addresses, leader: null);
                 break;
             case AddressesExcluded excluded:
-                _routing.Finder.Exclude(excluded.Addresses);
+                _routing.Exclude(excluded.Addresses);
                 break;
             case ReplicaMoved moved:
                 _routing.OnReplicaMoved(moved);

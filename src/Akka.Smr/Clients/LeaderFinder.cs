@@ -50,8 +50,6 @@ internal sealed class LeaderFinder
     /// <summary>Replaces <see cref="Excluded"/>. An excluded address of the static list is dropped permanently.</summary>
     public void Exclude(IReadOnlyList<string> addresses)
     {
-        if (addresses.SequenceEqual(Excluded))
-            return;
         (Excluded, _listed) = (addresses, [.. _listed.Except(addresses)]);
         if (!IsConfirmed && addresses.Contains(Target))
             Target = null;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
@@ -166,10 +167,19 @@ internal sealed class ProxyRouting
         var leader = Finder is { IsConfirmed: true, Target: { } target } ? target : null;
         var excluded = Finder.Excluded;
         (Replicas, Finder) = Locate(moved.Replica, moved.Addresses);
-        Finder.Exclude(excluded);
+        Exclude(excluded);
         if (leader is not null)
             Finder.OnLeaderHint(leader);
         SubscribeToLeaders();
+    }
+
+    /// <summary>Handles <see cref="AddressesExcluded"/>.</summary>
+    public void Exclude(IReadOnlyList<string> addresses)
+    {
+        if (addresses.SequenceEqual(Finder.Excluded))
+            return;
+        Finder.Exclude(addresses);
+        _localReplica?.Tell(new AddressesExcluded(addresses), _proxy);
     }
 
     /// <summary>Polls more often after the loss of a member's node. It may return at another address, and others may follow.</summary>

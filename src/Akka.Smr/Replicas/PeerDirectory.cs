@@ -41,6 +41,12 @@ internal sealed class PeerDirectory
     /// <summary>True if this replica's storage was used at another address, so that it may belong to a clone.</summary>
     public bool HasMoved { get; set; }
 
+    /// <summary>
+    /// The addresses to which nothing is sent unless a member has sent a message from there. Only shards have any, because a node that
+    /// returns with an outdated list must still be found by group 0.
+    /// </summary>
+    public IReadOnlyList<string> Excluded { get; set; } = [];
+
     /// <summary>Returns a number that identifies the process of a replica; zero if the ref is not a replica's own.</summary>
     public static long ProcessOf(IActorRef sender) => sender.Path is { Depth: 2 } path ? path.Uid : 0;
 
@@ -124,12 +130,15 @@ internal sealed class PeerDirectory
     {
         var peer = _peers.GetValueOrDefault(member);
         var current = peer?.Current ?? _listed.GetValueOrDefault(member.Member);
-        if (current is not null)
+        if (current is not null && !IsExcluded(current, peer))
             Tell(current, message, sender);
         if (peer is not { Alternatives.Length: > 0 } || _system.Scheduler.MonotonicClock - peer.LastMessageAt < _silenceTimeout)
             return;
         foreach (var endpoint in peer.Alternatives)
-            Tell(endpoint, message, sender);
+        {
+            if (!IsExcluded(endpoint, peer))
+                Tell(endpoint, message, sender);
+        }
     }
 
     /// <summary>The replica of a member, or null if its address is unknown.</summary>
@@ -212,6 +221,9 @@ internal sealed class PeerDirectory
 
     /// <summary>The replica on the node at an address.</summary>
     public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
+
+    private bool IsExcluded(PeerEndpoint endpoint, PeerAddresses? peer) =>
+        Excluded.Count > 0 && !endpoint.Address.Equals(peer?.Observed?.Address) && Excluded.Contains(endpoint.Address.ToString());
 
     private void Tell(PeerEndpoint endpoint, object message, IActorRef sender)
     {

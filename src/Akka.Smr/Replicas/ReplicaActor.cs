@@ -313,6 +313,9 @@ internal sealed partial class ReplicaActor : UntypedActor
             case UpdateMemberAddresses list:
                 _host.UpdateMembers(list.Members);
                 break;
+            case AddressesExcluded excluded when _settings.IsShard:
+                _host.Peers.Excluded = excluded.Addresses;
+                break;
             case LeaderPreference preference:
                 _host.LeaderPreference = preference;
                 break;

@@ -77,7 +77,13 @@ public sealed class ClonedRegionTests
         world.RunUntil(() => answers.Count == 8 * callers.Count, Long);
 
         Assert.All(answers, static answer => Assert.IsType<Status.Failure>(answer));
+
+        // A new replica of the clone would not be refused as a copy, so no replica may contact the node that was not copied.
+        if (copied == 3)
+            Assert.All(Enumerable.Range(1, 2).Where(shard => region.HasReplica(shard, "n4")), AssertSeesNoCopy);
         Assert.All(Enumerable.Range(0, 8), id => Assert.Equal(1, region.Ask<int>($"id-{id}", new Add(1))));
+
+        void AssertSeesNoCopy(int shard) => Assert.Null(region.StatusOf(shard, "n4").CopyWarning);
     });
 
     private static SimulatedRegion Start(SimulatedWorld world)
