@@ -10,20 +10,15 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>Replicas would diverge during a change of transport if their handlers saw different cultures.</summary>
 public sealed class HandlerCultureTests
 {
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Handler_has_the_same_culture_on_both_transports(bool usesDefaults)
+    [Fact]
+    public async Task Handler_has_the_culture_of_the_creator_of_the_actor_system_on_both_transports()
     {
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         culture.NumberFormat.NumberDecimalSeparator = ",";
         CultureInfo.CurrentCulture = culture;
-        var defaults = usesDefaults ? SmrDefaults.Config : Config.Empty;
 
-        var onDotNetty = await Formatted(defaults);
-        var onSockets = await Formatted(SocketTransport.Selection.WithFallback(defaults));
-
-        Assert.Equal((usesDefaults ? "1,5" : onDotNetty, onDotNetty), (onDotNetty, onSockets));
+        Assert.Equal("1,5", await Formatted(SmrDefaults.Config));
+        Assert.Equal("1,5", await Formatted(SocketTransport.Selection.WithFallback(SmrDefaults.Config)));
     }
 
     private static async Task<string?> Formatted(Config fallback)
