@@ -53,5 +53,14 @@ internal sealed class DirectAppender : IDisposable
         TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnFaulted,
         TaskScheduler.Default);
 
+    /// <summary>Deletes the events up to a sequence number, and removes the bytes of all deleted events from the files.</summary>
+    /// <param name="toSequenceNr">The last event to delete.</param>
+    /// <param name="completed">Called with null once no file has those bytes, and otherwise with the failure.</param>
+    public void Scrub(long toSequenceNr, Action<Exception?> completed) => _folder.Events.Scrub(_persistenceId, toSequenceNr).ContinueWith(
+        scrub => completed(scrub.Exception?.GetBaseException()),
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
     public void Dispose() => LogFolders.Of(_system).Close(_folder);
 }

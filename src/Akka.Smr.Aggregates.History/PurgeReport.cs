@@ -4,6 +4,12 @@ namespace Akka.Smr.Aggregates.History;
 /// <param name="Remaining">One sentence for each feed or member that may still hold a copy, with the cause and the remedy.</param>
 public sealed record PurgeReport(IReadOnlyList<string> Remaining)
 {
-    /// <summary>True if no feed, log or snapshot of a current member holds an aggregate that was erased before the call.</summary>
+    /// <summary>
+    /// True if no file of a current member or of a standby holds an aggregate that was erased before the call. The places in
+    /// <see cref="OutOfReach"/> still may.
+    /// </summary>
     public bool IsComplete => Remaining.Count == 0;
+
+    /// <summary>One sentence for each kind of copy that no purge can remove, such as backups, with the remedy.</summary>
+    public IReadOnlyList<string> OutOfReach { get; init; } = [];
 }

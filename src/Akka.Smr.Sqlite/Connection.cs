@@ -47,6 +47,9 @@ internal sealed class Connection : ITableWriter, IDisposable
 
     public bool IsInTransaction => raw.sqlite3_get_autocommit(_database) == 0;
 
+    /// <summary>False if a view has kept the last <see cref="EmptyLog"/> from completing.</summary>
+    public bool IsLogEmpty { get; private set; }
+
     /// <summary>Runs statements once.</summary>
     public void Execute(string statements) => Check(raw.sqlite3_exec(_database, statements));
 
@@ -99,13 +102,28 @@ internal sealed class Connection : ITableWriter, IDisposable
     /// <summary>Moves the write-ahead log into the database and empties it, as far as the open views allow.</summary>
     public void EmptyLog()
     {
+        IsLogEmpty = false;
         if (!TryCheckpoint(raw.SQLITE_CHECKPOINT_FULL, out var frames))
             return;
 
         // The log tells which pages to scrub, so it is kept until that is done. The count is negative if the file has no log.
         if (frames > 0)
             PageScrubber.Run(_database, _path);
-        TryCheckpoint(raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
+        IsLogEmpty = TryCheckpoint(raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
+    }
+
+    /// <summary>Like <see cref="EmptyLog"/>, but waits for no view.</summary>
+    public void EmptyLogWithoutWaiting()
+    {
+        raw.sqlite3_busy_timeout(_database, 0);
+        try
+        {
+            EmptyLog();
+        }
+        finally
+        {
+            raw.sqlite3_busy_timeout(_database, BusyMilliseconds);
+        }
     }
 
     public void Dispose()

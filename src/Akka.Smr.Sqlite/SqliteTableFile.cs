@@ -45,6 +45,10 @@ internal sealed class SqliteTableFile : ITableFile
         }
     }
 
+    public bool HasRemovedValues => !_connection.IsLogEmpty;
+
+    public void Scrub() => _connection.EmptyLogWithoutWaiting();
+
     public void Visit(ReadOnlySpan<byte> start, bool descending, EntryVisitor visit) => _connection.Visit(start, descending, visit);
 
     public void Write(Action<ITableWriter> write)

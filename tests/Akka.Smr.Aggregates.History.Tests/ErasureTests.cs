@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Raft.Tests;
 using Akka.Streams.Dsl;
 using Xunit;
 
@@ -58,6 +59,7 @@ public class ErasureTests
     }
 
     [Fact]
+    [Hazard(108)]
     public async Task Purge_leaves_no_copy_in_any_feed_log_snapshot_or_table()
     {
         await using var nodes = new HistoryNodes(3, "shards = 1").Start();
@@ -80,8 +82,7 @@ public class ErasureTests
 
         Assert.Empty(report.Remaining);
         Assert.Equal(["n0", "n1", "n2", "n3"], before.Select(static file => file[..2]).Distinct().Order());
-        await Polling.Until(
-            "no file has a copy", () => Task.FromResult(nodes.FilesWith(Secret)), static files => files is [], TimeSpan.FromSeconds(20));
+        Assert.Empty(nodes.FilesWith(Secret));
         Assert.NotEmpty(nodes.FilesWith(Kept));
 
         await nodes.StopAll();

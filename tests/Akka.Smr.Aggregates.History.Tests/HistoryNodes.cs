@@ -9,7 +9,6 @@ using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Persistence;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using Microsoft.Data.Sqlite;
 using Microsoft.Win32.SafeHandles;
 using Xunit;
 
@@ -33,6 +32,9 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
 
     /// <summary>Adjusts the region's settings at each start of a node.</summary>
     public Func<RegionSettings, RegionSettings> Adjust { get; set; } = static settings => settings;
+
+    /// <summary>The worker of the region's effects; null for none.</summary>
+    public Props? Effects { get; init; }
 
     /// <summary>HOCON that takes precedence at each start of a node.</summary>
     public string Overrides { get; set; } = "";
@@ -64,7 +66,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
         if (node == Journal)
             ReplicatedJournal.Get(system);
         else
-            _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Props.Create<Notebook>()));
+            _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Props.Create<Notebook>(), null, Effects));
     }
 
     /// <summary>Starts a further node that has only a proxy of the region, with HOCON that takes precedence.</summary>
@@ -127,20 +129,16 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
         return (await Polling.Until("the handover is over", () => region.Plan(), static plan => plan.Value is { Handovers: [] })).Value!;
     }
 
-    /// <summary>
-    /// Returns the files of all nodes that contain a text. The embedded journal does not overwrite what it deletes, so only its rows count.
-    /// </summary>
+    /// <summary>Returns the files of all nodes that contain a text.</summary>
     public List<string> FilesWith(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         return
         [
             .. _folder.EnumerateFiles("*", SearchOption.AllDirectories)
-                .Where(file => file.Name == "events.db" ? HasRowWith(file, bytes) : IsRaw(file) && Contains(file, bytes))
+                .Where(file => file.Name != "lock" && Contains(file, bytes))
                 .Select(file => Path.GetRelativePath(_folder.FullName, file.FullName)),
         ];
-
-        static bool IsRaw(FileInfo file) => file.Name != "lock" && !file.Name.StartsWith("events.db", StringComparison.Ordinal);
     }
 
     public async Task StopAll() => await Task.WhenAll(_running.Keys.ToList().Select(Stop));
@@ -173,45 +171,6 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     private static extern int Open(byte[] path, int flags);
-
-    /// <summary>Searches a copy, because the node locks its database. A copy that a write has torn counts as a match.</summary>
-    private static bool HasRowWith(FileInfo file, byte[] bytes)
-    {
-        var folder = Directory.CreateTempSubdirectory("smr-history-copy-");
-        try
-        {
-            foreach (var part in file.Directory!.GetFiles("events.db*"))
-                part.CopyTo(Path.Combine(folder.FullName, part.Name));
-            return HasRowWith(Path.Combine(folder.FullName, file.Name), bytes);
-        }
-        catch (SqliteException)
-        {
-            return true;
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
-    private static bool HasRowWith(string database, byte[] bytes)
-    {
-        using var connection = new SqliteConnection($"Data Source={database};Pooling=false");
-        connection.Open();
-        return Values("SELECT name FROM sqlite_master WHERE type = 'table'")
-            .SelectMany(table => Values($"SELECT * FROM \"{table}\""))
-            .Any(value => value is byte[] blob && blob.AsSpan().IndexOf(bytes) >= 0);
-
-        List<object> Values(string sql)
-        {
-            using var command = new SqliteCommand(sql, connection);
-            using var reader = command.ExecuteReader();
-            List<object> values = [];
-            while (reader.Read())
-                values.AddRange(Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue));
-            return values;
-        }
-    }
 
     private Config ConfigurationOf(string node) => ConfigurationFactory.ParseString($$"""
         akka {

@@ -1,3 +1,5 @@
+using Akka.Smr.StateMachines;
+
 namespace Akka.Smr.Aggregates.History.Tests;
 
 internal sealed record Write(string Text, string? Tag = null);
@@ -15,6 +17,15 @@ internal sealed record Scribble(string Text) : IFormerEvent
 {
     public object Today() => new Written(Text.ToUpperInvariant());
 }
+
+/// <summary>Replies with the last text.</summary>
+internal sealed record Quote;
+
+/// <summary>Is refused, with the last text as the reason.</summary>
+internal sealed record Complain;
+
+/// <summary>Both a command and the message of its effect, which no worker answers.</summary>
+internal sealed record Mail(string Text);
 
 internal sealed record Read;
 
@@ -34,6 +45,14 @@ internal sealed class Notebook : Aggregate<Pages>
             Timers.StartSingleTimer("later", new Write(later.Text), TimeSpan.FromHours(1));
             return Reply(0);
         });
+        Command<Quote>((state, _) => Reply(state.Last));
+        Command<Complain>((state, _) => Refuse(state.Last));
+        Command<Mail>((_, mail) =>
+        {
+            Effects.Run(mail);
+            return Reply(0);
+        });
+        Command<EffectGivenUp>((_, _) => Reply(0));
         Tag<Written>(written => written.Tag is null ? [] : [written.Tag]);
         Event<Written>((state, written) => new Pages(state.Count + 1, written.Text));
         Event<Scribble>((state, scribble) => new Pages(state.Count + 1, scribble.Text));

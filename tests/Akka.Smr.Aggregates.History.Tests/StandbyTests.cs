@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Streams.Dsl;
 using Xunit;
 
@@ -74,9 +73,7 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await _east.History.Erase("jane", _east.Deadline);
         Assert.Empty((await _east.History.Purge(_east.Deadline)).Remaining);
-        await Polling.Until(
-            "no file has the text", () => Task.FromResult(_west.FilesWith(Secret).Concat(_east.FilesWith(Secret))),
-                static files => !files.Any(), TimeSpan.FromSeconds(30));
+        Assert.Empty(_west.FilesWith(Secret).Concat(_east.FilesWith(Secret)));
 
         await _west.StopAll();
         Assert.Contains("The node n2 of the site west", Assert.Single((await _east.History.Purge(_east.Deadline)).Remaining));

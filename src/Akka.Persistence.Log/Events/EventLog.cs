@@ -47,6 +47,23 @@ internal sealed class EventLog
         return true;
     });
 
+    /// <summary>Deletes all events up to a sequence number, and removes their bytes from the files in small steps.</summary>
+    public async Task Scrub(string id, long to)
+    {
+        await Delete(id, to).ConfigureAwait(false);
+        var started = await Enqueue(false, static file =>
+        {
+            file.BeginScrub();
+            return file;
+        }).ConfigureAwait(false);
+        for (var hasMore = true; hasMore;)
+            hasMore = await Enqueue(false, Continue).ConfigureAwait(false);
+
+        bool Continue(IJournalStore file) => file == started
+            ? file.ContinueScrub(id)
+            : throw new RefusedException(new IOException("The journal was reopened after a failure of its disk."));
+    }
+
     /// <summary>Queues a request, which waits for <see cref="RunHere"/> or <see cref="RunInBackground"/>.</summary>
     public void Stage(LogRequest request)
     {

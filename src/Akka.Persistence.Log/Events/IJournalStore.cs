@@ -45,4 +45,13 @@ internal interface IJournalStore : IDisposable
     /// called again.
     /// </summary>
     bool Sweep(string id);
+
+    /// <summary>Starts to remove the bytes of all events that are deleted by now. Call it outside a group of changes.</summary>
+    void BeginScrub();
+
+    /// <summary>
+    /// Takes one step of a scrub, outside a group of changes. Returns true if it must be called again. Otherwise no file has the bytes of
+    /// an event of this id that was deleted before <see cref="BeginScrub"/>.
+    /// </summary>
+    bool ContinueScrub(string id);
 }

@@ -41,6 +41,9 @@ internal sealed class JournalFile : IJournalStore
     private RecentEvents? _recent;
     private int _writesInTransaction;
 
+    // False only while no row has been removed since the file was rebuilt.
+    private bool _hasDeletedBytes = true;
+
     private JournalFile(string path, Database database)
     {
         (_path, _database) = (path, database);
@@ -193,7 +196,27 @@ internal sealed class JournalFile : IJournalStore
         _remove.Bind(2, KeyOf(stream, stream.Deleted));
         _remove.Bind(3, MaxSweptRows);
         _remove.Run();
+        _hasDeletedBytes |= _database.Changes > 0;
         return _database.Changes == MaxSweptRows;
+    }
+
+    public void BeginScrub()
+    {
+    }
+
+    /// <summary>Rebuilds the file after the sweep, because even <c>secure_delete</c> misses the copies of rows that have moved.</summary>
+    public bool ContinueScrub(string id)
+    {
+        Begin();
+        var hasMore = Sweep(id);
+        Commit();
+        if (hasMore || !_hasDeletedBytes)
+            return hasMore;
+        _database.Run("VACUUM");
+        if (_database.Run("PRAGMA wal_checkpoint(TRUNCATE)") != "0")
+            throw Database.InUse(_path);
+        _hasDeletedBytes = false;
+        return false;
     }
 
     public void Dispose() => _database.Dispose();

@@ -7,5 +7,5 @@ internal readonly record struct RecordLocation(long SequenceNr, Segment Segment,
     public void Retain() => Segment.LiveBytes += Length;
 
     /// <summary>Counts the record as garbage in its segment.</summary>
-    public void Release() => Segment.LiveBytes -= Length;
+    public void Release() => (Segment.LiveBytes, Segment.HasGarbage) = (Segment.LiveBytes - Length, true);
 }

@@ -128,7 +128,8 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         CloseLastRead();
         foreach (var segment in removed)
         {
-            if (_spares.Count < MaxSpares && segment.Header.Capacity == capacity && segment.Length < capacity + (capacity / 2))
+            if (!segment.MustBeDeleted && _spares.Count < MaxSpares && segment.Header.Capacity == capacity
+                && segment.Length < capacity + (capacity / 2))
                 _spares.Push(segment);
             else
                 folder.Disk.Delete(segment.Path);
@@ -142,10 +143,35 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
             folder.Disk.Delete(spare.Path);
     }
 
+    /// <summary>Marks the segments that have more than live records, and seals the active one if it is among them.</summary>
+    public void MarkForScrub()
+    {
+        DeleteSpares();
+        foreach (var segment in segments)
+            segment.MustBeDeleted |= segment.HasGarbage || !HasCleanTail(segment);
+        if (segments is [.., { MustBeDeleted: true }])
+            StartSegment();
+    }
+
     public void Dispose()
     {
         CloseLastRead();
         _active?.Dispose();
+    }
+
+    private bool HasCleanTail(Segment segment)
+    {
+        if (segment.HasCleanTail)
+            return true;
+        using var file = folder.Disk.Open(segment.Path, FileAccess.Read);
+        var buffer = new byte[InitialBatchBytes];
+        for (long offset = segment.Length, end = file.Length; offset < end; offset += buffer.Length)
+        {
+            if (buffer.AsSpan(0, file.Read(buffer, offset)).ContainsAnyExcept((byte)0))
+                return false;
+        }
+
+        return segment.HasCleanTail = true;
     }
 
     private void StartSegment()

@@ -142,6 +142,22 @@ internal sealed class SegmentJournal : IJournalStore
         return true;
     }
 
+    public void BeginScrub() => _files.MarkForScrub();
+
+    public bool ContinueScrub(string id)
+    {
+        if (!_files.Sealed.Any(static segment => segment.MustBeDeleted))
+        {
+            _folder.Disk.FlushFolder(_folder.Path);
+            return false;
+        }
+
+        Begin();
+        Sweep(id);
+        Commit();
+        return true;
+    }
+
     public void Dispose() => _files.Dispose();
 
     private static SegmentJournal Load(SegmentReader reader, SegmentFolder folder, Manifest manifest, string manifestPath, int capacity)
@@ -158,13 +174,15 @@ internal sealed class SegmentJournal : IJournalStore
     /// <summary>
     /// Returns the sealed segment with the lowest share of live bytes, if freeing it is worth the copying. That is so if at most a
     /// sixteenth of it is live, or if all garbage exceeds all live bytes by two segments. Less than half of it is then live, so copying
-    /// always gains space. The allowance avoids copying events that are about to be deleted.
+    /// always gains space. The allowance avoids copying events that are about to be deleted. A scrub's segments come first.
     /// </summary>
     private Segment? NextToFree()
     {
         var (sparsest, total, live) = ((Segment?)null, 0L, 0L);
         foreach (var segment in _files.Sealed)
         {
+            if (segment.MustBeDeleted)
+                return segment;
             (total, live) = (total + segment.Length, live + segment.LiveBytes);
             if (sparsest is null || (long)segment.LiveBytes * sparsest.Length < (long)sparsest.LiveBytes * segment.Length)
                 sparsest = segment;

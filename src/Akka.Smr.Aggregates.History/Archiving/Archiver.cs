@@ -67,7 +67,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     }
 
     private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)
-        + read.Happened.Tags.Sum(static tag => 3 * (tag.Length + 1));
+        + HistoryTransactions.TagsOf(read.Happened).Sum(static tag => 3 * (tag.Length + 1));
 
     private static byte[] BodyOf(RegionEvent read) => ((SerializedEvent)read.Happened.Event).Body;
 
@@ -116,7 +116,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         PersistenceId = archive.PersistenceIdOf(happened.AggregateId),
         SequenceNr = happened.Sequence,
         Timestamp = happened.At.UtcTicks,
-        Tags = { happened.Tags.Select(RegionArchive.Storable) },
+        Tags = { HistoryTransactions.TagsOf(happened).Select(RegionArchive.Storable) },
         Payload = new Payload
         {
             Serializer = AggregateSerializer.Id,

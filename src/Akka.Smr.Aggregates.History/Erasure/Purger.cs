@@ -1,29 +1,60 @@
 using Akka.Smr.Aggregates.History.Archiving;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.History.Erasure;
 
 /// <summary>
-/// Removes the copies of erased aggregates that replication leaves behind. An aggregate's events stay in the feed of each shard that has
-/// hosted it, so all feeds are trimmed. A snapshot on each member then replaces its older snapshot and its log.
+/// Removes the copies of erased aggregates that replication leaves behind. It first removes them from the replicated state: the events in
+/// the feed of each shard that has hosted an aggregate, and the replies in sessions. A snapshot on each member then replaces its older
+/// snapshot and its log. Each member finally removes the deleted bytes from its files, and confirms that.
 /// </summary>
 internal sealed class Purger(RegionArchive archive, CancellationToken cancellation)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-
-    private readonly List<string> _remaining = [];
-    private SiteStatus? _sites;
+    private readonly PurgeFindings _findings = new();
 
     public async Task<PurgeReport> Run()
     {
-        // The source of a handover keeps its copy of an aggregate for a while after the target has begun to serve it.
-        var plan = await RegionArchive.ValueOf(archive.Smr.Region(archive.Settings.Name).Plan(cancellation), cancellation)
-            .ConfigureAwait(false);
-        _remaining.AddRange(plan.Handovers.Select(static handover =>
-            $"Shard {handover.From} is handing slices over to shard {handover.To}, and may keep a copy. Purge again afterwards."));
+        var plans = new Dictionary<RegionArchive, RegionPlan> { [archive] = await PlanOf(archive).ConfigureAwait(false) };
         var shards = await archive.Shards(cancellation).ConfigureAwait(false);
+        await TrimFeeds(shards).ConfigureAwait(false);
+        var upload = (await archive.State(cancellation).ConfigureAwait(false)).UploadExpiresAt;
+        foreach (var home in await HomeRegions(shards.Values).ConfigureAwait(false))
+            plans[home] = await PlanOf(home).ConfigureAwait(false);
+
+        var standby = await StandbyReplicas.Find(archive, _findings, cancellation).ConfigureAwait(false);
+        var journal = new GroupPurge(archive.Journal.Group, archive.Settings.Group.RequestTimeout, standby, _findings, cancellation);
+        var groups = new List<(GroupPurge Purge, bool IsOwn)>();
+        foreach (var region in plans.Keys)
+        {
+            groups.AddRange((await region.Shards(cancellation).ConfigureAwait(false)).Values.Select(shard =>
+                (new GroupPurge(shard, region.Settings.Group.RequestTimeout, standby, _findings, cancellation), region == archive)));
+        }
+
+        // A member that is down delays the purge only once.
+        List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), journal];
+        await Task.WhenAll(all.Select(static purge => purge.FindMembers())).ConfigureAwait(false);
+        foreach (var (shard, isOwn) in groups)
+            await PurgeState(shard, isOwn).ConfigureAwait(false);
+        await PurgeState(journal, upload).ConfigureAwait(false);
+
+        // The groups of a node share its journal's files, which are therefore rewritten after all deletions.
+        foreach (var purge in all)
+            await purge.PurgeFiles().ConfigureAwait(false);
+        foreach (var (region, before) in plans)
+            _findings.AddPlacement(region.Settings, before, await PlanOf(region).ConfigureAwait(false));
+        return _findings.Report(archive.Settings);
+    }
+
+    private Task<RegionPlan> PlanOf(RegionArchive region) =>
+        RegionArchive.ValueOf(region.Smr.Region(region.Settings.Name).Plan(cancellation), cancellation);
+
+    private async Task TrimFeeds(Dictionary<int, SmrClient> shards)
+    {
         var ends = await archive.WaitUntilCurrent(shards, cancellation).ConfigureAwait(false);
 
         // A feed is trimmed in chunks. This closes the chunk at each end, which may by now have later events that must be archived too.
@@ -36,101 +67,62 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
                 await RegionArchive.Release(shard, last, cancellation).ConfigureAwait(false);
             var end = ends.GetValueOrDefault(number);
             if (await Trim(shard, end).ConfigureAwait(false) is var first && first <= end)
-                _remaining.Add(
+                _findings.Remains(
                     $"The feed of {shard.Group} keeps the events from {first} on for a named subscription. Let the subscription pass "
                     + $"event {last}, or remove it, and purge again.");
-
-            // A snapshot contains the replies and events of the last entries, as a part of the digest.
-            await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => Trim(shard, 0))).ConfigureAwait(false);
-            await Compact(shard, new PurgeFeed(0)).ConfigureAwait(false);
         }
-
-        await archive.WaitUntil(static state => !state.Sweeping, cancellation).ConfigureAwait(false);
-        await Compact(archive.Journal.Group, new Sweep()).ConfigureAwait(false);
-        return new PurgeReport(_remaining);
     }
 
     private Task<long> Trim(SmrClient shard, long upTo) =>
         RegionArchive.ValueOf(shard.Execute<long>(new PurgeFeed(upTo), cancellation), cancellation);
 
-    /// <summary>Makes each member replace its log with a snapshot that covers all that is committed now.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="noOp">A command that changes nothing. Its index shows how far the log reaches.</param>
-    private async Task Compact(SmrClient group, object noOp)
+    /// <summary>Returns the other regions at which transactions with this one have committed. They keep the replies of all steps.</summary>
+    private async Task<List<RegionArchive>> HomeRegions(IEnumerable<SmrClient> shards)
     {
-        var index = await Append().ConfigureAwait(false);
-        var known = await group.Status(cancellation).ConfigureAwait(false);
-        var leader = known.Members.FirstOrDefault(member => member.Name == known.Leader)
-            ?? throw new SmrRejectedException(SmrRejection.NoLeader, $"The group {group.Group} has no leader. Purge again later.");
-        List<GroupMember> members =
-            [.. (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members, .. await CopiesOf(group).ConfigureAwait(false)];
-        var causes = await Task.WhenAll(members.Select(member => TakeSnapshot(group, member, index))).ConfigureAwait(false);
-
-        // A replica deletes the records that a snapshot covers only after it has written a further one.
-        index = await Append().ConfigureAwait(false);
-        foreach (var (member, failure) in members.Zip(causes))
-        {
-            if ((failure ?? await CatchUp(group, member, index).ConfigureAwait(false)) is { } cause)
-                _remaining.Add(
-                    $"The member {member.Name} of {group.Group} keeps its old data. {cause} Purge again when it is up to date, or replace "
-                    + "it and wipe its disk.");
-        }
-
-        async Task<long> Append()
-        {
-            var appended = group.Execute<object?>(noOp, cancellation);
-            await RegionArchive.ValueOf(appended, cancellation).ConfigureAwait(false);
-            return (await appended.ConfigureAwait(false)).Index;
-        }
+        var holdings = await Task.WhenAll(shards.Select(shard =>
+            RegionArchive.ValueOf(shard.Query<Holdings>(new GetHoldings(), cancellationToken: cancellation), cancellation)))
+            .ConfigureAwait(false);
+        var names = holdings.SelectMany(static shard => shard.Transactions?.Dependencies.Keys ?? []).Select(TransactionClock.RegionOf)
+            .Where(name => string.CompareOrdinal(name, archive.Settings.Name) > 0).Distinct().Order(StringComparer.Ordinal).ToList();
+        var started = RegionExtension.Of(archive.Smr.System).Names;
+        foreach (var name in names.Except(started))
+            _findings.Remains(
+                $"The region \"{name}\" may keep the replies of transactions that it has shared, and was not started on this node. Call "
+                + "StartAggregatesProxy for it, or retire it if it no longer exists, and purge again.");
+        return [.. names.Intersect(started).Select(name => new RegionArchive(archive.Smr, name))];
     }
 
-    /// <summary>Returns the cause of a failure, or null.</summary>
-    private async Task<string?> TakeSnapshot(SmrClient group, GroupMember member, long index) =>
-        await CatchUp(group, member, index).ConfigureAwait(false)
-        ?? (await group.TakeSnapshotOn(member, cancellation).ConfigureAwait(false) is { IsDone: false } failed
-            ? $"It has taken no snapshot: {failed.Detail}"
-            : null);
-
-    /// <summary>Waits until a member has applied an entry and the rest of that entry's record. Returns why it has not, or null.</summary>
-    private async Task<string?> CatchUp(SmrClient group, GroupMember member, long index)
+    private async Task PurgeState(GroupPurge purge, bool isOwn)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(archive.Settings.Group.RequestTimeout);
-        try
+        // Version 1.1.0 would stop at the command. The report names each replica that has that version, or may have it.
+        var shard = purge.Group;
+        if (await purge.AreAllUpgraded().ConfigureAwait(false))
         {
-            await Applied((await Applied(index).ConfigureAwait(false)).LastLogIndex).ConfigureAwait(false);
-            return null;
-        }
-        catch (Exception failure) when (failure is SmrRejectedException or OperationCanceledException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return "It is unreachable or lags.";
+            await RegionArchive.ValueOf(shard.Execute<object?>(new PurgeReplies(), cancellation), cancellation).ConfigureAwait(false);
+            if (isOwn && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
+                _findings.Remains(
+                    $"{shard.Group} keeps the messages of {effects} unfinished effects of aggregates that were erased or have ended. "
+                    + "Purge again when those effects have finished.");
         }
 
-        async Task<GroupStatus> Applied(long wanted)
-        {
-            while (true)
-            {
-                if (await group.StatusOf(member, timeout.Token).ConfigureAwait(false) is var status && status.AppliedIndex >= wanted)
-                    return status;
-                await Task.Delay(PollInterval, timeout.Token).ConfigureAwait(false);
-            }
-        }
+        // A snapshot contains the replies and events of the last entries, as a part of the digest.
+        await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => Trim(shard, 0))).ConfigureAwait(false);
+        await purge.TakeSnapshots(new PurgeFeed(0)).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the replicas of a group at the standby site. Reports the nodes there that may have one and do not answer.</summary>
-    private async Task<IEnumerable<GroupMember>> CopiesOf(SmrClient group)
-    {
-        if (archive.Site.Role == SiteRole.None)
-            return [];
-        if (_sites is null)
-        {
-            _sites = await archive.Smr.Site.Status(cancellation).ConfigureAwait(false);
-            _remaining.AddRange(_sites.Nodes.Where(node => node.Site != _sites.Site && node.Role != SiteRole.Standby).Select(static node =>
-                $"The node {node.Name} of the site {node.Site} keeps its old data. Purge again when it runs as a standby."));
-        }
+    private Task<long> CountOrphanedEffects(SmrClient shard) =>
+        RegionArchive.ValueOf(shard.Query<long>(new CountOrphanedEffects(), cancellationToken: cancellation), cancellation);
 
-        var names = _sites.Groups.FirstOrDefault(copy => copy.Group == group.Group)?.Replicas ?? [];
-        return _sites.Nodes.Where(node => names.Contains(node.Name)).Select(static node => new GroupMember(node.Name, node.Address, ""));
+    /// <param name="journal">The journal's group.</param>
+    /// <param name="upload">The expiry of its first unfinished upload, once the history had all erasures; zero for none.</param>
+    private async Task PurgeState(GroupPurge journal, long upload)
+    {
+        var state = new ArchiveRow();
+        await archive.WaitUntil(current => !(state = current).Sweeping, cancellation).ConfigureAwait(false);
+        if (state.UploadExpiresAt > 0 && state.UploadExpiresAt <= upload)
+            _findings.Remains(
+                $"The journal {journal.Group.Group} keeps the parts of a large event whose write was interrupted. They expire within 11 "
+                + "minutes. Purge again afterwards.");
+        await journal.TakeSnapshots(new Sweep()).ConfigureAwait(false);
     }
 }

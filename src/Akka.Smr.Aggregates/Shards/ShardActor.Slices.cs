@@ -40,6 +40,8 @@ internal sealed partial class ShardActor
         DeclareShardCommand<AssignSlices>(assign => _slices.Assign(assign, fork: null));
         DeclareShardCommand<AssignForkedSlices>(assign => _slices.Assign(assign.Assignment, assign.Fork));
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
+        DeclareShardCommand<PurgeReplies>(_ => ShardPurge.RedactReplies(_api));
+        _api.Declare(new Handler<CountOrphanedEffects>(_ => ShardPurge.CountOrphanedEffects(_api, _store), isQuery: true));
         _api.DeclareSuccession(_slices.OnSuccession);
         _api.DeclareSuccession(_slices.MarkForked);
         _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));

@@ -6,7 +6,15 @@ namespace Akka.Smr.Persistence.Store;
 /// <summary>Archives the events of another source, such as a region, together with its positions in that source.</summary>
 internal sealed class ArchiveTable(JournalTables tables, OffsetMarks marks, EventTable events, BlobTable blobs)
 {
-    public ArchiveRow Describe(string source) => new(RowOf(source)) { Sweeping = tables.IsSweeping, Stop = StopOf(tables.Head, source) };
+    private const int CheckedUploads = 256;
+
+    public ArchiveRow Describe(string source) => new(RowOf(source))
+    {
+        Sweeping = tables.IsSweeping,
+        Stop = StopOf(tables.Head, source),
+        UploadExpiresAt = tables.Uploads.Range(CheckedUploads).Min(static row => (long?)UploadRow.Parser.ParseFrom(row.Value).ExpiresAt)
+            ?? 0,
+    };
 
     public object Append(AppendArchived append)
     {

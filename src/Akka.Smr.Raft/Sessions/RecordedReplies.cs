@@ -57,11 +57,28 @@ internal sealed class RecordedReplies(int maxBytes)
             _spares.AddLast(node);
     }
 
-    private void EvictOldest()
+    /// <inheritdoc cref="SessionTable.Redact" />
+    public void Redact(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
     {
-        var oldest = _byAge.First!;
-        oldest.ValueRef.Session.EvictReply(oldest.ValueRef.Sequence, oldest.ValueRef.Outcome);
-        Remove(oldest);
+        for (var next = _byAge.First; next is { } node;)
+        {
+            next = node.Next;
+            var redacted = node.Value with { Bytes = replace(node.Value.Bytes) };
+            Bytes += redacted.Cost - node.Value.Cost;
+            node.Value = redacted;
+            if (redacted.Bytes.IsEmpty)
+                Evict(node);
+        }
+
+        SetLimit(_maxBytes);
+    }
+
+    private void EvictOldest() => Evict(_byAge.First!);
+
+    private void Evict(LinkedListNode<RecordedReply> node)
+    {
+        node.ValueRef.Session.EvictReply(node.ValueRef.Sequence, node.ValueRef.Outcome);
+        Remove(node);
     }
 
     private LinkedListNode<RecordedReply> AddLast(in RecordedReply reply)

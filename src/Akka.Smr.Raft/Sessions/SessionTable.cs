@@ -166,6 +166,16 @@ public sealed partial class SessionTable
         return true;
     }
 
+    /// <summary>
+    /// Replaces each stored reply, oldest first, with the result of a function. An empty result evicts the reply, and its command keeps its
+    /// outcome. The function must have the same result on every replica, apart from the text of a failure.
+    /// </summary>
+    public void Redact(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
+    {
+        ArgumentNullException.ThrowIfNull(replace);
+        _replies.Redact(replace);
+    }
+
     /// <summary>Writes the table for a snapshot. Equal tables produce equal bytes on every replica.</summary>
     public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
 

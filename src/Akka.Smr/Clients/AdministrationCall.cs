@@ -71,7 +71,7 @@ internal sealed class AdministrationCall : ReplicaCall
             case TimedOut:
                 Finish(Unanswered("No replica answered in time."));
                 break;
-            case StatusReport or DigestAnswer or LogDescription or BackupPart:
+            case StatusReport or DigestAnswer or LogDescription or BackupPart or FilesPurged:
                 Finish(Results.Done(message, default));
                 break;
             case AdministrationDone done:

@@ -320,6 +320,10 @@ public sealed partial class SmrClient
     internal async Task<GroupStatus> StatusWithLinksOf(GroupMember member) =>
         (await AdminQuery<StatusReport>(GetStatus.WithLinks, CancellationToken.None, member.Address).ConfigureAwait(false)).Status;
 
+    /// <summary>Sends a <see cref="DemandSnapshot.PurgeUpTo"/>. The value is a <see cref="FilesPurged"/>, or true from 1.1.0.</summary>
+    internal Task<SmrResult<object>> PurgeFilesOn(GroupMember member, long upTo, CancellationToken cancellationToken) =>
+        Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
+
     private async Task<T> AdminQuery<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
     {
         var result = await Administer<T>(message, cancellationToken, at).ConfigureAwait(false);

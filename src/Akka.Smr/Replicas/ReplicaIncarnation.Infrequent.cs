@@ -11,6 +11,8 @@ namespace Akka.Smr.Replicas;
 // Dispatches the messages that are not on the path of a command or query.
 internal sealed partial class ReplicaIncarnation
 {
+    private ReplicaPurge Purge { get; }
+
     private void OnInfrequentMessage(object message)
     {
         switch (message)
@@ -47,6 +49,9 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case DescribeGroup request when IsOurs(request.Group):
                 Host.Sender.Tell(Describe(), Host.Me);
+                break;
+            case DemandSnapshot { PurgeUpTo: { } index }:
+                Purge.Start(index);
                 break;
             case DemandSnapshot:
                 Snapshots.OnSnapshotRequested();

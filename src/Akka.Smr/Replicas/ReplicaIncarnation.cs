@@ -95,6 +95,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Restoring = new RestoreDriver(this);
         Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);
         Tables = new ReplicaTables(this, $"{ReplicaActor.TablesName}-{number}", Machine, Feed);
+        Purge = new ReplicaPurge(host, recorder, Store, Snapshots, Feed, Tables);
         HistoricalQueries = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries, Tables);
         ReceiptWriter = new ReceiptWriter(this);
         ReceiptScanner = new ReceiptScanner(this, Machine);

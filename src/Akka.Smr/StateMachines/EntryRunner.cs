@@ -256,9 +256,10 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         {
             SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
             SessionVerdict.Forgotten => CommandRunner.TextOutcome(
-                ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
+                ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes and Purge."),
             SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(
-                ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
+                ReplyKind.Failed, at,
+                "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes and Purge."),
             SessionVerdict.Stale => EmptyOutcome(ReplyKind.StaleSequence),
             SessionVerdict.Expired => EmptyOutcome(ReplyKind.SessionExpired),
             SessionVerdict.OutsideWindow => EmptyOutcome(ReplyKind.OutsideWindow),

@@ -21,6 +21,19 @@ internal static class RecordedOutcome
         return bytes;
     }
 
+    /// <summary>Returns a recorded outcome without the application's data; empty if only its success or failure may be kept.</summary>
+    /// <param name="recorded">The recorded outcome.</param>
+    /// <param name="replace">Returns the replacement of a successful command's reply; empty for none.</param>
+    public static ReadOnlyMemory<byte> Redact(ReadOnlyMemory<byte> recorded, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
+    {
+        var outcome = Decode(recorded);
+        if (outcome.Kind != ReplyKind.Done)
+            return outcome.Kind == ReplyKind.Failed ? default : recorded;
+        return replace(outcome.Payload) is { IsEmpty: false } payload
+            ? Encode(new Outcome(ReplyKind.Done, outcome.At, payload))
+            : ReadOnlyMemory<byte>.Empty;
+    }
+
     /// <summary>Throws <see cref="InvalidDataException"/> for anything that <see cref="Encode"/> did not write.</summary>
     public static Outcome Decode(ReadOnlyMemory<byte> recorded)
     {

@@ -140,6 +140,11 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="Feed.Purge" />
     public object? PurgeFeed(long upTo) => ScheduledWork.PurgeFeed(upTo);
 
+    /// <summary>Evicts the reasons of all failures that the sessions keep for retries, and replaces or evicts all other replies.</summary>
+    /// <param name="replace">Gets a serialized reply, and returns its replacement; empty to evict it.</param>
+    public void RedactReplies(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace) =>
+        Sessions.Redact(recorded => RecordedOutcome.Redact(recorded, replace));
+
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);
 

@@ -102,6 +102,8 @@ public sealed class StoredPlanRules
         ("erase-1", "{}", new EraseAggregate()),
         ("erased-1", "{}", new AggregateErased()),
         ("purge-feed-1", """{"UpTo":9}""", new PurgeFeed(9)),
+        ("purge-replies-1", "{}", new PurgeReplies()),
+        ("count-orphaned-effects-1", "{}", new CountOrphanedEffects()),
         ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardStats(1, 2, 3, 4, default)),
         ("inspect-1", "{}", new InspectAggregate()),
         ("inspected-1", """{"Exists":true,"Sequence":2,"StateType":"T","State":"5","Timers":[],"PendingEffects":1,"IsImporting":false}""",

@@ -117,6 +117,7 @@ internal static class HazardCatalogue
         ("101", "a member on an old copy of its volume elects a leader that lacks acknowledged entries, which is never noticed"),
         ("102", "empty or unreadable storage is taken for a first start"),
         ("103", "a member that answers the operator but not the leader is counted as healthy"),
+        ("108", "erased data lives on in cached replies, in unused log space and in pages that a reader has pinned"),
         ("109", "closing any descriptor of a file releases all of the process's POSIX locks on it, including SQLite's"),
         ("110", "a disk loses a whole sector, which holds many writes that were flushed one by one"),
         ("112", "a reply to an actor's earlier incarnation makes its requests overlap, so one overtakes or outlives another"),

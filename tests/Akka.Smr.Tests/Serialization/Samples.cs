@@ -210,6 +210,8 @@ internal static class Samples
         GetStatus.WithLinks,
         GetDigest.Instance,
         DemandSnapshot.Instance,
+        new DemandSnapshot { PurgeUpTo = new LogIndex(7) },
+        new FilesPurged("why", true, "sql"),
         new StatusReport(new GroupStatus
         {
             Group = "bank",

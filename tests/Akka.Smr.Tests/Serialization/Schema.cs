@@ -17,7 +17,7 @@ internal static class Schema
         {
             ChecksummedPayload => nameof(Proto.Sealed),
             GetStatus => nameof(StatusRequest),
-            GetDigest or DemandSnapshot or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
+            GetDigest or ResumeScheduledWork or ReplaceState or AcceptResults => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
             FetchEntries or FetchedEntries => message.GetType().Name,
             GetInventory or NodeInventory => nameof(Proto.SiteMessage),

@@ -89,6 +89,21 @@ internal readonly struct AggregateEnvelopeCodec
     /// </summary>
     public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
 
+    /// <summary>Returns the aggregate that has started an effect, without deserializing the effect's message.</summary>
+    public static (string Id, long CreatedAtIndex) OwnerOf(ReadOnlyMemory<byte> effect)
+    {
+        var (id, createdAtIndex) = ("", 0L);
+        for (var reader = new ProtoReader(effect[UserPayload.HeadOf(effect.Span).Length..]); reader.Next();)
+        {
+            if (reader.Field == 1)
+                id = reader.String();
+            else if (reader.Field == 5)
+                createdAtIndex = reader.Count();
+        }
+
+        return (id, createdAtIndex);
+    }
+
     /// <summary>Returns an effect's payload with the given idempotency key added, unless it already has one.</summary>
     public static byte[] KeepKey(ReadOnlyMemory<byte> payload, string key)
     {

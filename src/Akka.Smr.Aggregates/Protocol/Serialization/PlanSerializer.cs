@@ -18,6 +18,8 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 /// </summary>
 internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
+    public const int Id = 4111;
+
     // Never reuse a manifest.
     private static readonly Dictionary<string, Type> Types = new(StringComparer.Ordinal)
     {
@@ -68,6 +70,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["erase-1"] = typeof(EraseAggregate),
         ["erased-1"] = typeof(AggregateErased),
         ["purge-feed-1"] = typeof(PurgeFeed),
+        ["purge-replies-1"] = typeof(PurgeReplies),
+        ["count-orphaned-effects-1"] = typeof(CountOrphanedEffects),
         ["holdings-1"] = typeof(SliceOwnership),
         ["begin-recovery-1"] = typeof(BeginRecovery),
         ["place-shards-1"] = typeof(PlaceShards),
@@ -96,7 +100,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitEmptyProperties } } };
 
     /// <inheritdoc />
-    public override int Identifier => 4111;
+    public override int Identifier => Id;
 
     /// <inheritdoc />
     public override string Manifest(object o) =>

@@ -36,7 +36,17 @@ internal sealed record Participant(string Id, IReadOnlyList<Step> Steps);
 /// <param name="Index">The step's position.</param>
 /// <param name="Reply">The reply as a <c>UserPayload</c>; empty for none.</param>
 /// <param name="Version">The aggregate's version after the step.</param>
-internal sealed record StepResult(int Index, byte[] Reply, AggregateVersion Version);
+internal sealed record StepResult(int Index, byte[] Reply, AggregateVersion Version)
+{
+    // No payload format has this number, so version 1.1.0 reports a transaction that is done, with an unreadable reply.
+    private const byte PurgedReply = 0xFF;
+
+    /// <summary>True if a purge has removed the reply.</summary>
+    public bool IsPurged => Reply is [PurgedReply];
+
+    /// <summary>Returns the result without its reply.</summary>
+    public StepResult Purged() => this with { Reply = [PurgedReply] };
+}
 
 /// <summary>Identifies a lock. No two locks of an aggregate have the same stamp.</summary>
 /// <param name="Aggregate">The locked aggregate.</param>

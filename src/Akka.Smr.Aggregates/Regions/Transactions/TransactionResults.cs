@@ -47,6 +47,8 @@ internal static class TransactionResults
 
     private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)
     {
+        if (reply.Results.Any(static result => result.IsPurged))
+            return DoneWithoutReplies(reply, "It was done, but Purge has removed its replies.");
         var (replies, versions) = (new object?[steps], new AggregateVersion[steps]);
         try
         {
@@ -55,15 +57,12 @@ internal static class TransactionResults
         }
         catch (Exception unreadable)
         {
-            return new TransactionResult
-            {
-                Outcome = SmrOutcome.Unknown,
-                Unknown = UnknownReason.UnreadableReply,
-                Stamp = reply.Stamp,
-                Detail = $"It was done, but a reply can't be read on this node: {unreadable.Message}",
-            };
+            return DoneWithoutReplies(reply, $"It was done, but a reply can't be read on this node: {unreadable.Message}");
         }
 
         return new TransactionResult { Outcome = SmrOutcome.Done, Stamp = reply.Stamp, Replies = replies, Versions = versions };
     }
+
+    private static TransactionResult DoneWithoutReplies(TransactionReply reply, string detail) =>
+        new() { Outcome = SmrOutcome.Unknown, Unknown = UnknownReason.UnreadableReply, Stamp = reply.Stamp, Detail = detail };
 }

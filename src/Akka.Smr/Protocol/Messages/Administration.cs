@@ -45,7 +45,19 @@ internal sealed record TransferLeadership(string To) : ISmrMessage
 internal sealed record DemandSnapshot : ISmrMessage
 {
     public static DemandSnapshot Instance { get; } = new();
+
+    /// <summary>
+    /// Unless null, the replica takes no snapshot. It removes the entries up to this index and all earlier states from its files, and
+    /// replies with <see cref="FilesPurged"/>. Version 1.1.0 ignores the index, which its ordinary reply reveals.
+    /// </summary>
+    public LogIndex? PurgeUpTo { get; init; }
 }
+
+/// <summary>The reply to <see cref="DemandSnapshot.PurgeUpTo"/>.</summary>
+/// <param name="Obstacle">A sentence that states why a file may still have the data; empty if none has.</param>
+/// <param name="IsTransient">True if the obstacle may be gone in a moment.</param>
+/// <param name="OtherPlugins">The classes of the replica's journal and snapshot store, unless they are the embedded ones.</param>
+internal sealed record FilesPurged(string Obstacle, bool IsTransient, string OtherPlugins) : ISmrMessage;
 
 /// <summary>Asks a diverged replica to replace its state with the leader's.</summary>
 internal sealed record ReplaceState : ISmrMessage

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
 
@@ -59,6 +60,8 @@ internal sealed class FeedActor : UntypedActor
         _fetcher = new ChunkFetcher(settings, Context, _timers, OnFetched, OnChunkUnavailable);
     }
 
+    private long FirstChunk => _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number;
+
     /// <summary>Creates the feed actor of a replica, which must be its parent.</summary>
     public static Props Props(GroupSettings settings, Identity self) => Actor.Props.Create(() => new FeedActor(settings, self));
 
@@ -94,6 +97,12 @@ internal sealed class FeedActor : UntypedActor
             case PinChunks pin:
                 _pinnedFrom = pin.From;
                 DeleteTrimmed();
+                break;
+            case PurgeFiles purge when _pinnedFrom < FirstChunk:
+                purge.Continue("A running backup reads its trimmed events.");
+                break;
+            case PurgeFiles purge:
+                _chunks.DeleteAgain(failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
                 break;
             case ReadChunk read:
                 SendChunk(read.Chunk, Sender);
@@ -156,8 +165,7 @@ internal sealed class FeedActor : UntypedActor
         }
     }
 
-    private void DeleteTrimmed() =>
-        _chunks.DeleteBelow(Math.Min(_pinnedFrom, _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number));
+    private void DeleteTrimmed() => _chunks.DeleteBelow(Math.Min(_pinnedFrom, FirstChunk));
 
     private void SendChunk(FeedChunk chunk, IActorRef reader)
     {

@@ -186,6 +186,14 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         Enqueue(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
     }
 
+    /// <summary>Repeats the last deletion, and reports its failure, or null.</summary>
+    public void DeleteAgain(Action<string?> done) => Enqueue(end =>
+        store.DeleteUpTo(persistenceId, LastNumberOf(Math.Max(_deletedBelow - 1, 0)), outcome =>
+        {
+            end(null);
+            done(outcome.Failure);
+        }));
+
     /// <summary>Retries the failed operation after a pause.</summary>
     public void Resume()
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -55,6 +56,14 @@ internal sealed class DirectJournal : IRecordWriter
     {
         _records.Cover(covered);
         DeleteCovered();
+    }
+
+    public void Purge(PurgeFiles request)
+    {
+        if (_records.HoldsEntriesUpTo(request.Index))
+            request.Continue(PurgeFiles.RecordsRemain);
+        else
+            _recordsActor.Tell(request with { DeletedUpTo = _records.DeletedUpTo }, _replica);
     }
 
     /// <summary>Requests all due deletions as one, which the embedded journal writes as a single mark.</summary>

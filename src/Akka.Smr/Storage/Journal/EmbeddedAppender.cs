@@ -60,10 +60,17 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
         var config = system.Settings.Config;
         return IsEmbedded(config, journalId) && IsOn(config, journalId, DirectAppend)
             && Persistence.Persistence.Instance.Apply(system).AdaptersFor(journalId).Get<byte[]>() is IdentityEventAdapter
-            && Type.GetType(TypeName) is { } type
-                ? new EmbeddedAppender(
-                    system, (IDisposable)Activator.CreateInstance(type, system, config.GetConfig(journalId), persistenceId)!)
+                ? OpenIfEmbedded(system, journalId, persistenceId)
                 : null;
+    }
+
+    /// <summary>Opens a persistence id, whether or not direct appends are allowed. Returns null if the journal is another one.</summary>
+    public static EmbeddedAppender? OpenIfEmbedded(ExtendedActorSystem system, string journalId, string persistenceId)
+    {
+        var config = system.Settings.Config;
+        return IsEmbedded(config, journalId) && Type.GetType(TypeName) is { } type
+            ? new EmbeddedAppender(system, (IDisposable)Activator.CreateInstance(type, system, config.GetConfig(journalId), persistenceId)!)
+            : null;
     }
 
     /// <summary>Appends an event. On an event loop, all appends of a round share one flush at its end.</summary>
@@ -90,6 +97,19 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     }
 
     public void Delete(long toSequenceNr, Action<Exception> failed) => _delete(toSequenceNr, failed);
+
+    /// <summary>Deletes events, and removes their bytes from the files. The callback gets null, or a sentence with the failure.</summary>
+    public void Scrub(long toSequenceNr, Action<string?> completed)
+    {
+        if (_appender.GetType().GetMethod(nameof(Scrub)) is null)
+        {
+            completed("Its Akka.Persistence.Log is older than version 1.2.0, and keeps deleted bytes.");
+            return;
+        }
+
+        Bind<Action<long, Action<Exception?>>>(nameof(Scrub))(
+            toSequenceNr, failure => completed(failure is null ? null : $"Its journal keeps deleted bytes: {failure.Message}"));
+    }
 
     /// <summary>Flushes on the calling thread.</summary>
     public void Run() => _flushHere();

@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -16,4 +17,7 @@ internal interface IRecordWriter
 
     /// <summary>Allows deleting the records whose entries a durable snapshot covers up to this index.</summary>
     void Trim(LogIndex covered);
+
+    /// <summary>Removes the bytes of the deleted records from the journal's files, and passes the request on.</summary>
+    void Purge(PurgeFiles request);
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -13,4 +14,6 @@ internal sealed class PersistentRecordWriter(IActorRef recordsActor, IActorRef r
     }
 
     public void Trim(LogIndex covered) => recordsActor.Tell(new TrimJournal(covered), replica);
+
+    public void Purge(PurgeFiles request) => recordsActor.Tell(request, replica);
 }

@@ -24,6 +24,9 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     /// <summary>The record in flight; null for none.</summary>
     public StoredRecord? Writing { get; private set; }
 
+    /// <summary>The sequence number of this incarnation's last deletion; zero for none.</summary>
+    public long DeletedUpTo { get; private set; }
+
     /// <summary>Starts a write, and returns the event to store.</summary>
     public byte[] Begin(WriteRecord write)
     {
@@ -63,7 +66,10 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     public long? NextDeletion() => retained.NextStep(_declared, settings.TrimRecords);
 
     /// <inheritdoc cref="RetainedRecords.Deleted" />
-    public void Deleted(long upToSequenceNr) => retained.Deleted(upToSequenceNr);
+    public void Deleted(long upToSequenceNr) => retained.Deleted(DeletedUpTo = upToSequenceNr);
+
+    /// <inheritdoc cref="RetainedRecords.HoldsEntriesUpTo" />
+    public bool HoldsEntriesUpTo(LogIndex index) => retained.HoldsEntriesUpTo(index);
 
     /// <summary>Describes a failed write.</summary>
     public static JournalFailed WriteFailure(long? number, Exception cause) =>

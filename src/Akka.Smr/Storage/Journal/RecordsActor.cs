@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -89,6 +90,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
             case TrimJournal trim:
                 _records!.Cover(trim.Covered);
                 Trim();
+                break;
+            case PurgeFiles purge:
+                Purge(purge);
                 break;
             case RecordWritten direct:
                 _mark.Advance(direct.Number);
@@ -269,6 +273,23 @@ internal sealed class RecordsActor : UntypedPersistentActor
             return;
         _deleting = upTo;
         DeleteMessages(upTo);
+    }
+
+    private void Purge(PurgeFiles request)
+    {
+        // With a direct journal, the replica owns the records and has checked them.
+        if (request.DeletedUpTo is null && _records!.HoldsEntriesUpTo(request.Index))
+        {
+            Trim();
+            request.Continue(PurgeFiles.RecordsRemain);
+            return;
+        }
+
+        _appender ??= EmbeddedAppender.OpenIfEmbedded((ExtendedActorSystem)Context.System, JournalPluginId, PersistenceId);
+        if (_appender is null)
+            request.Continue(obstacle: null);
+        else
+            _appender.Scrub(request.DeletedUpTo ?? _records!.DeletedUpTo, request.Continue);
     }
 
     private void OnDeletionCompleted(bool mayTrim)

@@ -9,7 +9,7 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class RetainedRecords
 {
-    private readonly record struct RetainedRecord(long Number, long SequenceNr, LogIndex HighestEntry);
+    private readonly record struct RetainedRecord(long Number, long SequenceNr, LogIndex LowestEntry, LogIndex HighestEntry);
 
     // Oldest first. Bounded, since a snapshot is due after so many records.
     private readonly Queue<RetainedRecord> _records = [];
@@ -40,8 +40,13 @@ internal sealed class RetainedRecords
         }
 
         var highest = record.Entries.IsEmpty ? LogIndex.Zero : record.Entries.Span[^1].Index;
-        _records.Enqueue(new RetainedRecord(record.Number, sequenceNr, highest));
+        var lowest = record.Entries.IsEmpty ? LogIndex.Zero : record.Entries.Span[0].Index;
+        _records.Enqueue(new RetainedRecord(record.Number, sequenceNr, lowest, highest));
     }
+
+    /// <summary>Returns true if a record that is not deleted has an entry up to this index.</summary>
+    public bool HoldsEntriesUpTo(LogIndex index) =>
+        _records.Any(retained => retained.LowestEntry != LogIndex.Zero && retained.LowestEntry <= index);
 
     /// <summary>Reports that a durable snapshot covers the log up to this index.</summary>
     public void Cover(LogIndex covered)

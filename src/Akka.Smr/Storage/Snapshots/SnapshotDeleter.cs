@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Storage.Snapshots;
@@ -45,6 +46,15 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
 
         _hasCleaned = true;
     });
+
+    /// <summary>Sweeps, and reports why a snapshot before an index may still have data in the store; null if none has.</summary>
+    public void Purge(LogIndex index, Action<string?> done)
+    {
+        Sweep();
+        catalog.Open(failure => done(
+            failure is not null ? $"Its snapshots cannot be checked: {failure}."
+            : catalog.Known.Any(known => known.Name.Index < index) ? "It is still sending or deleting an older snapshot." : null));
+    }
 
     /// <summary>Deletes the data of an attempt, and of earlier attempts under the same name.</summary>
     public void Delete(KnownSnapshot known)

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Snapshots;
 
@@ -111,6 +112,9 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
                 break;
             case ResumeReceiving:
                 _receiver.Resume();
+                break;
+            case PurgeFiles purge:
+                _deleter.Purge(purge.Index, purge.Continue);
                 break;
             case DeleteSnapshotsBelow delete:
                 OnDeleteBelow(delete.Keep, delete.Spared);

@@ -30,6 +30,12 @@ internal interface ITableView : ITableReader, IDisposable
 /// <summary>The storage engine's side of one replica's tables. Disposing it also closes its views.</summary>
 internal interface ITableFile : ITableReader, IDisposable
 {
+    /// <summary>True if a view has kept the values that a transaction has removed or replaced on the disk.</summary>
+    bool HasRemovedValues { get; }
+
+    /// <summary>Overwrites those values, unless a view still needs them. It waits for no view.</summary>
+    void Scrub();
+
     /// <summary>Runs a transaction, which is atomic, and durable when the call returns. An exception rolls it back.</summary>
     void Write(Action<ITableWriter> write);
 

@@ -82,6 +82,12 @@ internal sealed class MemoryTableStorage : ITableStorage, IExtension
             content.Items = items.ToImmutable();
         }
 
+        public bool HasRemovedValues => false;
+
+        public void Scrub()
+        {
+        }
+
         public ITableView OpenView() => new View(this);
 
         public void Dispose() => _isClosed = true;

@@ -31,6 +31,12 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
 
     public string Name => _name;
 
+    /// <inheritdoc cref="ITableFile.HasRemovedValues" />
+    public bool HasRemovedValues => _file is { HasRemovedValues: true };
+
+    /// <summary>True if there is a side file, which may have rows of an older checkpoint.</summary>
+    public bool HasCopy => storage.List().Contains(CopyName);
+
     private string CopyName => _name + "-copy";
 
     /// <summary>Deletes a storage id's files of a group, in all its epochs.</summary>
@@ -111,6 +117,13 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             return copy;
         DeleteCopy();
         return OpenCopy(mustBeFull);
+    }
+
+    /// <inheritdoc cref="ITableFile.Scrub" />
+    public void Scrub()
+    {
+        if (HasRemovedValues)
+            File.Scrub();
     }
 
     public void DeleteCopy()

@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Storage.Tables;
 
@@ -16,6 +17,8 @@ namespace Akka.Smr.Storage.Tables;
 internal sealed class TablesActor(GroupSettings settings, GroupId group, StorageId owner, bool isOfReplica) : UntypedActor
 {
     public const string Dispatcher = "akka.smr.dispatchers.tables";
+
+    private static readonly TimeSpan ScrubInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -59,6 +62,10 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
     {
         if (!_hasFailed)
             Guarded(() => Handle(message));
+
+        // A long query or a backup keeps removed values in the file, and no further checkpoint may follow.
+        if (!_hasFailed && Files.HasRemovedValues && !_timers.IsTimerActive(nameof(ScrubDue)))
+            _timers.StartSingleTimer(nameof(ScrubDue), new ScrubDue(), ScrubInterval);
     }
 
     private void Guarded(Action action)
@@ -120,6 +127,15 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
                 break;
             case UnpinTables unpin:
                 _server.Remove(unpin.Pin);
+                break;
+            case ScrubDue:
+                Files.Scrub();
+                break;
+            case PurgeFiles purge:
+                Files.Scrub();
+                purge.Continue(
+                    Files.HasRemovedValues ? "A long query or a running backup keeps removed rows in its table file."
+                    : Files.HasCopy ? "It is copying the tables from another member." : null);
                 break;
             default:
                 // An outdated request, or a chunk that completes no page.
@@ -253,4 +269,6 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
         _puller.Stop();
         _copying = null;
     }
+
+    private sealed record ScrubDue : ILocalMessage;
 }

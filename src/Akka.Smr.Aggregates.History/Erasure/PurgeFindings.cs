@@ -1,0 +1,45 @@
+using Akka.Smr.Aggregates.Placement;
+
+namespace Akka.Smr.Aggregates.History.Erasure;
+
+/// <summary>Collects the sentences of a <see cref="PurgeReport"/>.</summary>
+internal sealed class PurgeFindings
+{
+    private readonly List<string> _remaining = [];
+    private readonly List<string> _outOfReach = [];
+
+    /// <summary>Adds a copy that a later purge can remove.</summary>
+    public void Remains(string sentence) => _remaining.Add(sentence);
+
+    /// <summary>Adds persistence plugins of which a purge can only delete the rows.</summary>
+    public void AddPlugins(string classes) => _outOfReach.Add(
+        $"The rows in {classes} are deleted, but that database may keep their bytes in its free space, its log and its backups. Remove "
+        + "them with the database's own tools.");
+
+    /// <summary>Adds the copies that handovers and moves may have made, given a region's plans before and after the purge.</summary>
+    public void AddPlacement(RegionSettings region, RegionPlan before, RegionPlan after)
+    {
+        // The source of a handover keeps its copy of an aggregate for a while after the target has begun to serve it.
+        var handovers = before.Handovers.Concat(after.Handovers).Select(static handover => (handover.From, handover.To))
+            .Concat(before.Slices.Zip(after.Slices).Where(static owners => owners.First != owners.Second));
+        foreach (var (from, to) in handovers.Distinct())
+            Remains(
+                $"Shard {from} is handing slices over to shard {to}, and may keep a copy. Purge again when the region \"{region.Name}\" "
+                + "has no handover.");
+        if (after.Groups.Any(static group => group is { Number: > 0, HasMoved: true }))
+            _outOfReach.Add(
+                $"Replicas of the region \"{region.Name}\" have moved. A running node deletes a replica that has left it after "
+                + "erase-after. Purge again after that time, and wipe the disk of a node that was removed.");
+    }
+
+    public PurgeReport Report(RegionSettings region) => new(_remaining)
+    {
+        OutOfReach =
+        [
+            $"Earlier backups and exports of the region \"{region.Name}\" and of the journal \"{region.History}\" keep the data. Delete "
+                + "every one that was started before a complete purge.",
+            .. _outOfReach.Distinct(),
+            "Former members, and the free blocks and snapshots of a file system, may keep the data. Wipe or encrypt those disks.",
+        ],
+    };
+}

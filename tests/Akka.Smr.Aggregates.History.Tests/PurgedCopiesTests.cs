@@ -1,0 +1,107 @@
+using Akka.Actor;
+using Akka.Persistence.Query;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Raft.Tests;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.History.Tests;
+
+/// <summary>Checks the copies of an erased aggregate that are outside its state and its events.</summary>
+[Hazard(108)]
+public class PurgedCopiesTests
+{
+    private const string Secret = "Jane Roe, 12 Elm Street";
+
+    // It follows the other region in the lock order, so it records the replies of their transactions.
+    private const string Home = "orders";
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task Purge_removes_the_replies_of_commands_and_transactions_in_all_regions_and_keeps_their_outcomes(string directAppend)
+    {
+        await using var nodes = new HistoryNodes(1, "shards = 1, state = disk");
+        nodes.Overrides = $$"""
+            akka.persistence { log.format = segments, journal.log.direct-append = {{directAppend}} }
+            akka.smr.regions.{{Home}} { members = [{{nodes.Member(1)}}], shards = 1, replicas = 1 }
+            """;
+        nodes.Start().Smr.StartAggregates(Home, Props.Create<Notebook>());
+        await nodes.Send("jane", new Write(Secret));
+        var (quote, complaint) = (new SmrCommand(new Quote(), "quote", 1), new SmrCommand(new Complain(), "complaint", 1));
+        var checkout = nodes.Smr.Transaction("checkout", 1)
+            .Query(HistoryNodes.Region, "jane", new Read()).Execute(Home, "o", new Write("x"));
+        var refused = nodes.Smr.Transaction("refused", 1)
+            .Execute(HistoryNodes.Region, "jane", new Complain()).Execute(Home, "o", new Close());
+        Assert.Equal(Secret, await nodes.Retry(() => nodes.Ask<string>("jane", quote)));
+        await Assert.ThrowsAsync<SmrCommandFailedException>(() => nodes.Retry(() => nodes.Ask<int>("jane", complaint)));
+        var done = await Settle(checkout);
+        Assert.Equal((Secret, Secret), (done.Reply<Pages>(0).Last, (await Settle(refused)).Detail));
+        await nodes.History.Erase("jane", nodes.Deadline);
+
+        var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+
+        Assert.Empty(report.Remaining);
+        Assert.Empty(nodes.FilesWith(Secret));
+        Assert.Contains(report.OutOfReach, static text => text.StartsWith("Earlier backups", StringComparison.Ordinal));
+        var (retried, refusedAgain) = (await Settle(checkout), await Settle(refused));
+        Assert.Equal((UnknownReason.UnreadableReply, done.Stamp), (retried.Unknown, retried.Stamp));
+        Assert.Equal("It was done, but Purge has removed its replies.", retried.Detail);
+        Assert.Equal((SmrOutcome.Failed, 0), (refusedAgain.Outcome, refusedAgain.FailedStep));
+        Assert.Equal(1, (await Settle(nodes.Smr.Transaction("count", 1).Query(Home, "o", new Read()))).Reply<Pages>(0).Count);
+        var withoutReply = await Assert.ThrowsAsync<SmrUnknownOutcomeException>(() => nodes.Ask<string>("jane", quote));
+        var withoutReason = await Assert.ThrowsAsync<SmrCommandFailedException>(() => nodes.Ask<int>("jane", complaint));
+        Assert.Equal(UnknownReason.UnreadableReply, withoutReply.Reason);
+        Assert.DoesNotContain(Secret, withoutReason.Message + refusedAgain.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Purge_is_not_complete_while_an_effect_or_a_past_state_has_the_data()
+    {
+        const string Settings = "shards = 1, group.past-entries = 1000";
+        await using var nodes = new HistoryNodes(1, Settings) { Effects = Props.Create<SilentWorker>() }.Start();
+        await nodes.Send("jane", new Write(Secret));
+        await nodes.Send("jane", new Mail(Secret));
+        await nodes.Send("other", new Mail("The effect of an aggregate that lives is not reported."));
+        Assert.True((await nodes.Smr.Client("notes.1").TakeSnapshot()).IsDone);
+        await nodes.History.Erase("jane", nodes.Deadline);
+
+        var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+
+        Assert.Collection(
+            report.Remaining,
+            static text => Assert.StartsWith("notes.1 keeps the messages of 1 unfinished effects", text, StringComparison.Ordinal),
+            static text => Assert.Contains("because past-entries is 1000", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task History_keeps_the_id_and_the_stamp_of_a_transaction()
+    {
+        await using var nodes = new HistoryNodes().Start();
+        await nodes.Send("ann", new Write("alone"));
+        var transfer = await Settle(nodes.Smr.Transaction("transfer", 1)
+            .Execute(HistoryNodes.Region, "ann", new Write("debit", "red")).Execute(HistoryNodes.Region, "bob", new Write("credit")));
+        await nodes.Current();
+        await Polling.Until("the history has both events", OfTransfer, static events => events.Count == 2);
+
+        var ofAnn = await nodes.EventsOf("ann");
+        var (alone, debit) = (ofAnn[0], ofAnn[1]);
+
+        Assert.All(await OfTransfer(), one => Assert.Equal((transfer.Id, transfer.Stamp), (one.TransactionId(), one.TransactionStamp())));
+        Assert.Equal("red", debit.Tags[0]);
+        Assert.Equal((null, 0, 0), (alone.TransactionId(), alone.TransactionStamp(), alone.Tags.Length));
+
+        Task<IReadOnlyList<EventEnvelope>> OfTransfer() =>
+            nodes.All(nodes.History.ReadJournal.CurrentEventsByTag(HistoryTransactions.TagOf(transfer.Id), Offset.NoOffset()));
+    }
+
+    private static Task<TransactionResult> Settle(AggregateTransaction transaction) => Polling.Until(
+        "the transaction has an outcome", () => transaction.Commit(),
+        static result => result.Outcome is SmrOutcome.Done or SmrOutcome.Failed || result.Unknown == UnknownReason.UnreadableReply);
+
+    private sealed class SilentWorker : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+        }
+    }
+}
