@@ -8,7 +8,7 @@ namespace Akka.Smr.Analyzers;
 
 /// <summary>
 /// Reports code that makes the replicas of a state machine diverge, in its handlers and in everything that they call in the same project.
-/// Also reports data that is lost because it is not serialized, or is kept outside the state.
+/// Also reports data that is lost because it is not serialized, or is kept outside the state, and discarded steps of transactions.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
@@ -27,6 +27,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(Report.Machine) is null)
                 return;
+            DiscardedTransaction.Register(start);
+            start.RegisterCompilationEndAction(RuleLevel.Check);
             var options = start.Options.AnalyzerConfigOptionsProvider;
             var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions), options);
             start.RegisterSemanticModelAction(file =>

@@ -1,0 +1,71 @@
+using Akka.Smr.Analyzers.Tests.Support;
+using Microsoft.CodeAnalysis;
+using Xunit;
+
+namespace Akka.Smr.Analyzers.Tests;
+
+/// <summary>Checks that a rule which is newer than 1.1.0 is a warning only in a project that has chosen it.</summary>
+public sealed class RuleLevelTests
+{
+    private const string Discarded = """
+        using Akka.Smr.Aggregates;
+        static class Payments
+        {
+            static void Pay(AggregateTransaction transfer) => transfer.Execute("accounts", "bob", 5);
+        }
+        """;
+
+    [Theory]
+    [InlineData("", "SMR0019 Info")]
+    [InlineData("1.1.0", "SMR0019 Info")]
+    [InlineData("1.2", "SMR0019 Error")]
+    [InlineData("1.2.0", "SMR0019 Error")]
+    [InlineData("latest", "SMR0019 Error")]
+    [InlineData("newest", "SMR0020 Error, SMR0019 Info")]
+    public async Task New_rule_fails_a_build_with_warnings_as_errors_only_from_its_level(string level, string expected)
+    {
+        var setting = level.Length > 0 ? $"// editorconfig: akka_smr.rule_level = {level}\n" : "";
+        var compilation = new UserProject(("Payments.cs", setting + Discarded)).Compiles().Compilation;
+
+        var found = await UserProject.DiagnosticsOf(
+            compilation.WithOptions(compilation.Options.WithGeneralDiagnosticOption(ReportDiagnostic.Error)));
+
+        Assert.Equal(expected, string.Join(", ", found.Select(static one => $"{one.Id} {one.Severity}")));
+    }
+
+    /// <summary>A further rule needs the default severity of a suggestion, and a level from which it is a warning.</summary>
+    [Fact]
+    public void Only_the_rules_of_1_1_0_and_the_check_of_the_level_are_warnings_by_default() => Assert.Equal(
+        "01 02 03 04 05 06 07 08 09 10 13 14 15 16 18 20",
+        string.Join(' ', new StateMachineAnalyzer().SupportedDiagnostics
+            .Where(static rule => rule.DefaultSeverity >= DiagnosticSeverity.Warning).Select(static rule => rule.Id[^2..])));
+
+    [Fact]
+    public Task Discarded_steps_are_reported_and_used_ones_are_not() => new UserProject(("Payments.cs", """
+        using Akka.Smr.Aggregates;
+        static class Payments
+        {
+            static AggregateTransaction Fee(this AggregateTransaction transfer) => transfer.Execute("accounts", "bank", 1);
+
+            static AggregateTransaction Add(ref AggregateTransaction transfer) => transfer = transfer.Fee();
+
+            static async Task Pay(AggregateTransaction transfer, AggregateTransaction? optional, List<string> ids)
+            {
+                transfer.Execute("accounts", "ann", 5); // SMR0019
+                transfer.Execute("accounts", "ann", 5).Query("accounts", "bob", 0); // SMR0019
+                transfer.Expect("accounts", "ann", AggregateVersion.None); // SMR0019
+                transfer.WithLockTimeout(TimeSpan.Zero); // SMR0019
+                _ = transfer.Execute("accounts", "ann", 5); // SMR0019
+                optional?.Execute("accounts", "ann", 5); // SMR0019
+                ids.ForEach(id => transfer.Execute("accounts", id, 5)); // SMR0019
+                transfer.Fee(); // SMR0019
+
+                transfer = transfer.Execute("accounts", "ann", 5);
+                optional = optional?.Fee();
+                optional?.Fee().Commit();
+                Add(ref transfer);
+                await ids.Aggregate(transfer, (all, id) => all.Execute("accounts", id, 5)).Commit();
+            }
+        }
+        """)).AssertExpectedDiagnostics();
+}
