@@ -9,6 +9,8 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed record RegionSettings
 {
+    private const int LegacyShards = 32;
+
     private const int AwakePerRegion = 32_000;
     private const int MinAwakePerShard = 1000;
 
@@ -51,9 +53,10 @@ public sealed record RegionSettings
 
     /// <summary>
     /// The number of shards of a new region. Unless it is set to a value other than zero, it is the number of nodes that bootstrap the
-    /// region. An existing region keeps its shards; see <see cref="RegionClient.Plan"/>.
+    /// region, or 32 with <see cref="SmrSettings.LegacyDefaults"/>. An existing region keeps its shards; see
+    /// <see cref="RegionClient.Plan"/>.
     /// </summary>
-    public int Shards { get => field != 0 ? field : Math.Max(1, BootstrapNodes); init; }
+    public int Shards { get => field != 0 ? field : HasLegacyShards ? LegacyShards : Math.Max(1, BootstrapNodes); init; }
 
     /// <summary>The number of members of each shard.</summary>
     public int Replicas { get; init; } = 3;
@@ -88,8 +91,11 @@ public sealed record RegionSettings
     /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
     public string History { get; init; } = "";
 
-    /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does. For tests and benchmarks.</summary>
+    /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does.</summary>
     internal bool BootstrapsWithCommands { get; init; }
+
+    /// <summary>True if <see cref="Shards"/> has the default of version 1.0.0.</summary>
+    internal bool HasLegacyShards { get; init; }
 
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();

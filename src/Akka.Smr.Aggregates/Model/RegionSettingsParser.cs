@@ -8,6 +8,7 @@ namespace Akka.Smr.Aggregates.Model;
 internal static class RegionSettingsParser
 {
     private const string Defaults = "akka.smr.region";
+    private const int LegacyAwakeAggregates = 1000;
 
     // A region determines the members and bootstrap mode of its groups itself.
     private static readonly string[] NotForGroups =
@@ -25,14 +26,18 @@ internal static class RegionSettingsParser
         var defaults = whole.GetConfig(Defaults);
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
         var where = $"akka.smr.regions.{name}";
-        var reader = new SettingsReader(section, where);
-        var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group");
+        var isLegacy = SmrSettings.HasLegacyDefaults(whole);
+        var reader = new SettingsReader(section, where) { IsLenient = isLegacy };
+        var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group")
+        {
+            IsLenient = isLegacy,
+        };
         var groups = GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"));
 
         // The file in the defaults of groups also applies to regions. An empty key in the region's own section overrides it.
         var ownFile = reader.FilePath("restore-from");
         var restoreFrom = ownFile.Length > 0 || whole.HasPath($"{path}.restore-from") ? ownFile : groups.RestoreFrom;
-        return new RegionSettings
+        var settings = new RegionSettings
         {
             Name = name,
             Members = reader.Members("members"),
@@ -56,7 +61,16 @@ internal static class RegionSettingsParser
             Transactions = Transactions(reader.Section("transactions")),
             Group = OfRegion(groups) with { HasParsedRestoreFrom = restoreFrom.Length > 0 },
         };
+        return isLegacy ? WithLegacyDefaults(settings) : settings;
     }
+
+    /// <summary>Replaces the automatic values with the defaults of version 1.0.0; see <see cref="SmrSettings.LegacyDefaults"/>.</summary>
+    public static RegionSettings WithLegacyDefaults(RegionSettings settings) => settings with
+    {
+        HasLegacyShards = true,
+        AwakeAggregates = settings.AwakeAggregates == 0 ? LegacyAwakeAggregates : settings.AwakeAggregates,
+        BootstrapsWithCommands = true,
+    };
 
     private static GrowthSettings Growth(SettingsReader reader) => new()
     {

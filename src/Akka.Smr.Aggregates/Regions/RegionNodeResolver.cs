@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 
@@ -10,6 +11,9 @@ internal static class RegionNodeResolver
     /// <summary>Fills in the settings that were left unset.</summary>
     public static RegionSettings Complete(ExtendedActorSystem system, RegionSettings requested)
     {
+        // Settings that were created in code have not passed through the parser.
+        if (SmrSettings.HasLegacyDefaults(system.Settings.Config))
+            requested = RegionSettingsParser.WithLegacyDefaults(requested);
         IReadOnlyList<MemberAddress> members =
             [.. requested.Members.Select(static member => member with { Address = NodeAddress.Normalize(member.Address) })];
 

@@ -27,6 +27,9 @@ public sealed record SmrSettings
     /// </summary>
     public string RandomSeed { get; init; } = "";
 
+    /// <summary>If true, new regions and the parsing of durations have the defaults of version 1.0.0.</summary>
+    public bool LegacyDefaults { get; init; }
+
     /// <summary>If true, groups that name their state machine in HOCON start when the extension is loaded.</summary>
     public bool AutoStart { get; init; } = true;
 
@@ -97,6 +100,7 @@ public sealed record SmrSettings
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
             RandomSeed = reader.Text("random-seed"),
+            LegacyDefaults = HasLegacyDefaults(whole),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
             StopSnapshotTimeout = reader.Time("stop-snapshot-timeout"),
@@ -111,6 +115,10 @@ public sealed record SmrSettings
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
     }
+
+    /// <summary>Reads <see cref="LegacyDefaults"/> from a complete configuration.</summary>
+    internal static bool HasLegacyDefaults(Config config) =>
+        new SettingsReader(ByteOrderMark.Over(config, Reference).GetConfig("akka.smr"), "akka.smr").Switch("legacy-defaults");
 
     private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
     {
