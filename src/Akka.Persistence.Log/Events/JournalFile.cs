@@ -215,6 +215,9 @@ internal sealed class JournalFile : IJournalStore
         _database.Run("VACUUM");
         if (_database.Run("PRAGMA wal_checkpoint(TRUNCATE)") != "0")
             throw Database.InUse(_path);
+
+        // SQLite does not flush the truncation of its log. This commit does.
+        _database.Run($"PRAGMA user_version = {(_recent is null ? Format : RecentEvents.Format)}");
         _hasDeletedBytes = false;
         return false;
     }

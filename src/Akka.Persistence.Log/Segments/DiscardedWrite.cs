@@ -35,6 +35,10 @@ internal sealed record DiscardedWrite(Segment Segment, int Offset, ReadOnlyMemor
         }
     }
 
+    /// <summary>Returns true if one of a folder's files is a copy that was made of this segment.</summary>
+    public static bool HasCopy(IEnumerable<string> files, Segment segment) => files.Any(
+        name => name.EndsWith(Extension, StringComparison.Ordinal) && name.StartsWith(PrefixOf(segment), StringComparison.Ordinal));
+
     /// <summary>Durably copies the bytes to a file of their own, and returns the warning for the log.</summary>
     public string Keep(SegmentFolder folder) =>
         $"The last write to {Segment.Path}, at offset {Offset}, is incomplete or corrupt, and is discarded. {Copy(folder)} After a crash "

@@ -147,8 +147,9 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     public void MarkForScrub()
     {
         DeleteSpares();
+        var files = folder.Disk.Files(folder.Path);
         foreach (var segment in segments)
-            segment.MustBeDeleted |= segment.HasGarbage || !HasCleanTail(segment);
+            segment.MustBeDeleted |= segment.HasGarbage || !HasCleanTail(segment) || DiscardedWrite.HasCopy(files, segment);
         if (segments is [.., { MustBeDeleted: true }])
             StartSegment();
     }

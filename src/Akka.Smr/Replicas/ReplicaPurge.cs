@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas;
 
@@ -36,11 +37,13 @@ internal sealed class ReplicaPurge(
     private string? ObstacleAt(LogIndex index)
     {
         return !(snapshots.Latest?.Id.Index >= index) ? $"It has no snapshot that covers entry {index.Value}."
-            : snapshots.Pinned.Exists(IsOlder) ? "A running backup reads its older snapshot."
-            : snapshots.Kept.Older.Any(IsOlder) ? $"It keeps older snapshots, because past-entries is {host.Settings.PastEntries}, not 0."
+            : snapshots.Pinned.Exists(pinned => pinned.Length > 0 && IsOlder(pinned)) ? "A running backup reads an older snapshot."
+            : host.Settings.PastEntries is > 0 and var past && snapshots.Kept.Older.Any(IsOlder)
+                ? $"It keeps earlier states, because past-entries is {past} and not 0."
+            : tables.AreInUse && TableStorages.Find(host.Context.System, host.Settings)?.ErasureWarning is { } why ? $"On its node, {why}"
             : null;
 
-        bool IsOlder(SnapshotMeta snapshot) => snapshot.Length > 0 && snapshot.Id.Index < index;
+        bool IsOlder(SnapshotMeta snapshot) => snapshot.Id.Index < index;
     }
 
     private string OtherPlugins() => string.Join(
