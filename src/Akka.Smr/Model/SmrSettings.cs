@@ -100,7 +100,7 @@ public sealed record SmrSettings
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
             RandomSeed = reader.Text("random-seed"),
-            LegacyDefaults = HasLegacyDefaults(whole),
+            LegacyDefaults = reader.Switch("legacy-defaults"),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
             StopSnapshotTimeout = reader.Time("stop-snapshot-timeout"),
@@ -116,9 +116,9 @@ public sealed record SmrSettings
         };
     }
 
-    /// <summary>Reads <see cref="LegacyDefaults"/> from a complete configuration.</summary>
+    /// <summary>Reads <see cref="LegacyDefaults"/> without merging any section. <see cref="Create"/> refuses an invalid value.</summary>
     internal static bool HasLegacyDefaults(Config config) =>
-        new SettingsReader(ByteOrderMark.Over(config, Reference).GetConfig("akka.smr"), "akka.smr").Switch("legacy-defaults");
+        ValueText.Switch(ByteOrderMark.Recover(config).GetString("akka.smr.legacy-defaults") ?? "") == true;
 
     private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
     {
