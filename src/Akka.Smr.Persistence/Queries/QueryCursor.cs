@@ -138,21 +138,16 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
         {
             var after = query.Last > 0 ? await BeforeLast(end, index, cancellationToken).ConfigureAwait(false) : query.After;
             _next = _reader.Range(query.Listing, query.Name, after, isLive ? query.Until : Math.Min(query.Until, end));
-
-            // An application may name an offset that is not issued yet. A copy may lag behind the site that has issued it.
-            if (after > end && query.Listing != Listing.Stream && !client.IsCopy)
-            {
-                client.System.Log.Warning(
-                    "A query starts after offset {0}, but the journal \"{1}\" ends at {2}, so the query skips the events up to its offset. "
-                    + "If the offset is from another journal, or from before a new bootstrap, reset it.", after, client.Group.Group, end);
-            }
         }
-        else if (_next.After > Math.Max(end, query.After))
+
+        // A query may wait for a sequence number, and a copy may lag behind the site that has issued an offset.
+        if (_next.After > (query.Listing == Listing.Stream || client.IsCopy ? Math.Max(end, query.After) : end))
         {
             var position = query.Listing == Listing.Stream ? $"number {_next.After} of \"{query.Name}\"" : $"offset {_next.After}";
             throw new SmrCommandFailedException(
-                $"Cannot read after {position}: the last one in the journal \"{client.Group.Group}\" is {end}. The query has read "
-                + "events that were lost when the journal was restored or bootstrapped again. Rebuild what was derived from them.", index);
+                $"Cannot read after {position}: the last one in the journal \"{client.Group.Group}\" is {end}. The position is from "
+                + "another journal, or its events were lost when the journal was restored or bootstrapped again. Rebuild what was derived "
+                + "from them.", index);
         }
 
         _index = index;

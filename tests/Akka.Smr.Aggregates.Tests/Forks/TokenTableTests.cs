@@ -114,7 +114,7 @@ public sealed class TokenTableTests
         if (world.Kind == Replacement.Bootstrap)
         {
             Assert.Equal(1, next);
-            Assert.Empty(world.JournalAfter(lost));
+            Assert.Throws<SmrCommandFailedException>(() => world.JournalAfter(lost));
             return;
         }
 

@@ -44,16 +44,12 @@ public sealed class ForkedQueryTests
     });
 
     [Fact]
-    public void Query_after_the_end_of_the_journal_starts_at_its_offset() => JournalWorld.Run(journal =>
+    public void Offset_after_the_end_of_the_journal_fails() => JournalWorld.Run(journal =>
     {
         Assert.Empty(After(journal, Offset.Sequence(0)));
         Assert.Empty(After(journal, Write(journal, "only")));
-        Assert.Empty(After(journal, Offset.Sequence(long.MaxValue)));
-        var live = journal.Follow("p1", static queries => queries.AllEvents(Offset.Sequence(2)).Select(static read => read.Event)).Elements;
-        journal.World.RunFor(TimeSpan.FromSeconds(1));
-        Write(journal, "second", "third");
-        journal.Until(() => live.Count > 0);
-        Assert.Equal(["third"], live);
+        var live = journal.Follow("p1", static queries => queries.AllEvents(Offset.Sequence(2))).Completion;
+        Assert.Contains("after offset 2", Assert.Throws<SmrCommandFailedException>(() => journal.Await(live)).Message);
         Assert.Empty(journal.All("p1", static queries => queries.CurrentEventsByPersistenceId("a", 9, long.MaxValue)));
     });
 
