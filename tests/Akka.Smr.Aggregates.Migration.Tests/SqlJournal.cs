@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Persistence.Sql.Journal;
+using Akka.Persistence;
 
 namespace Akka.Smr;
 
@@ -9,5 +9,6 @@ internal static class SqlJournal
     /// <summary>Waits until the journal has created its tables. Its read journal allows only 5 s, too little on a busy machine.</summary>
     public static void AwaitStart(ActorSystem system) =>
         Akka.Persistence.Persistence.Instance.Apply(system).JournalFor("akka.persistence.journal.sql")
-            .Ask<Initialized>(IsInitialized.Instance, TimeSpan.FromMinutes(2)).GetAwaiter().GetResult();
+            .Ask<RecoverySuccess>(static replyTo => new ReplayMessages(1, 1, 1, "absent", replyTo), TimeSpan.FromMinutes(2), default)
+            .GetAwaiter().GetResult();
 }
