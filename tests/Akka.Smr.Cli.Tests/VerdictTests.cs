@@ -33,7 +33,10 @@ public sealed class VerdictTests : IAsyncLifetime
         await smr.Json("region pause-rebalancing pages");
         foreach (var group in new[] { "jotter", "pages.0", "pages.1" })
             await Polling.Until("n1 leads", () => smr.Run($"transfer {group} --to n1"), static run => run.Code == ExitCode.Success);
-        (await smr.Run("status jotter --wait")).Expect(ExitCode.Success, "Members that may fail: 1.");
+        await Polling.Until(
+            "one member may fail",
+            () => smr.Run("status jotter --wait"),
+            static run => run.Code == ExitCode.Success && run.Out.Contains("Members that may fail: 1.", StringComparison.Ordinal));
 
         var transport = ((RemoteActorRefProvider)((ExtendedActorSystem)SystemOf(1)).Provider).Transport;
         await transport.ManagementCommand(
