@@ -22,6 +22,7 @@ public sealed class RegionManualTests
               persistence.journal.plugin = akka.persistence.journal.inmem
               persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem
               smr.group.allow-volatile-journal = on
+              smr.group.request-timeout = 60 s
               smr.regions.orders.members = ["n1=akka.tcp://shop@127.0.0.1:{{port}}"]
             }
             """).WithFallback(SmrDefaults.Config));
