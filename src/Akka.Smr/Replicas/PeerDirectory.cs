@@ -22,6 +22,7 @@ internal sealed class PeerDirectory
     private readonly MessageBatcher _batcher;
     private readonly string _group;
     private readonly Address _own;
+    private readonly bool _isShard;
     private readonly TimeSpan _silenceTimeout;
     private readonly SortedDictionary<MemberId, string> _names = [];
     private readonly SortedDictionary<MemberId, PeerEndpoint> _listed = [];
@@ -32,7 +33,7 @@ internal sealed class PeerDirectory
     {
         _system = system;
         _batcher = MessageBatcher.Of(system);
-        _group = settings.Name;
+        (_group, _isShard) = (settings.Name, settings.IsShard);
         _own = system.Provider.DefaultAddress;
         _silenceTimeout = settings.Raft.ElectionTimeoutMax;
         UpdateStaticList(settings.Members);
@@ -42,8 +43,8 @@ internal sealed class PeerDirectory
     public bool HasMoved { get; set; }
 
     /// <summary>
-    /// The addresses to which nothing is sent unless a member has sent a message from there. Only shards have any, because a node that
-    /// returns with an outdated list must still be found by group 0.
+    /// The addresses to which nothing is sent unless a member has sent a message from there. They do not apply to a replica of group 0
+    /// that has moved: a node that returns with an outdated list must still be found, and the source of a clone refuses a copy.
     /// </summary>
     public IReadOnlyList<string> Excluded { get; set; } = [];
 
@@ -141,8 +142,9 @@ internal sealed class PeerDirectory
         }
     }
 
-    /// <summary>The replica of a member, or null if its address is unknown.</summary>
-    public IActorRef? ReplicaOf(Identity member) => Find(member)?.Replica;
+    /// <summary>The replica of a member, or null if its address is unknown or excluded.</summary>
+    public IActorRef? ReplicaOf(Identity member) =>
+        Find(member) is { } endpoint && !IsExcluded(endpoint, _peers.GetValueOrDefault(member)) ? endpoint.Replica : null;
 
     /// <summary>The address of a member's node.</summary>
     public string? AddressOf(Identity member) => Find(member)?.Address.ToString();
@@ -223,7 +225,8 @@ internal sealed class PeerDirectory
     public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
 
     private bool IsExcluded(PeerEndpoint endpoint, PeerAddresses? peer) =>
-        Excluded.Count > 0 && !endpoint.Address.Equals(peer?.Observed?.Address) && Excluded.Contains(endpoint.Address.ToString());
+        Excluded.Count > 0 && (_isShard || !HasMoved) && !endpoint.Address.Equals(peer?.Observed?.Address)
+        && Excluded.Contains(endpoint.Address.ToString());
 
     private void Tell(PeerEndpoint endpoint, object message, IActorRef sender)
     {

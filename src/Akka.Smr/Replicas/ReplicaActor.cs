@@ -313,7 +313,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             case UpdateMemberAddresses list:
                 _host.UpdateMembers(list.Members);
                 break;
-            case AddressesExcluded excluded when _settings.IsShard:
+            case AddressesExcluded excluded:
                 _host.Peers.Excluded = excluded.Addresses;
                 break;
             case LeaderPreference preference:

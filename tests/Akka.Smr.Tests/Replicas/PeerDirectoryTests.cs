@@ -173,6 +173,22 @@ public sealed class PeerDirectoryTests : Akka.TestKit.Xunit2.TestKit
             (_directory.MemberAt(Address.Parse(Elsewhere)), _directory.MemberAt(Address.Parse("akka.tcp://s@strange:1"))));
     }
 
+    [Fact]
+    [Hazard(100)]
+    public void Excluded_address_is_contacted_only_by_a_moved_replica_or_after_a_message_from_there()
+    {
+        Learn((Bob, "bob", There));
+        _directory.Excluded = [There];
+        Assert.Null(_directory.ReplicaOf(Bob));
+
+        _directory.HasMoved = true;
+        Assert.NotNull(_directory.ReplicaOf(Bob));
+
+        _directory.HasMoved = false;
+        ReceiveFrom(Bob, There);
+        Assert.NotNull(_directory.ReplicaOf(Bob));
+    }
+
     private void Learn(params (Identity Identity, string Name, string Address)[] members) =>
         _directory.ApplyConfigured(Raft.Membership.Configuration.Create(
             members.Select(
