@@ -122,11 +122,12 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
         {
             return await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
         }
-        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotHandled && _next!.Known is not null)
+        catch (SmrRejectedException rejected)
+            when (rejected.Reason == SmrRejection.NotHandled && (_next!.Known is not null || (isLive && _readAt == 0)))
         {
-            // The log index was lost. The mark tells whether that concerns this query.
+            // The log index was lost. The mark tells whether that concerns this query, unless it has read nothing yet.
             await Start(cancellationToken).ConfigureAwait(false);
-            return await client.Query<Page>(_next, _index, cancellationToken).ConfigureAwait(false);
+            return await client.Query<Page>(_next!, _index, cancellationToken).ConfigureAwait(false);
         }
     }
 
