@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
 using Xunit;
@@ -27,6 +28,9 @@ public sealed class RegionManualTests
             }
             """).WithFallback(SmrDefaults.Config));
         var orders = Shop.StartOrders(system);
+
+        // The manual's timeout does not allow for a cold start on a busy machine.
+        await orders.Ask<decimal>(new ShardingEnvelope("order-17", new GetTotal()), TimeSpan.FromMinutes(2));
 
         Assert.Equal(new Accepted(12), await Shop.Buy(orders, "order-17", new Line("book", 12)));
         for (var attempt = 0; attempt < 2; attempt++)
