@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients.Backups;
 
