@@ -89,7 +89,8 @@ public sealed class MovedMembersTests : PeeredTest
         N2.ExpectBody<RequestVote>();
         N2.Send(2, new RequestVoteResponse(true));
 
-        // The vote counts only once the old address has been silent, and the replica then asks the new one.
+        // The replica asks the new address at once, and again when the old one has been silent. Only then does the vote count.
+        N2.Expect<GetIdentity>();
         N2.Expect<GetIdentity>();
         N2.Skip<GetIdentity>();
         N2.Send(2, new RequestVoteResponse(true));
