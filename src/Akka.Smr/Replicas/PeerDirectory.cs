@@ -146,6 +146,15 @@ internal sealed class PeerDirectory
     public IActorRef? ReplicaOf(Identity member) =>
         Find(member) is { } endpoint && !IsExcluded(endpoint, _peers.GetValueOrDefault(member)) ? endpoint.Replica : null;
 
+    /// <summary>The address of a list entry, or the one that a newer list has for it; null if it is invalid or excluded.</summary>
+    public Address? ContactAddressOf(MemberAddress member)
+    {
+        var address = _listed.GetValueOrDefault(MemberNames.IdOf(member.Name))?.Address;
+        return (address is not null || AddressCache.TryParse(member.Address, out address)) && !Excluded.Contains(address.ToString())
+            ? address
+            : null;
+    }
+
     /// <summary>The address of a member's node.</summary>
     public string? AddressOf(Identity member) => Find(member)?.Address.ToString();
 

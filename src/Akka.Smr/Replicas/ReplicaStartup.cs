@@ -220,7 +220,7 @@ internal sealed class ReplicaStartup
 
     private void SendHello(BootstrapProtocol bootstrap)
     {
-        foreach (var peer in bootstrap.Peers)
+        foreach (var peer in bootstrap.Peers.Select(_host.Peers.ContactAddressOf).OfType<Address>())
             MessageBatcher.Of(_host.Context.System).Tell(_host.Peers.RefAt(peer), bootstrap.CreateHello(), _host.Me);
         var again = ReplicaSignals.ResendHello.Instance;
         _host.Timers.StartSingleTimer(again, again, _host.Settings.IntroductionInterval);

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -52,11 +51,8 @@ internal sealed class BootstrapProtocol
         _isStorageFree && _settings.Bootstrap == BootstrapMode.New
             && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
 
-    /// <summary>The addresses to send the hello to.</summary>
-    public IEnumerable<Address> Peers =>
-        from member in _expected
-        where Address.TryParse(member.Address, out _) && !Is(Self, member)
-        select Address.Parse(member.Address);
+    /// <summary>The members to send the hello to.</summary>
+    public IEnumerable<MemberAddress> Peers => _expected.Where(member => !Is(Self, member));
 
     private bool IsByCluster => _settings.BootstrapExpect > 0;
 
