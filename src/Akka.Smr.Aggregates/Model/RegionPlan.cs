@@ -90,6 +90,9 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>True while a replica move or a handover is in progress.</summary>
     internal bool IsMoving => Handovers.Count > 0 || Groups.Any(static group => group.IsMoving);
 
+    /// <summary>True if a node has changed its address, so that this may be the plan of a clone.</summary>
+    internal bool HasMovedNodes => Nodes.Any(static node => (node.ArrivedAt ?? node.UnconfirmedSince) is not null);
+
     /// <summary>Returns the node with this name, or null.</summary>
     internal RegionNode? Find(string node) => Nodes.FirstOrDefault(known => known.Name == node);
 
@@ -142,6 +145,16 @@ public sealed record RegionNode(string Name, string Address, string Zone)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal bool IsAddressWithheld { get; init; }
+
+    /// <summary>The plan version that recorded this address; null if no node had changed its address by then.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal long? ArrivedAt { get; init; }
+
+    /// <summary>The first plan version since this node's last heartbeat in which another node changed its address; null for none.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal long? UnconfirmedSince { get; init; }
 }
 
 /// <summary>One group of a region.</summary>

@@ -15,13 +15,14 @@ namespace Akka.Smr.Aggregates.Placement;
 [StateMachineVersion(3, Since = 1)]
 internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState>
 {
-    public PlacementCoordinator()
+    /// <param name="hasMoved">Tells whether a plan has this node at another address. Only queries may depend on it.</param>
+    public PlacementCoordinator(Func<RegionPlan, bool> hasMoved)
         : base(new PlanState(new RegionPlan(), null))
     {
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
-        Query<GetPlan>(static (state, query) => UpdateSince(state, query.Known));
+        Query<GetPlan>((state, query) => UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan) });
         Query<ShowPlan>(static (state, _) => state.Plan);
-        Query<ReadPlan>(static (state, query) => PackedPlan.PageOf(state.Plan, query));
+        Query<ReadPlan>((state, query) => PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan) });
         Command<ReplicaAdded>((state, done) => WithoutReply(OnReplicaAdded(state, done)));
         Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(

@@ -63,7 +63,12 @@ internal sealed record GetPlan(long Known) : IRegionMessage;
 
 /// <summary>The plan, if it is newer than the requester's.</summary>
 /// <param name="Plan">The plan; null if it is not newer.</param>
-internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage;
+internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage
+{
+    /// <summary>True if a query was answered by a node that its own plan has at another address. That plan may be a copy.</summary>
+    [OmittedWhileEmpty]
+    public bool IsFromMovedNode { get; init; }
+}
 
 /// <summary>An operator's unconditional query for the plan.</summary>
 internal sealed record ShowPlan : IRegionMessage;
@@ -77,4 +82,9 @@ internal sealed record ReadPlan(int Offset, [property: JsonPropertyName("MostByt
 /// <param name="Stamp">Pages belong together if their stamps are equal.</param>
 /// <param name="Length">The total length of all pages.</param>
 /// <param name="Bytes">The content of this page.</param>
-internal sealed record PlanPage(long Stamp, int Length, byte[] Bytes) : IRegionMessage;
+internal sealed record PlanPage(long Stamp, int Length, byte[] Bytes) : IRegionMessage
+{
+    /// <inheritdoc cref="PlanUpdate.IsFromMovedNode" />
+    [OmittedWhileEmpty]
+    public bool IsFromMovedNode { get; init; }
+}

@@ -19,29 +19,30 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public RecoveryState? Recovery { get; init; }
 
-    /// <summary>The cluster time at which a node last changed its address; null if none has since the plan records bootstraps.</summary>
-    [OmittedWhileEmpty]
-    public TimeSpan? AddressChangedAt { get; init; }
-
     /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
     public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {
         var known = Plan.Find(node.Name);
-        var updated = new RegionNode(node.Name, node.Address, node.Zone) { IsLeaving = known?.IsLeaving ?? false, HeardAt = now };
+        var hasMoved = Plan.RecordsBootstraps && known is not null && known.Address != node.Address;
+        var updated = new RegionNode(node.Name, node.Address, node.Zone)
+        {
+            IsLeaving = known?.IsLeaving ?? false,
+            HeardAt = now,
+            ArrivedAt = hasMoved || (known is null && Plan.HasMovedNodes) ? Plan.Version + 1 : known?.ArrivedAt,
+        };
         if (!Plan.IsFounded)
             updated = updated with { Backup = node.Backup?.Id };
         var hasChanged = known is null || updated with { HeardAt = known.HeardAt } != known;
+        var others = Plan.Nodes.Where(other => other.Name != node.Name)
+            .Select(other => hasMoved ? other with { UnconfirmedSince = other.UnconfirmedSince ?? updated.ArrivedAt } : other);
         var plan = Plan with
         {
             Version = Plan.Version + (hasChanged ? 1 : 0),
-            Nodes = [.. Plan.Nodes.Where(other => other.Name != node.Name).Append(updated).OrderBy(
-                static other => other.Name, StringComparer.Ordinal)],
+            Nodes = [.. others.Append(updated).OrderBy(static other => other.Name, StringComparer.Ordinal)],
         };
         if (!plan.IsFounded)
             plan = TryBootstrap(plan, node);
-        var hasMoved = plan.RecordsBootstraps && known is not null && known.Address != node.Address;
-        return (this with { Plan = plan, Parameters = node.Parameters, AddressChangedAt = hasMoved ? now : AddressChangedAt })
-            .WithholdAddresses(now);
+        return (this with { Plan = plan, Parameters = node.Parameters }).WithholdAddresses(now);
     }
 
     /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
@@ -70,7 +71,7 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         var nodes = Plan.Nodes.Select(node => IsDue(node) ? node with { IsAddressWithheld = true } : node);
         return this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = [.. nodes] } };
 
-        bool IsDue(RegionNode node) => !node.IsAddressWithheld && node.HeardAt <= AddressChangedAt
+        bool IsDue(RegionNode node) => node is { IsAddressWithheld: false, UnconfirmedSince: not null }
             && LivenessOf(node, now) is NodeLiveness.Away or NodeLiveness.Gone;
     }
 

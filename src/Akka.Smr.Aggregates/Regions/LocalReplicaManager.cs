@@ -189,7 +189,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     {
         groups.Proxy(number, [.. replica.Members.Select(static member => member.Address)]);
         if (number == 0)
-            smr.StartReplica(replica, Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups));
+            smr.StartReplica(replica, groups.CoordinatorProps(), ReplicaMoveExecutor.Props(groups));
         else
             smr.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
         _running[number] = replica.Members;

@@ -3,7 +3,6 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -13,11 +12,12 @@ namespace Akka.Smr.Aggregates.Regions;
 /// all shards. So a node that finds its name at another address in a plan uses neither, until that address has been silent for an election
 /// timeout.
 /// </summary>
-internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region, ActorTimers timers, RegionSettings settings)
+internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region, ActorTimers timers, RegionGroups groups)
 {
     // A replica that is just starting or moving away may not answer, so several are asked.
     private const int AskedReplicas = 3;
 
+    private readonly RegionSettings _settings = groups.Settings;
     private readonly string _address = system.Provider.DefaultAddress.ToString();
     private Address? _other;
     private IReadOnlyList<string> _groups = [];
@@ -32,7 +32,7 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
     /// and lead to the shards of its source.
     /// </summary>
     public string? Obstacle => _other is null ? null
-        : $"The node at {_address} sends no requests until the plan of the region \"{settings.Name}\" has its new address instead of "
+        : $"The node at {_address} sends no requests until the plan of the region \"{_settings.Name}\" has its new address instead of "
             + $"{_other}. Check that group 0 has a majority of its members.";
 
     /// <summary>The reason why this node stays out of the region until it is restarted; null if it is no copy.</summary>
@@ -43,18 +43,14 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
     {
         if (IsBlocking)
             return false;
-        var planned = plan.Find(settings.NodeName)?.Address;
-        if (planned == _address)
+        if (plan.Find(_settings.NodeName)?.Address == _address)
             _other = null;
-
-        // A node of the other site may have the same name.
-        if (planned == _address || !AddressCache.TryParse(planned, out var other) || other.Host is null || other.Equals(_other)
-            || SiteContext.Of(system).Settings.OtherNodes.Any(node => node.Address == planned))
+        if (groups.FormerAddressIn(plan) is not { } other || other.Equals(_other))
             return true;
         _groups =
         [
-            .. plan.Groups.Where(group => group.Members.Contains(settings.NodeName)).Take(AskedReplicas)
-                .Select(group => RegionGroups.NameOf(settings.Name, group.Number)),
+            .. plan.Groups.Where(group => group.Members.Contains(_settings.NodeName)).Take(AskedReplicas)
+                .Select(group => RegionGroups.NameOf(_settings.Name, group.Number)),
         ];
         if (_groups.Count == 0)
             return true;
@@ -76,9 +72,9 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
     private void OnHello(BootstrapHello hello, IActorRef sender)
     {
         if (Refusal is not null || !sender.Path.Address.Equals(_other) || hello.MemberAt is not null
-            || MemberNames.NameOf(hello.Self) != settings.NodeName)
+            || MemberNames.NameOf(hello.Self) != _settings.NodeName)
             return;
-        Refusal = $"The node at {_address} stays out of the region \"{settings.Name}\", because {settings.NodeName} already runs at "
+        Refusal = $"The node at {_address} stays out of the region \"{_settings.Name}\", because {_settings.NodeName} already runs at "
             + $"{_other}. Stop this node. If it is to replace the other one, stop that first. To clone a region, restore a backup.";
         _original = hello;
         system.Log.Error("{0}", Refusal);
@@ -91,13 +87,13 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
         if (_original is { } original)
         {
             Send(new GetIdentity(original.GroupName) { Copy = original.Self, MemberAt = _other!.ToString() });
-            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, settings.Group.Raft.ElectionTimeoutMax);
+            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, _settings.Group.Raft.ElectionTimeoutMax);
         }
         else if (++_unanswered <= AddressProbes.Count)
         {
             foreach (var group in _groups)
                 Send(new GetIdentity(group) { IsAddressCheck = true });
-            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(settings.Group));
+            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(_settings.Group));
         }
     }
 

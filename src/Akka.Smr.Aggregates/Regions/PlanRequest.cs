@@ -99,10 +99,10 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
         else if (_bytes.Count < page.Length)
             RequestPage();
         else
-            Finish(result);
+            Finish(result, page);
     }
 
-    private void Finish(in SmrResult<object?> result)
+    private void Finish(in SmrResult<object?> result, PlanPage last)
     {
         RegionPlan plan;
         try
@@ -118,7 +118,8 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
 
         var original = (message as SmrQuery)?.Message ?? message;
         var known = (original as GetPlan)?.Known ?? (original as NodeHeartbeat)?.Known;
-        completion.Answer(result with { Value = known is null ? plan : new PlanUpdate(plan.Version > known ? plan : null) });
+        var update = new PlanUpdate(plan.Version > known ? plan : null) { IsFromMovedNode = last.IsFromMovedNode };
+        completion.Answer(result with { Value = known is null ? plan : update });
     }
 
     /// <summary>

@@ -43,8 +43,9 @@ internal sealed class PlanWatch
     private bool _hasRequestedDecisions;
 
     public PlanWatch(
-        IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, LocalReplicaManager? replicas)
+        IActorContext context, ActorTimers timers, RegionGroups groups, IActorRef coordinator, LocalReplicaManager? replicas)
     {
+        var settings = groups.Settings;
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, replicas is not null);
         _originStore = replicas?.OriginStore is { } store ? context.ActorOnSameDispatcher(store) : null;
         _awaitsOrigin = _originStore is not null;
@@ -52,7 +53,7 @@ internal sealed class PlanWatch
         _restore = new RestoreSource(settings, context.System);
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
-        CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, settings);
+        CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, groups);
         _mayBeCoordinator = _hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
@@ -64,6 +65,9 @@ internal sealed class PlanWatch
 
     /// <summary>The check that this node is the only one of its name. A reply about it is the plan that precedes a heartbeat.</summary>
     public NodeCopyCheck CopyCheck { get; }
+
+    /// <summary>The plan version since which this node is part of the region; null while its plan may be an unchanged copy.</summary>
+    public long? ArrivedAt { get; private set; }
 
     /// <summary>The reason why the region must serve nothing; null unless group 0 was bootstrapped a second time.</summary>
     public string? Loss { get; private set; }
@@ -81,14 +85,14 @@ internal sealed class PlanWatch
             return;
         if (!SendsHeartbeats)
         {
-            var query = new SmrQuery(new GetPlan(plan.Version), IsAtPrimary ? ReadConsistency.Linearizable : ReadConsistency.Local);
+            var query = new SmrQuery(PlanAfter(plan), IsAtPrimary ? ReadConsistency.Linearizable : ReadConsistency.Local);
             PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, PollDue.Instance));
             return;
         }
 
         // Any current or former replica can return the plan, even without a leader.
         if (!_hasAggregates || !plan.IsFounded)
-            Ask(new GetPlan(plan.Version), MessageKind.Query);
+            Ask(PlanAfter(plan), MessageKind.Query);
         if (!_hasAggregates)
             return;
         if (_mayBeCoordinator && !plan.IsFounded)
@@ -113,7 +117,7 @@ internal sealed class PlanWatch
         if (_isRefreshing)
             return;
         _isRefreshing = true;
-        var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+        var query = new SmrQuery(PlanAfter(plan), ReadConsistency.Linearizable);
         PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, query));
     }
 
@@ -127,6 +131,8 @@ internal sealed class PlanWatch
             newer = null;
         if (completed.About is NodeHeartbeat or NodeCopyCheck)
             _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
+        if (completed.Result.Value is PlanUpdate { Plan: { IsFounded: true } received } update)
+            RecordArrival(received, update.IsFromMovedNode);
         if (_storedOrigin is null && _originStore is not null && SendsHeartbeats && OriginOf(newer ?? plan) is { } origin)
             _originStore.Tell(new StoreOrigin(_storedOrigin = origin), _region);
         if (newer is not null && _hasAggregates)
@@ -170,6 +176,21 @@ internal sealed class PlanWatch
         Loss = loss;
         return isNewer;
     }
+
+    private void RecordArrival(RegionPlan plan, bool isFromMovedNode)
+    {
+        var own = _hasAggregates ? plan.Find(_settings.NodeName) : null;
+        if (own?.Address == _address)
+            ArrivedAt = Math.Min(ArrivedAt ?? long.MaxValue, own.ArrivedAt ?? 0);
+        else if (!isFromMovedNode)
+            ArrivedAt ??= plan.Version;
+
+        // A new node that registered with a clone before its first move would count as a node of the source.
+        _knowsOwnEntry &= own is not null || ArrivedAt is not null;
+    }
+
+    /// <summary>Requests any plan until the node has arrived, because a reply without one does not show what its sender has.</summary>
+    private GetPlan PlanAfter(RegionPlan plan) => new(ArrivedAt is null && plan.IsFounded ? plan.Version - 1 : plan.Version);
 
     private bool MustRequestDecisions(RegionPlan plan) =>
         plan is { IsFounded: false, ReplicatesDecisions: false } && !_hasRequestedDecisions;
@@ -221,7 +242,7 @@ internal sealed class PlanWatch
 
         if (!_knowsOwnEntry)
         {
-            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+            var query = new SmrQuery(PlanAfter(plan), ReadConsistency.Linearizable);
             PlanRequest.Send(_coordinator, query, MessageKind.Query, new ActorCompletion(_region, CopyCheck));
             return;
         }
@@ -257,6 +278,7 @@ internal sealed class PlanWatch
     private void SchedulePoll(RegionPlan plan, bool isUrgent = false)
     {
         var again = PollDue.Instance;
+        isUrgent |= ArrivedAt is null || plan.Nodes.Any(node => !node.IsAddressWithheld && node.UnconfirmedSince <= ArrivedAt);
         var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats && !isUrgent ? _settings.BeaconInterval : FastPollInterval;
         _timers.StartSingleTimer(again, again, delay < _settings.BeaconInterval ? delay : _settings.BeaconInterval);
     }

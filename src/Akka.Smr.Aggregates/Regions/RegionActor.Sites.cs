@@ -61,11 +61,11 @@ internal sealed partial class RegionActor
         var entersService = IsInService && !_watch.SendsHeartbeats;
         (_watch.SendsHeartbeats, _watch.IsAtPrimary) = (IsInService, _site.Role == SiteRole.Primary);
         var plan = _followsPlan ? stored : standby!.ApplyTo(stored);
-        _groups.ExcludeFormerAddresses(followed && _followsPlan ? Plan : plan, plan);
+        _groups.UpdateAddresses(followed && _followsPlan ? Plan : plan, plan, _followsPlan ? _watch.ArrivedAt : 0);
 
         // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
         if (_replicas is null && plan.IsFounded)
-            _coordinator.UpdateMembers(plan.AddressesOf(0));
+            _groups.Connect(0, plan.AddressesOf(0));
         if (!_followsPlan)
             _replicas?.LeavePlan(_site, stored);
         else if (followed)

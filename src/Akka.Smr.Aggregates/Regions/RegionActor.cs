@@ -53,7 +53,7 @@ internal sealed partial class RegionActor : UntypedActor
     {
         (_metrics, _log, _groups, _site) = (metrics, log, groups, groups.Site);
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
-        _watch = new PlanWatch(Context, _timers, settings, coordinator, replicas);
+        _watch = new PlanWatch(Context, _timers, groups, coordinator, replicas);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _recorder = new BootstrapRecorder(Self, groups, coordinator);
@@ -134,7 +134,8 @@ internal sealed partial class RegionActor : UntypedActor
             case PlanWatch.PollDue:
                 _watch.Poll(Plan);
                 RecordOwnShards();
-                _reconciler?.StartIfDue(Plan, Now);
+                if (_groups.Addresses.Unconfirmed.Count == 0)
+                    _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
@@ -253,10 +254,15 @@ internal sealed partial class RegionActor : UntypedActor
 
     private void OnPlanReply(RequestCompleted completed)
     {
+        var arrivedAt = _watch.ArrivedAt;
         if (_watch.OnReply(completed, Plan) is { } plan)
         {
             Follow(plan);
             _log.Tell(new RegionLog.PlanApplied(plan));
+        }
+        else if (arrivedAt != _watch.ArrivedAt)
+        {
+            Follow(_stored);
         }
 
         if (completed is not ({ About: NodeHeartbeat } or { About: NodeCopyCheck, Result.IsDone: false }) || _replicas is null)

@@ -128,7 +128,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var isCoordinator = actors is not null
             && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
         var coordinator = isCoordinator
-            ? smr.Start(groups.ForCoordinator(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
+            ? smr.Start(groups.ForCoordinator(), groups.CoordinatorProps(), ReplicaMoveExecutor.Props(groups))
             : smr.StartProxy(groups.ForCoordinator());
         var replicas = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
         var metrics = new RegionMetrics(settings.Name, settings.NodeName) { HostsReplicas = replicas is not null };

@@ -44,15 +44,9 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     {
         switch (message)
         {
-            case EffectCall { Message: AddReplica add }:
-                Start(add.Group, add.Node, add.At, new ReplicaAdded(add.Group, add.Node));
-                _addition = add;
-                break;
-            case EffectCall { Message: RemoveReplica remove }:
-                Start(remove.Group, remove.Node, remove.At, new ReplicaRemoved(remove.Group, remove.Node));
-                break;
-            case EffectCall { Message: RunHandover handover }:
-                Context.ActorOf(HandoverDriver.Props(groups, handover, Sender));
+            case EffectCall call:
+                _replyTo = Sender;
+                Start(call.Message);
                 break;
             case RequestCompleted { About: MemberStatusSurvey survey } completed:
                 if (survey == _survey)
@@ -77,9 +71,33 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         }
     }
 
+    /// <summary>An effect keeps the addresses with which it was created. In a clone, these are the addresses of its source.</summary>
+    private void Start(object effect)
+    {
+        var addresses = groups.Addresses;
+        switch (effect)
+        {
+            case AddReplica add when addresses.Update(add.Group, add.At) is [_, ..] at
+                && addresses.Update(add.Node, add.Address) is { } address:
+                Start(add.Group, add.Node, at, new ReplicaAdded(add.Group, add.Node));
+                _addition = add with { Address = address };
+                break;
+            case RemoveReplica remove when addresses.Update(remove.Group, remove.At) is [_, ..] at:
+                Start(remove.Group, remove.Node, at, new ReplicaRemoved(remove.Group, remove.Node));
+                break;
+            case RunHandover run when addresses.Update(run.Handover.From, run.FromAt) is [_, ..] source
+                && addresses.Update(run.Handover.To, run.ToAt) is [_, ..] target:
+                Context.ActorOf(HandoverDriver.Props(groups, run with { FromAt = source, ToAt = target }, _replyTo));
+                break;
+            default:
+                Fail("The nodes that take part have not confirmed their addresses in this node's plan yet. Check that they are running.");
+                break;
+        }
+    }
+
     private void Start(int group, string node, IReadOnlyList<string> addresses, object reply)
     {
-        (_replyTo, _node, _members, _reply) = (Sender, node, addresses, reply);
+        (_node, _members, _reply) = (node, addresses, reply);
         _group = groups.Connect(group, addresses);
         FindLeader();
     }

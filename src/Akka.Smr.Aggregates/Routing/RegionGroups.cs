@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Routing;
 
@@ -12,9 +13,14 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     private const int PreferredLeaderPriority = 1;
 
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
-    private volatile string[] _excluded = [];
+    private readonly string _address = smr.System.Provider.DefaultAddress.ToString();
+    private volatile string[] _former = [];
+    private volatile PlannedAddresses _addresses = new(new RegionPlan(), null, settings.Members.Select(static member => member.Address));
 
     public RegionSettings Settings => settings;
+
+    /// <summary>The addresses that this node may use.</summary>
+    public PlannedAddresses Addresses => _addresses;
 
     /// <summary>The role of this node's site for the region.</summary>
     public SiteView Site => _sites.ViewFor(settings.Name);
@@ -24,7 +30,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
     public StandbyPlacement? Standby => field ??= _sites.Covers(settings.Name)
-        ? new StandbyPlacement(settings, _sites.Settings, smr.System.Provider.DefaultAddress.ToString())
+        ? new StandbyPlacement(settings, _sites.Settings, _address)
         : null;
 
     /// <summary>Returns the name of a group.</summary>
@@ -54,35 +60,53 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
                 static (address, index) => new MemberAddress($"{index + 1}", address))],
         });
-        if (_excluded is [_, ..] excluded)
+        if (ExcludedFrom(number) is [_, ..] excluded)
             proxy.Exclude(excluded);
         return proxy;
     }
 
+    /// <summary>Returns the address at which a plan has this node, if the node has left it; otherwise null.</summary>
+    /// <remarks>A node of the other site may have the same name.</remarks>
+    public Address? FormerAddressIn(RegionPlan plan) =>
+        plan.Find(settings.NodeName)?.Address is { } planned && planned != _address && AddressCache.TryParse(planned, out var former)
+        && former.Host is not null && _sites.Settings.OtherNodes.All(node => node.Address != planned)
+            ? former
+            : null;
+
+    /// <summary>Returns the state machine of group 0.</summary>
+    public Props CoordinatorProps() => Props.Create<PlacementCoordinator>((RegionPlan plan) => FormerAddressIn(plan) is not null);
+
     /// <summary>
-    /// Keeps the region's proxies on this node from the addresses that nodes have left, and from those that the plan withholds. In a clone,
-    /// these are the addresses of its source. The member list is the operator's, so its addresses stay.
+    /// Keeps the region's proxies on this node from the addresses that nodes have left, that the plan withholds, or that are unconfirmed.
+    /// In a clone, these are the addresses of its source. The member list is the operator's, so its addresses stay.
     /// </summary>
-    public void ExcludeFormerAddresses(RegionPlan before, RegionPlan plan)
+    public void UpdateAddresses(RegionPlan before, RegionPlan plan, long? arrivedAt)
     {
+        var listed = settings.Members.Select(static member => member.Address).Append(_address).ToList();
         var inUse = plan.Nodes.Where(static node => !node.IsAddressWithheld).Select(static node => node.Address);
-        string[] excluded =
+        var (former, unconfirmed) = (_former, _addresses.Unconfirmed);
+        _former =
         [
             .. before.Nodes.Where(node => node.IsAddressWithheld || plan.Find(node.Name) is not null).Concat(plan.Nodes)
-                .Select(static node => node.Address).Except(inUse).Except(settings.Members.Select(static member => member.Address)),
+                .Select(static node => node.Address).Except(inUse).Except(listed),
         ];
-        if (excluded.SequenceEqual(_excluded))
+        _addresses = new PlannedAddresses(plan, arrivedAt, listed);
+        if (former.SequenceEqual(_former) && unconfirmed.SequenceEqual(_addresses.Unconfirmed))
             return;
-        _excluded = excluded;
-        foreach (var group in smr.Groups.Where(group => NumberOf(group.Name) is not null))
-            smr.Client(group.Name).Proxy.Exclude(excluded);
+        foreach (var number in smr.Groups.Select(group => NumberOf(group.Name)).OfType<int>())
+            smr.Client(NameOf(number)).Proxy.Exclude(ExcludedFrom(number));
+        if (unconfirmed.Except(_addresses.Unconfirmed).Any())
+            Reconnect(plan);
     }
 
     /// <summary>Returns a group's proxy after updating its member addresses.</summary>
     public IActorRef Connect(int number, IReadOnlyList<string> addresses)
     {
         var group = Proxy(number, addresses);
-        group.UpdateMembers(AtThisSite(number, addresses));
+
+        // Only group 0 can confirm an address, so its proxy excludes no unconfirmed one. It gets them from the group instead of the plan.
+        if (number > 0 || !addresses.Any(_addresses.Unconfirmed.Contains))
+            group.UpdateMembers(AtThisSite(number, addresses));
         return group;
     }
 
@@ -110,12 +134,11 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     public GroupSettings ForReplica(RegionGroup group, RegionPlan plan)
     {
         // This node's address may have changed without the plan knowing it yet.
-        var own = smr.System.Provider.DefaultAddress.ToString();
         var members = group.Members.Select(plan.Find).OfType<RegionNode>()
             .Select(
                 (node, index) =>
                     new MemberAddress(node.Name, node.Name == settings.NodeName
-                        ? own
+                        ? _address
                         : node.Address)
                     { Priority = index == 0 && group.Number > 0 ? PreferredLeaderPriority : 0 });
         var hasExisted = group.Number > 0 ? BootstrapRecords.HasExisted(plan, group) : group.HasMoved;
@@ -147,6 +170,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             ? ForCoordinator()
             : Of(number) with { Members = members, WantsDecisions = replicatesDecisions, Bootstrap = BootstrapMode.Join };
     }
+
+    private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _addresses.Unconfirmed];
 
     private GroupSettings Of(int number) => number > 0
         ? settings.Group with { Name = NameOf(number), Region = settings.Name, IsShard = true, Backup = Unscheduled, Feed = ShardFeed }

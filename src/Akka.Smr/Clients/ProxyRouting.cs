@@ -149,6 +149,9 @@ internal sealed class ProxyRouting
     /// <returns>Whether cluster nodes were added as candidates, which should be asked for a description at once.</returns>
     public bool OnDescribed(GroupDescription description, IActorRef sender, TimeSpan now)
     {
+        // The question may have been sent before the address was excluded.
+        if (Finder.Excluded.Contains(sender.Path.Address.ToString()))
+            return false;
         if (description.Addresses.Count > 0 || description.Leader is not null)
             Finder.UpdateMembers(description.Addresses, description.Leader);
         if (_settings.Zone.Length > 0 && Finder.Candidates.FirstOrDefault(

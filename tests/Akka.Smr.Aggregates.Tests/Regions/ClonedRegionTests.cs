@@ -47,12 +47,13 @@ public sealed class ClonedRegionTests
     });
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(1)]
-    public void Clone_that_started_in_isolation_sends_nothing_to_the_addresses_in_its_copied_plan(int copied) =>
+    [InlineData(3, "4 s")]
+    [InlineData(3, "10 m")]
+    [InlineData(1, "4 s")]
+    public void Clone_that_started_in_isolation_sends_nothing_to_the_addresses_in_its_copied_plan(int copied, string awayAfter) =>
         SimulatedWorld.Run(3, world =>
     {
-        var region = Start(world);
+        var region = Start(world, $"away-after = {awayAfter}, replace-after = 1 h");
         region.RunAdmin(static client => client.PauseRebalancing());
         Assert.True(world.RunUntil(Smr.Get(world["n1"].System).Client("orders.0").TakeSnapshot(), Long).IsDone);
         var copies = Seeds.Take(copied).Select(node => StartCopy(world, node, ClonesList)).ToList();
@@ -60,7 +61,7 @@ public sealed class ClonedRegionTests
         var proxy = world.AddNode("copy-proxy", ConfigurationFactory.ParseString(ClonesList).WithFallback(world["n4"].Given)).Start();
         var cut = world.Network.Across([.. machines, "copy-proxy"], region.Nodes).Partition();
         world.RunFor(TimeSpan.FromSeconds(20));
-        var callers = copied == 1 ? copies : [copies[0], (proxy, Smr.Get(proxy).StartAggregatesProxy("orders"))];
+        List<(ActorSystem, IActorRef)> callers = [copies[0], (proxy, Smr.Get(proxy).StartAggregatesProxy("orders"))];
         world.RunFor(TimeSpan.FromSeconds(2));
 
         // Without a leader, the proxies try every address that they know.
@@ -86,9 +87,26 @@ public sealed class ClonedRegionTests
         void AssertSeesNoCopy(int shard) => Assert.Null(region.StatusOf(shard, "n4").CopyWarning);
     });
 
-    private static SimulatedRegion Start(SimulatedWorld world)
+    [Fact]
+    public void Clone_finishes_a_copied_split_with_its_own_shards() => SimulatedWorld.Run(4, world =>
     {
-        var region = new SimulatedRegion(world, 4).StartAll();
+        var region = Start(world);
+        region.RunAdmin(static client => client.Split(1));
+        var copies = region.Nodes.Select(node => StartCopy(world, node, ClonesList)).ToList();
+        var cut = world.Network.Across([.. region.Nodes.Select(static node => $"copy-{node}")], region.Nodes).Partition();
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        var plan = world.RunUntil(Smr.Get(copies[0].System).Region("orders").Plan(), Long).Value!;
+        cut.Heal();
+
+        Assert.Contains(3, plan.Slices);
+        Assert.All(copies, copy => Assert.Null(Write(world, copy)));
+        AssertUnaffected(world, region);
+    });
+
+    private static SimulatedRegion Start(SimulatedWorld world, string settings = "")
+    {
+        var region = new SimulatedRegion(world, 4, settings).StartAll();
         region.Until(static plan => !plan.IsMoving && plan.Groups.Any(static group => group.Members.Contains("n4")), Long);
         region.RunFor(TimeSpan.FromSeconds(10));
         region.Ask<int>("a", new Add(1));
