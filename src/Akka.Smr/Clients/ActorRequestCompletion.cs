@@ -52,6 +52,7 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
         var detail = result.Detail ?? "";
         return result.Outcome switch
         {
+            SmrOutcome.Rejected when result.FirstOutcome is { } first => new SmrKeyReusedException(detail, first),
             SmrOutcome.Rejected => new SmrRejectedException(result.Rejection, detail, result.Leader, result.RetryAfter),
             SmrOutcome.Failed => new SmrCommandFailedException(detail, result.Index),
             _ => new SmrUnknownOutcomeException(result.Unknown, detail),

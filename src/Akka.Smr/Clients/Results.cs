@@ -16,6 +16,15 @@ internal static class Results
     public static SmrResult<object?> Rejected(SmrRejection reason, string detail, string? leader = null, TimeSpan retryAfter = default) =>
         new() { Outcome = SmrOutcome.Rejected, Rejection = reason, Detail = detail, Leader = leader, RetryAfter = retryAfter };
 
+    public static SmrResult<object?> KeyReused(SmrKeyOutcome first, string subject = "The idempotency key") => new()
+    {
+        Outcome = SmrOutcome.Rejected,
+        Rejection = SmrRejection.KeyReused,
+        FirstOutcome = first,
+        Detail = $"{subject} was first used for a different request, which {(first.State == SmrKeyState.Done ? "was done" : "failed")}. "
+            + "This request was not applied, and sending it again gives the same error.",
+    };
+
     public static SmrResult<object?> Unknown(UnknownReason reason, string detail) =>
         new() { Outcome = SmrOutcome.Unknown, Unknown = reason, Detail = detail };
 

@@ -46,6 +46,7 @@ internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations
             Detail = result.Detail,
             Leader = result.Leader,
             RetryAfter = result.RetryAfter,
+            FirstOutcome = result.FirstOutcome,
         };
     }
 }

@@ -136,6 +136,9 @@ public sealed record GroupSettings
     /// </summary>
     public SessionOptions Sessions { get; init; } = new();
 
+    /// <summary>How long an idempotency key is kept after its first use. The value of the leader at that time applies.</summary>
+    public TimeSpan IdempotencyKeyRetention { get; init; } = TimeSpan.FromHours(24);
+
     /// <summary>Settings for executing the state machine's side effects; see <see cref="StateMachines.ReplicatedEffects"/>.</summary>
     public EffectOptions Effects { get; init; } = new();
 

@@ -60,4 +60,13 @@ public enum SmrRejection : byte
     /// The node's site is not the primary. A standby serves only local reads and event streams. Send the request to the other site.
     /// </summary>
     NotPrimary = 13,
+
+    /// <summary>
+    /// The idempotency key was first used for a different request, whose outcome is in <see cref="SmrResult{T}.FirstOutcome"/>. This is
+    /// final: do not retry.
+    /// </summary>
+    KeyReused = 14,
+
+    /// <summary>The idempotency key is empty, or the request cannot have one.</summary>
+    InvalidKey = 15,
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 
 namespace Akka.Smr;
 
@@ -39,6 +40,30 @@ public readonly record struct SmrResult<T>
     /// <summary>The suggested delay before a retry, for <see cref="SmrRejection.Overloaded"/>.</summary>
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>The outcome of the request that first used the key, for <see cref="SmrRejection.KeyReused"/>.</summary>
+    public SmrKeyOutcome? FirstOutcome { get; init; }
+
     /// <summary>True if <see cref="Outcome"/> is <see cref="SmrOutcome.Done"/>.</summary>
     public bool IsDone => Outcome == SmrOutcome.Done;
+
+    // Prints only the members that apply to the outcome. The others have defaults, such as NoLeader, that would mislead.
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("Outcome = ").Append(Outcome).Append(Outcome switch
+        {
+            SmrOutcome.Done => $", Value = {Value}",
+            SmrOutcome.Rejected => $", Rejection = {Rejection}",
+            SmrOutcome.Unknown => $", Unknown = {Unknown}",
+            _ => "",
+        });
+        if (Index != 0)
+            builder.Append(", Index = ").Append(Index).Append(", Term = ").Append(Term);
+        if (Detail is not null)
+            builder.Append(", Detail = ").Append(Detail);
+        if (Leader is not null)
+            builder.Append(", Leader = ").Append(Leader);
+        if (RetryAfter != TimeSpan.Zero)
+            builder.Append(", RetryAfter = ").Append(RetryAfter);
+        return true;
+    }
 }

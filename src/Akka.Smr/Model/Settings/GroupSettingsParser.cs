@@ -61,6 +61,7 @@ internal static class GroupSettingsParser
         MaxPendingBytes = reader.LongBytes("max-pending-bytes", MemoryDefaults.Current.PartBytes),
         MaxCommandBytes = reader.Bytes("max-command-bytes"),
         Sessions = ReadSessions(reader.Section("sessions")),
+        IdempotencyKeyRetention = reader.Time("idempotency-key-retention"),
         Effects = ReadEffects(reader.Section("effects")),
         Feed = ReadFeed(reader.Section("feed"), own),
         Backup = ReadBackup(reader.Section("backup")),

@@ -125,6 +125,7 @@ internal static class GroupSettingsValidator
         errors.Between("max-pending-requests", settings.MaxPendingRequests, 1, 10_000_000);
         errors.Between("max-pending-bytes", settings.MaxPendingBytes, settings.MaxCommandBytes, 64L * GiB);
         errors.Between("max-command-bytes", settings.MaxCommandBytes, 256, GiB);
+        errors.Between("idempotency-key-retention", settings.IdempotencyKeyRetention, Tick, TimeSpan.FromDays(3650));
     }
 
     private static void CheckSessions(SessionOptions sessions, ValidationErrors errors)

@@ -94,6 +94,9 @@ internal sealed class UserJson
     /// <summary>False if the user has replaced Akka's JSON serializer, for example with a subclass that has the same id.</summary>
     public bool IsAkkaSerializerRegistered { get; }
 
+    /// <summary>The serializer whose contracts list the stored members of a request.</summary>
+    public JsonSerializer MemberModel => _trees;
+
     /// <summary>Reports the members that a deserialization skips.</summary>
     public UnknownMembers UnknownMembers { get; }
 
