@@ -55,6 +55,14 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
         return record;
     }
 
+    /// <summary>Returns an aggregate's lock and commits without reading a state, whose upgrade may throw.</summary>
+    public Transactions.OpenTransactions? TransactionsOf(string id) => SliceOf(id).GetValueOrDefault(id) switch
+    {
+        ActiveAggregate active => active.Record.Transactions,
+        byte[] record => codec.Read(record, isStateWanted: false).Transactions,
+        _ => Rows?.Find(id) is { } row ? codec.Read(Disk.RowCodec.StoredRecordIn(row.Span), isStateWanted: false).Transactions : null,
+    };
+
     /// <summary>Stores an aggregate's new record. If the aggregate exists, <see cref="Find"/> was called for it just before.</summary>
     public void Put(string id, AggregateRecord record)
     {

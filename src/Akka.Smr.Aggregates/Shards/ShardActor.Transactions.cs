@@ -74,7 +74,7 @@ internal sealed partial class ShardActor
     private ShardTransactions ListTransactions(int shard, string? sharedWith)
     {
         var parts = TransactionTimers()
-            .SelectMany(timer => _store.Find(timer.Id)?.Transactions?.Describe(timer.Id, timer.IsOfLock, shard) ?? [])
+            .SelectMany(timer => _store.TransactionsOf(timer.Id)?.Describe(timer.Id, timer.IsOfLock, shard) ?? [])
             .Where(part => sharedWith is null || part.Home?.Region == sharedWith
                 || part.Outcome?.Tickets.Any(ticket => ticket.Aggregate.Region == sharedWith) == true)
             .ToList();

@@ -151,6 +151,12 @@ public sealed record GroupStatus
     /// </summary>
     public string? ScheduledWorkFault { get; init; }
 
+    /// <summary>
+    /// Describes why this member's trial of the state machine's <c>Upgrade</c> has failed, with both versions and the stack trace. The
+    /// group keeps running its active version meanwhile. Null if no trial has failed.
+    /// </summary>
+    public string? UpgradeWarning { get; init; }
+
     /// <summary>For the leader: true while timers and effects wait for <c>ResumeAfterRestore</c>.</summary>
     public bool IsScheduledWorkSuspended { get; init; }
 

@@ -26,6 +26,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>True while there is a <see cref="CopyWarning"/>. Thread-safe.</summary>
     public bool HasCopyWarning => host.Copies.HasWarning;
 
+    /// <summary>See <see cref="GroupStatus.UpgradeWarning"/>.</summary>
+    public string? UpgradeWarning { get; set; }
+
     /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
     public string? BlockedWork { get; set; }
 

@@ -235,6 +235,10 @@ internal sealed partial class ReplicaIncarnation
             case HandlerReturned when IsFrom(Machine):
                 StuckHandlers.OnReturned();
                 break;
+            case UpgradeTried tried when IsFrom(Machine):
+                Versions.OnTried(tried);
+                Requests.Admission.ProposeAgain();
+                break;
             case SerializationLossFound found when IsFrom(Machine):
                 Host.Health.ReportLoss(found.Report);
                 break;

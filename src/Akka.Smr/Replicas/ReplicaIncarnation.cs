@@ -77,7 +77,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             Machine.Tell(start with { PendingAcceptance = host.Acceptance?.Id }, host.Me);
         }
 
-        Versions = new VersionNegotiator(this);
+        Versions = new VersionNegotiator(this, Machine);
         Requests = new CommandHandler(this, Machine, _waiters, Versions);
         LeaderFailureDetector = new LeaderFailureDetector(this);
         Membership = new MembershipStatus(this, startup, duplicateGroups, LeaderFailureDetector);

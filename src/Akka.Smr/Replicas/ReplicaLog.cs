@@ -136,6 +136,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "scheduled_work";
         if (health.SerializationLoss is not null)
             yield return "serialization";
+        if (health.UpgradeWarning is not null)
+            yield return "upgrade";
         if (health.HasCopyWarning)
             yield return "copy";
         if (_audit.WarningOf(RestoreTarget.Of(_host.Settings)) is not null)

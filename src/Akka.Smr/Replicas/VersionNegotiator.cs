@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
@@ -10,8 +11,9 @@ namespace Akka.Smr.Replicas;
 /// <summary>
 /// Switches the group to the newest state machine version that all members can run. The leader asks the members and records the switch in
 /// the log. It cannot be undone. The leader waits for a member that is down, unless its own code cannot run the active version.
+/// A member supports a version that converts the state only after its <see cref="UpgradeTrial"/> has passed.
 /// </summary>
-internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
+internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorRef machine)
 {
     // The log is read in portions, because reading it at once would copy all of it.
     private const int PortionEntries = 4096;
@@ -20,6 +22,9 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly Dictionary<Identity, int> _newestOf = [];
+    private readonly UpgradeTrial _trial = new(incarnation, machine);
+    private IActorRef? _asker;
+    private int? _nextConversion;
     private string? _lastWait;
     private int _ownNewest = 1;
     private int _announced = 1;
@@ -38,9 +43,9 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
 
     /// <summary>
     /// True if a version change is in the log but not applied here yet. Until it is, the leader cannot tell whether a later command can be
-    /// run, so it admits none.
+    /// run, so it admits none. It also admits none during a trial, which would not cover them.
     /// </summary>
-    public bool IsChanging => _announced > ActiveVersion;
+    public bool IsChanging => _announced > ActiveVersion || _trial.IsRunning;
 
     /// <summary>
     /// True if the recovered log contains a version change that this replica has not applied yet. Until then, its state machine's handled
@@ -60,12 +65,17 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
 
     private int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
 
+    private bool NeedsTrial => _nextConversion <= Newest;
+
     /// <summary>Handles the state machine's report of its active and newest versions.</summary>
     public void OnVersionReport(MachineStarted started)
     {
         // The backup determines the version, so wait until it is restored.
         if (started.AwaitsBackup)
             return;
+        if (started.Version != ActiveVersion || started.NextConversion != _nextConversion)
+            _trial.Reset();
+        _nextConversion = started.NextConversion;
         (ActiveVersion, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
         CheckForUpgrade();
     }
@@ -107,8 +117,28 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
     /// <summary>Answers the leader's question about the newest supported version.</summary>
     public void Answer(GetSupportedVersion request)
     {
-        if (request.Group == incarnation.Core.Group)
-            _host.Sender.Tell(new SupportedVersionResponse(request.Group, incarnation.Self, Newest), _host.Me);
+        if (request.Group != incarnation.Core.Group)
+            return;
+        _asker = _host.Sender;
+        if (NeedsTrial)
+            _trial.StartIfDue(Newest);
+        ReportSupport();
+    }
+
+    /// <summary>Handles the result of this replica's trial.</summary>
+    public void OnTried(UpgradeTried result)
+    {
+        _trial.OnTried(result);
+        if (incarnation.Role == RoleKind.Leader)
+            Decide(isAfterTrial: true);
+        else
+            ReportSupport();
+    }
+
+    private void ReportSupport()
+    {
+        var supported = NeedsTrial && !_trial.HasPassed ? ActiveVersion : Newest;
+        _asker?.Tell(new SupportedVersionResponse(incarnation.Core.Group, incarnation.Self, supported), _host.Me);
     }
 
     /// <summary>Handles a member's answer.</summary>
@@ -124,7 +154,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         Decide();
     }
 
-    /// <summary>Checks whether there is a newer version, and asks the members that have not yet confirmed that they can run it.</summary>
+    /// <summary>Checks whether there is a newer version, and asks the members. One that has confirmed it may be rolled back.</summary>
     public void CheckForUpgrade()
     {
         if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion)
@@ -132,8 +162,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         var request = new GetSupportedVersion(incarnation.Core.Group);
         foreach (var member in Others())
         {
-            if (_newestOf.GetValueOrDefault(member.Identity) < Newest
-                && incarnation.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
+            if (incarnation.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
                 _host.Peers.Tell(member.Identity, request, _host.Me);
         }
 
@@ -142,10 +171,17 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         Decide();
     }
 
-    private void Decide()
+    private void Decide(bool isAfterTrial = false)
     {
         if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging || incarnation.Core.AppliedIndex < _termStart)
             return;
+        if (NeedsTrial && !_trial.HasPassed)
+        {
+            if (!isAfterTrial)
+                _trial.StartIfDue(Newest);
+            return;
+        }
+
         var version = Newest;
         var waitsFor = new List<string>();
         foreach (var member in Others())
@@ -159,6 +195,12 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
         if (waitsFor.Count > 0 || version <= ActiveVersion)
         {
             LogWaitingFor(waitsFor);
+            return;
+        }
+
+        if (!isAfterTrial && _trial.IsWorthRepeating)
+        {
+            _trial.Start(Newest);
             return;
         }
 

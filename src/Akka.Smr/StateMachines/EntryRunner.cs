@@ -199,7 +199,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         // Two leaders may both have proposed the same version change.
         if (version > versions.ActiveVersion)
         {
-            versions.Switch(version);
+            versions.SwitchAtEntry(version);
             InvalidateDecisions();
         }
 

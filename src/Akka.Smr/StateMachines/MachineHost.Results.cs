@@ -45,6 +45,9 @@ internal sealed partial class MachineHost
             case ComputeDigest digest:
                 digest.ReplyTo.Tell(new AdministrationDone(false, false, DivergedReason, null), _self);
                 return true;
+            case TryUpgrade:
+                _replica.Tell(new UpgradeTried(_entries.Position.At.Index, $"The upgrade cannot be tried. {DivergedReason}"), _self);
+                return true;
             default:
                 return message is ApplyEntries or DescribeScheduledWork or IPipelineMessage;
         }

@@ -51,6 +51,9 @@ internal sealed partial class MachineHost
         BeginRollbackLog(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }
 
+    /// <summary>Creates other instances of all versions, for <see cref="TryUpgrade"/>; null for a host without a replica.</summary>
+    public Func<StateMachineVersions>? CreateVersions { get; init; }
+
     /// <summary>
     /// Reports the active version and its command reader to the replica, unless nothing has changed since the last report.
     /// </summary>
@@ -68,6 +71,7 @@ internal sealed partial class MachineHost
                 Reader = machine?.NewReader(),
                 Version = _versions.ActiveVersion,
                 Newest = _versions.Newest.Definition.Version,
+                NextConversion = _versions.NextConversion,
                 CanDecide = _versions.Newest.Decisions is not null,
                 HasTables = _versions.Rows is not null,
                 UsesTables = current.UsesTables,
@@ -108,7 +112,7 @@ internal sealed partial class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork when _mode.QueuesMessages:
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade when _mode.QueuesMessages:
                 // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
                 return true;
@@ -127,6 +131,10 @@ internal sealed partial class MachineHost
                 return true;
             case ComputeDigest digest:
                 Answer(digest);
+                return true;
+            case TryUpgrade trial:
+                var failure = _versions.TryConversion(trial.Version, _settings.LossyState, CreateVersions!);
+                _replica.Tell(new UpgradeTried(_entries.Position.At.Index, failure), _self);
                 return true;
             case DescribeScheduledWork:
                 _replica.Tell(_entries.ScheduledWork.Describe(), _self);

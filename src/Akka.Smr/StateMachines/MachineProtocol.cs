@@ -138,6 +138,9 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     /// <summary>The newest version that this code can run.</summary>
     public int Newest { get; init; } = 1;
 
+    /// <inheritdoc cref="StateMachineVersions.NextConversion" />
+    public int? NextConversion { get; init; }
+
     /// <summary>True if the state machine supports decisions.</summary>
     public bool CanDecide { get; init; }
 
@@ -153,6 +156,14 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     /// <summary>The restores, recoveries and promotions that have led to the group.</summary>
     public ForkHistory Forks { get; init; } = ForkHistory.None;
 }
+
+/// <summary>Asks the state machine to convert a copy of its state to a version. The reply is <see cref="UpgradeTried"/>.</summary>
+internal sealed record TryUpgrade(int Version) : ILocalMessage;
+
+/// <summary>The result of <see cref="TryUpgrade"/>.</summary>
+/// <param name="At">The last entry that the state reflects.</param>
+/// <param name="Failure">A description of the failure; null if the conversion has succeeded.</param>
+internal sealed record UpgradeTried(LogIndex At, string? Failure) : ILocalMessage;
 
 /// <summary>The first message to the state machine. The reply is <see cref="MachineStarted"/>.</summary>
 internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage

@@ -108,11 +108,10 @@ public abstract partial class StateMachineBase : ActorBase
     {
         try
         {
-            var versions = new StateMachineVersions(this, _actor.System.Serialization, static props => props.NewActor());
-
-            // Constructing an older version's actor here replaced this actor's behaviour, so restore it.
-            _actor.Become(Receive);
-            _host = new MachineHost(versions, start, _actor, Log);
+            _host = new MachineHost(VersionsOf(this), start, _actor, Log)
+            {
+                CreateVersions = () => VersionsOf((StateMachineBase)Construct(_actor.Props)),
+            };
         }
         catch (Exception cause)
         {
@@ -121,6 +120,21 @@ public abstract partial class StateMachineBase : ActorBase
         }
 
         _host.ReportVersion();
+    }
+
+    private StateMachineVersions VersionsOf(StateMachineBase newest) => new(newest, _actor.System.Serialization, Construct);
+
+    private ActorBase Construct(Props props)
+    {
+        try
+        {
+            return props.NewActor();
+        }
+        finally
+        {
+            // Constructing another actor here has replaced this actor's behaviour, so restore it.
+            _actor.Become(Receive);
+        }
     }
 
     /// <summary>Sealed: a message that does not come through the log is never applied, because the replicas would diverge.</summary>

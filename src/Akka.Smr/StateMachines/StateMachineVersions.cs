@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
 
@@ -72,6 +74,13 @@ internal sealed class StateMachineVersions
             ? $"supports only versions up to {Newest.Definition.Version}."
             : $"supports only versions from {_instances[^1].Definition.Since}. Declare Upgrade or Since for the older version."));
 
+    /// <summary>
+    /// The first version whose activation converts the whole state; null if there is none. Rows and aggregates are converted one at a time,
+    /// when they are read.
+    /// </summary>
+    public int? NextConversion =>
+        CurrentOrNull is { Definition: { Rows: null, HostedType: null } active } && CurrentOrNull != Newest ? active.Version + 1 : null;
+
     /// <summary>Gives the state machines of all versions their runner.</summary>
     public void SetRunner(EntryRunner runner)
     {
@@ -118,6 +127,57 @@ internal sealed class StateMachineVersions
             _instances[target].ResetToInitial(default);
         Rows?.Accept();
         Use(target);
+    }
+
+    /// <summary>Like <see cref="Switch"/>, but reports an exception of the conversion as an <see cref="UpgradeFailedException"/>.</summary>
+    public void SwitchAtEntry(int version)
+    {
+        var from = ActiveVersion;
+        try
+        {
+            Switch(version);
+        }
+        catch (Exception thrown) when (thrown is not (UnknownVersionException or UnknownCommandException or TableFileException))
+        {
+            throw new UpgradeFailedException(from, version, thrown);
+        }
+    }
+
+    /// <summary>Converts a copy of the state, and discards the result. Returns a description of the failure, or null.</summary>
+    /// <param name="version">The version to convert to.</param>
+    /// <param name="handling">The replica's <c>lossy-state</c>.</param>
+    /// <param name="create">
+    /// Creates other instances of all versions. A conversion may change fields that no snapshot resets, so the instances that take part in
+    /// the switch must not run it twice.
+    /// </param>
+    public string? TryConversion(int version, LossyStateHandling handling, Func<StateMachineVersions> create)
+    {
+        if (!(NextConversion <= version))
+            return null;
+        Newest.Definition.Watch.EnterAs(HandlerKind.Upgrade);
+        try
+        {
+            var trial = create();
+            trial.ReportLossesTo(static _ => { }, handling, Newest.Definition.Losses.IsChecked);
+            trial.ActiveVersion = ActiveVersion;
+            trial._instances[_instances.IndexOf(Current)] = Current;
+            trial.Switch(version);
+
+            // The switch also serializes the new state, as the base of rollbacks.
+            if (trial.Current is { Definition.Accept: null } converted)
+                Checkpoint.Take(converted.Declared, converted.Codec, default, long.MaxValue);
+            return null;
+        }
+        catch (Exception thrown)
+        {
+            return UpgradeFailedException.Describe(
+                ActiveVersion, version, thrown,
+                $"This was a trial, and the group keeps running version {ActiveVersion}. Deploy a corrected build, or roll back.");
+        }
+        finally
+        {
+            Newest.Definition.Watch.Exit();
+        }
     }
 
     /// <summary>Compares the tables with those of all later versions, because rows remain while a version omits their table.</summary>

@@ -47,7 +47,7 @@ internal sealed class RowCodec
     {
         if (row.Length < HeaderBytes)
             throw Unreadable("its row holds no record");
-        var (version, record) = (BinaryPrimitives.ReadInt32LittleEndian(row), row[HeaderBytes..].ToArray());
+        var (version, record) = (BinaryPrimitives.ReadInt32LittleEndian(row), StoredRecordIn(row));
         foreach (var upgrade in upgrades)
         {
             if (upgrade <= version)
@@ -67,6 +67,9 @@ internal sealed class RowCodec
 
         return record;
     }
+
+    /// <summary>Returns the record of a row as it was written, with the state of any version.</summary>
+    public static byte[] StoredRecordIn(ReadOnlySpan<byte> row) => row[HeaderBytes..].ToArray();
 
     /// <summary>Returns the codec of an upgrade. Throws <see cref="UnreadableStateException"/> if this code does not declare it.</summary>
     public AggregateRecordCodec CodecOf(int upgrade) => _upgrades.GetValueOrDefault(upgrade) ?? throw Unreadable(

@@ -15,7 +15,7 @@ internal static class ReplicaConditions
     public static string? Warning(this GroupStatus status) =>
         status.SnapshotFault is { } reason
             ? $"The snapshot failed: {reason}"
-            : status.CopyWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning;
+            : status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning;
 
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>
     public static bool Replicates(this GroupStatus status) =>

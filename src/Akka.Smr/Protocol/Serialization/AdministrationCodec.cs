@@ -65,6 +65,8 @@ internal static class AdministrationCodec
             message.SnapshotFault = snapshotFault;
         if (status.HandlerChangeWarning is { } warning)
             message.HandlerChangeWarning = warning;
+        if (status.UpgradeWarning is { } upgrade)
+            message.UpgradeWarning = upgrade;
         if (status.ScheduledWorkFault is { } blocked)
             message.ScheduledWorkFault = blocked;
         if (status.SerializationLoss is { } loss)
@@ -113,6 +115,7 @@ internal static class AdministrationCodec
             ReplicatesDecisions = message.ReplicatesDecisions,
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
+        UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,
             IsScheduledWorkSuspended = message.IsScheduledWorkSuspended,
             Origin = message.Origin <= (uint)GroupOriginKind.Recovery ? (GroupOriginKind)message.Origin : GroupOriginKind.Unknown,
             OriginIndex = message.OriginIndex,
