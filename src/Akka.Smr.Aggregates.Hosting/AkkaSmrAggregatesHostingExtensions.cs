@@ -5,6 +5,7 @@ using Akka.Hosting;
 using Akka.Smr.Aggregates.Hosting.Health;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Hosting.Defaults;
+using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Aggregates.Hosting;
@@ -82,6 +83,6 @@ public static class AkkaSmrAggregatesHostingExtensions
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         if (options.HealthChecks)
-            builder.WithHealthCheck(RegionLivenessCheck.For(region)).WithHealthCheck(RegionReadinessCheck.For(region));
+            HealthCheckNames.Register(builder, isOfRegion: true, RegionLivenessCheck.For(region), RegionReadinessCheck.For(region));
     }
 }

@@ -144,6 +144,6 @@ public static class AkkaSmrHostingExtensions
         builder.AddHocon(options.ToConfig(groupName), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         if (options.HealthChecks)
-            builder.WithHealthCheck(LivenessCheck.For(groupName)).WithHealthCheck(ReadinessCheck.For(groupName));
+            HealthCheckNames.Register(builder, isOfRegion: false, LivenessCheck.For(groupName), ReadinessCheck.For(groupName));
     }
 }

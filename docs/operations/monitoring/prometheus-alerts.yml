@@ -127,7 +127,7 @@ groups:
           description: Its consumer is stuck or too slow.
 
       - alert: SmrBackupOverdue
-        expr: min by (smr_group) (smr_backup_age_seconds) > 2 * max by (smr_group) (smr_backup_interval_seconds)
+        expr: min by (smr_group, smr_kind) (smr_backup_age_seconds) > 2 * max by (smr_group, smr_kind) (smr_backup_interval_seconds)
         for: 5m
         labels: { severity: critical }
         annotations:

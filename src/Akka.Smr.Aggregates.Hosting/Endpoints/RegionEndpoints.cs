@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
@@ -29,9 +28,8 @@ internal sealed class RegionEndpoints : IRegionEndpoints
         new RegionRoutes(responder, static http => (string)http.Request.RouteValues["region"]!).Map(routes);
 
     private static (string Region, int Number, RegionPlan Plan)? Find(ActorSystem system, string group) =>
-        group.Split('.') is [var region, var suffix]
-        && int.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && RegionExtension.Find(system, region)?.Plan is { } plan && plan.Find(number) is not null
+        Smr.Get(system).Names.RegionOf(group) is { } region && RegionExtension.Find(system, region)?.Plan is { } plan
+        && RegionExtension.Of(system).GroupsOf(region).NumberOf(group) is { } number && plan.Find(number) is not null
             ? (region, number, plan)
             : null;
 }

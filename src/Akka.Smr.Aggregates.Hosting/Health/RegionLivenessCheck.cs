@@ -19,18 +19,21 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
         var system = context.ActorSystem;
         if (system.WhenTerminated.IsCompleted)
             return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
-        if (RegionExtension.Find(system, region) is null)
+        if (RegionExtension.Find(system, region) is not { } local)
             return HealthCheckResult.Healthy($"{region} has not started.");
 
         // A replica that is too busy to reply at once is still alive. One that is not a member is being moved or replaced.
-        var replicas = await Task.WhenAll(Smr.Get(system).Groups
-            .Where(group => group.HasReplica && group.Name.StartsWith($"{region}.", StringComparison.Ordinal))
+        var smr = Smr.Get(system);
+        var replicas = await Task.WhenAll(smr.Groups
+            .Where(group => group.HasReplica && smr.Names.RegionOf(group.Name) == region)
             .Select(group => ReplicaStatusProbe.Ask(system, group.Name, system.OwnAddress(), cancellationToken))).ConfigureAwait(false);
         var faulty = replicas.OfType<GroupStatus>()
             .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)
             .ToList();
         if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
             return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
+        if (local.NameConflict is { } conflict)
+            return HealthCheckResult.Degraded(conflict);
         return faulty is [var first, ..]
             ? HealthCheckResult.Degraded(
                 $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.Warning()}")

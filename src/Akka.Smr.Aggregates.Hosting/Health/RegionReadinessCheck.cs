@@ -30,7 +30,11 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         if (site is { Kind: SiteRole.Halted })
             return new HealthCheckResult(failure, site.Detail);
         if (!plan.IsFounded)
-            return new HealthCheckResult(failure, $"This node has no plan of {region} yet: the region's first nodes must be up.");
+        {
+            return new HealthCheckResult(
+                failure, local.NameConflict ?? $"This node has no plan of {region} yet: the region's first nodes must be up.");
+        }
+
         if (BootstrapRecords.LossIn(plan, region) is { } loss)
             return new HealthCheckResult(failure, loss);
 

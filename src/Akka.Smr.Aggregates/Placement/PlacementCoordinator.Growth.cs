@@ -15,6 +15,8 @@ internal sealed partial class PlacementCoordinator
                     {
                         Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime)
                     })));
+        Command<ReserveShardNumbers>(static (state, command) =>
+            WithoutReply(state with { Growth = (state.Growth ?? new GrowthState(new GrowthSettings())).Reserve(command.Numbers) }));
         Command<HandoverCompleted>(
             (state, done) => WithoutReply(Advance(StartNewHandovers(state, SplitMerge(state).CompleteHandover(done)))));
         Command<SplitShard>((state, command) => SplitMerge(state).SplitRefusal(command.Shard) is { } reason

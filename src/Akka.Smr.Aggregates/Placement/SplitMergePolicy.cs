@@ -64,6 +64,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             return StartHandover(state, shard, spare.Number, half);
 
         var number = Math.Max(Growth.LastShard, Plan.InitialShards) + 1;
+        while (Growth.ReservedNumbers.Contains(number))
+            number++;
         var plan = Plan with
         {
             FoundedWith = Plan.InitialShards,

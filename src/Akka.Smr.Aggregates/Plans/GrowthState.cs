@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
@@ -26,6 +27,12 @@ internal sealed record GrowthState(GrowthSettings Limits)
 
     /// <summary>The last shard number. Numbers are never reused, because the data of a removed group may still be stored.</summary>
     public int LastShard { get; init; }
+
+    /// <summary>The numbers that a split skips, in ascending order. They stay reserved for the same reason.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<int> ReservedNumbers { get; init; } = [];
+
+    public GrowthState Reserve(IEnumerable<int> numbers) => this with { ReservedNumbers = [.. ReservedNumbers.Union(numbers).Order()] };
 
     /// <summary>Returns a shard's load as a fraction of the nearer limit. Above 1, the shard should split.</summary>
     public double FillOf(ShardLoad load) => Math.Max(

@@ -27,6 +27,9 @@ internal sealed record HandoverCompleted(long Number, IReadOnlyList<int> Slices)
 /// </summary>
 internal sealed record ShardStatsReport(string Node, GrowthSettings Limits, IReadOnlyList<ShardLoad> Loads) : IRegionMessage;
 
+/// <summary>Keeps splits from using numbers, because groups outside the region have the names that such shards would get.</summary>
+internal sealed record ReserveShardNumbers(IReadOnlyList<int> Numbers) : IRegionMessage;
+
 /// <summary>An operator's query for the load of all shards. The reply is a <see cref="RegionLoad"/>.</summary>
 internal sealed record ShowLoad : IRegionMessage;
 

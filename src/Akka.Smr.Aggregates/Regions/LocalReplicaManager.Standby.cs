@@ -73,7 +73,7 @@ internal sealed partial class LocalReplicaManager
             shards[shard.Number] = parameters;
         foreach (var position in (view.Cut?.Groups ?? []).Concat(view.NextCut?.Groups ?? []))
         {
-            if (groups.NumberOf(position.Name) is { } number and > 0 && !shards.ContainsKey(number))
+            if (position.Owner == settings.Name && groups.NumberOf(position.Name) is { } number and > 0 && !shards.ContainsKey(number))
                 shards[number] = JsonSerializer.Deserialize<ShardParameters>(position.Parameters)!;
         }
 
@@ -88,7 +88,7 @@ internal sealed partial class LocalReplicaManager
     {
         var stored = view is { Role: SiteRole.Standby, Cut: { } cut } && cut.Term == view.Record.Term ? cut.Groups : [];
         _orphans.Track(
-            [.. stored.Select(position => groups.NumberOf(position.Name) ?? 0)
+            [.. stored.Where(position => position.Owner == settings.Name).Select(position => groups.NumberOf(position.Name) ?? 0)
                 .Where(number => number > 0 && !groups.Standby!.IsHere(number))],
             Now,
             view.Record.IsRejoined && settings.BeaconInterval < settings.EraseAfter ? settings.BeaconInterval : settings.EraseAfter);

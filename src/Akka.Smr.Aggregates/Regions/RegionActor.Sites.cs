@@ -79,7 +79,12 @@ internal sealed partial class RegionActor
         if (entersService)
             _watch.Poll(plan);
         if (IsInService)
+        {
+            // No shard splits before the first statistics, so the reservation precedes them.
+            _names.ReserveIfDue(plan);
             _stats?.StartIfDue(plan, Now);
+        }
+
         _metrics.Plan = plan;
     }
 

@@ -31,6 +31,7 @@ internal sealed partial class RegionActor : UntypedActor
     private readonly SuspendedLockSweep _sweep;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly BootstrapRecorder _recorder;
+    private readonly ShardNameGuard _names;
     private readonly RoutingTable _routes;
     private readonly RegionMetrics _metrics;
     private readonly IActorRef _log;
@@ -57,6 +58,7 @@ internal sealed partial class RegionActor : UntypedActor
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _recorder = new BootstrapRecorder(Self, groups, coordinator);
+        _names = new ShardNameGuard(Smr.Get(Context.System), groups, Self, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting, _recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
@@ -135,7 +137,8 @@ internal sealed partial class RegionActor : UntypedActor
                 _watch.Poll(Plan);
                 RecordOwnShards();
                 if (_groups.Addresses.Unconfirmed.Count == 0)
-                    _reconciler?.StartIfDue(Plan, Now);
+                    _names.ReserveIfDue(Plan);
+                _reconciler?.StartIfDue(Plan, Now);
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
@@ -158,7 +161,7 @@ internal sealed partial class RegionActor : UntypedActor
                 break;
             case RequestCompleted completed when _reconciler?.OnReply(completed) == true || _stats?.OnReply(completed) == true:
                 break;
-            case RequestCompleted completed when _sweep.OnReply(completed, Now):
+            case RequestCompleted completed when _sweep.OnReply(completed, Now) || _names.OnReply(completed):
                 break;
             case RequestCompleted completed:
                 OnPlanReply(completed);
@@ -255,7 +258,7 @@ internal sealed partial class RegionActor : UntypedActor
     private void OnPlanReply(RequestCompleted completed)
     {
         var arrivedAt = _watch.ArrivedAt;
-        if (_watch.OnReply(completed, Plan) is { } plan)
+        if (_watch.OnReply(completed, Plan) is { } newer && _names.Admit(newer) is { } plan)
         {
             Follow(plan);
             _log.Tell(new RegionLog.PlanApplied(plan));
@@ -265,6 +268,7 @@ internal sealed partial class RegionActor : UntypedActor
             Follow(_stored);
         }
 
+        _metrics.NameConflict = _names.Conflict;
         if (completed is not ({ About: NodeHeartbeat } or { About: NodeCopyCheck, Result.IsDone: false }) || _replicas is null)
             return;
         _replicas.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
@@ -284,8 +288,8 @@ internal sealed partial class RegionActor : UntypedActor
     private void RejectOverdue()
     {
         var now = Now;
-        var why = Plan.IsFounded
-            ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
+        var why = _names.Conflict is { } conflict ? conflict
+            : Plan.IsFounded ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
                 + $"Check that both shards and group 0 have a majority of their members."
             : _site.HasCopies
                 ? $"This site is the standby, and has no copy of the region \"{_settings.Name}\" yet. See the status of the sites."

@@ -122,6 +122,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         if (actors is not null && settings.State == AggregateStorage.Disk)
             smr.RequireTableStorage(settings.Group);
 
+        // The plan is not known yet, but the initial shards can already be refused. A proxy's settings need not have their number.
+        for (var number = 0; number <= (isProxy ? 0 : settings.Shards); number++)
+            smr.Names.Claim(RegionGroups.NameOf(settings.Name, number), settings.Name);
+
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
         var groups = new RegionGroups(smr, settings);
@@ -138,7 +142,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
         smr.BackupRegions[settings.Name] = backup;
         _ = Auditor;
-        BackupScheduler.Start(system, $"smr-region-backups-{settings.Name}", settings.Group, backup.ToFile);
+        BackupScheduler.Start(
+            system, $"smr-region-backups-{settings.Name}", settings.Group with { Region = settings.Name }, backup.ToFile);
         if (groups.Standby is not null)
             SiteContext.Of(system).Participants[settings.Name] = new RegionParticipant(smr.Client(groups.NameOf(0)), groups);
         if (actors is not null)

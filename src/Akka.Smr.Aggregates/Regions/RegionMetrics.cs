@@ -44,6 +44,9 @@ internal sealed class RegionMetrics(string region, string node)
     /// <summary>False on a node that has only a proxy of the region.</summary>
     public bool HostsReplicas { get; init; }
 
+    /// <inheritdoc cref="ShardNameGuard.Conflict" />
+    public string? NameConflict { get; set; }
+
     /// <summary>The plan that this node follows.</summary>
     public RegionPlan Plan
     {

@@ -39,10 +39,11 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Returns the name of a group of any region.</summary>
     public static string NameOf(string region, int number) => $"{region}.{number}";
 
-    /// <summary>Returns the number of one of the region's groups; null for any other name.</summary>
+    /// <summary>Returns the number for which <see cref="NameOf(int)"/> gives a name, or null. Another group may own that name.</summary>
     public int? NumberOf(string group) =>
         group.LastIndexOf('.') == settings.Name.Length && group.StartsWith(settings.Name, StringComparison.Ordinal)
         && int.TryParse(group.AsSpan(settings.Name.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && group == NameOf(number)
             ? number
             : null;
 
@@ -93,7 +94,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         _addresses = new PlannedAddresses(plan, arrivedAt, listed);
         if (former.SequenceEqual(_former) && unconfirmed.SequenceEqual(_addresses.Unconfirmed))
             return;
-        foreach (var number in smr.Groups.Select(group => NumberOf(group.Name)).OfType<int>())
+        foreach (var number in StartedNumbers())
             smr.Client(NameOf(number)).Proxy.Exclude(ExcludedFrom(number));
         if (unconfirmed.Except(_addresses.Unconfirmed).Any())
             Reconnect(plan);
@@ -113,7 +114,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Updates the member addresses of all the region's proxies on this node, after its site has changed its role.</summary>
     public void Reconnect(RegionPlan plan)
     {
-        foreach (var number in smr.Groups.Select(group => NumberOf(group.Name)).OfType<int>())
+        foreach (var number in StartedNumbers())
         {
             if (Site.HasCopies || plan.Find(number) is not null)
                 Connect(number, plan.AddressesOf(number));
@@ -172,6 +173,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     }
 
     private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _addresses.Unconfirmed];
+
+    private IEnumerable<int> StartedNumbers() =>
+        smr.Groups.Where(group => smr.Names.RegionOf(group.Name) == settings.Name).Select(group => NumberOf(group.Name)).OfType<int>();
 
     private GroupSettings Of(int number) => number > 0
         ? settings.Group with { Name = NameOf(number), Region = settings.Name, IsShard = true, Backup = Unscheduled, Feed = ShardFeed }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Akka.Smr.Cli.Http;
 
 /// <summary>A group or a region, with the prefix of its routes.</summary>
@@ -16,9 +18,10 @@ internal sealed record Target(string Name, bool IsRegion)
     /// <summary>Lists the regions of a node, and the groups that belong to none of them.</summary>
     public static async Task<List<Target>> All(NodeApi api)
     {
-        var groups = (await api.Get("groups")).Items("groups").Select(static group => group.Text("name")!);
+        var groups = (await api.Get("groups")).Items("groups");
         var regions = await RegionsOf(api);
-        return [.. groups.Where(group => !regions.Exists(region => IsShardOf(region, group))).Select(Group), .. regions.Select(Region)];
+        var others = groups.Where(group => !regions.Exists(region => IsShardOf(region, group.Text("name")!, group)));
+        return [.. others.Select(static group => Group(group.Text("name")!)), .. regions.Select(Region)];
     }
 
     /// <summary>
@@ -48,8 +51,13 @@ internal sealed record Target(string Name, bool IsRegion)
     }
 
     /// <summary>Returns the region of which this target is a shard; null if it is none.</summary>
-    public async Task<string?> FindRegion(NodeApi api) =>
-        IsRegion || !Name.Contains('.', StringComparison.Ordinal) ? null : (await RegionsOf(api)).Find(region => IsShardOf(region, Name));
+    public async Task<string?> FindRegion(NodeApi api)
+    {
+        if (IsRegion || !Name.Contains('.', StringComparison.Ordinal))
+            return null;
+        var listed = (await api.GetIfServed("groups")).Items("groups").Find(group => group.Text("name") == Name);
+        return (await RegionsOf(api)).Find(region => IsShardOf(region, Name, listed));
+    }
 
     public string Route(string path) => $"{(IsRegion ? "regions/" : "")}{Uri.EscapeDataString(Name)}/{path}";
 
@@ -63,8 +71,10 @@ internal sealed record Target(string Name, bool IsRegion)
 
     public override string ToString() => $"{(IsRegion ? "region" : "group")} {Name}";
 
-    private static bool IsShardOf(string region, string group) =>
-        group.Split('.') is [var prefix, var number] && prefix == region && number.All(char.IsAsciiDigit);
+    /// <summary>The name decides only if the node has not started the group, or is older than 1.2.0 and reports no region.</summary>
+    private static bool IsShardOf(string region, string group, JsonNode? listed) => listed?.AsObject().ContainsKey("region") == true
+        ? listed.Text("region") == region
+        : group.Split('.') is [var prefix, ("0" or [not '0', ..]) and var number] && prefix == region && number.All(char.IsAsciiDigit);
 
     // Version 1.0.0 does not have the route.
     private static async Task<List<string>> RegionsOf(NodeApi api) =>

@@ -16,12 +16,8 @@ internal sealed record Overview(IReadOnlyList<RegionSummary> Regions, IReadOnlyL
     {
         var smr = Smr.Get(node.System);
         var regions = endpoints?.List(smr) ?? [];
-        var groups = smr.Groups.Where(group => !regions.Any(region => IsOf(region.Name, group.Name)));
+        var groups = smr.Groups.Where(group => !regions.Any(region => region.Name == smr.Names.RegionOf(group.Name)));
         var views = await Task.WhenAll(groups.Select(group => node.Of(group).Poll())).ConfigureAwait(false);
         return Json.Of(new Overview(regions, views) { Site = SiteSummary.Of(node.System) });
     }
-
-    // A region's groups are named REGION.NUMBER.
-    private static bool IsOf(string region, string group) =>
-        group.Split('.') is [var name, [_, ..] number] && name == region && number.All(char.IsAsciiDigit);
 }

@@ -116,7 +116,8 @@ internal sealed record GroupsView(IReadOnlyList<GroupSummary> Groups);
 /// <param name="Role">The role of this node's replica; null if there is none or it does not respond.</param>
 /// <param name="Leader">The leader's name; null if none is known.</param>
 /// <param name="Healthy">True if this node is healthy, and has a leader or follows the primary site.</param>
-internal sealed record GroupSummary(string Name, string? Role, string? Leader, bool Healthy);
+/// <param name="Region">The region of a shard or a coordinator group; null for any other group.</param>
+internal sealed record GroupSummary(string Name, string? Role, string? Leader, bool Healthy, string? Region);
 
 /// <summary>The state of a whole group, combined from all its members.</summary>
 /// <param name="Group">The group's name.</param>

@@ -7,9 +7,11 @@ namespace Akka.Smr.Hosting.Health;
 internal sealed class CoordinationCheck(Func<string, IAkkaHealthCheck> checkOf) : IAkkaHealthCheck
 {
     /// <summary>Registers the liveness and readiness checks.</summary>
-    public static void AddTo(AkkaConfigurationBuilder builder) => builder
-        .WithHealthCheck(For("live", static group => new LivenessCheck(group)))
-        .WithHealthCheck(For("ready", static group => new ReadinessCheck(group)));
+    public static void AddTo(AkkaConfigurationBuilder builder) => HealthCheckNames.Register(
+        builder,
+        isOfRegion: false,
+        For("live", static group => new LivenessCheck(group)),
+        For("ready", static group => new ReadinessCheck(group)));
 
     /// <inheritdoc />
     public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default) =>

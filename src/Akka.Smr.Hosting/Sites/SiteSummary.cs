@@ -33,10 +33,8 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     /// <summary>Returns null if there are no sites, or if each site runs the group, region or shard for itself.</summary>
     public static SiteSummary? Of(ActorSystem system, string name)
     {
-        var local = Smr.Get(system).Site.Settings.LocalGroups;
-        var isShardOfLocalRegion =
-            name.Split('.') is [var region, [_, ..] number] && number.All(char.IsAsciiDigit) && local.Contains(region);
-        return local.Contains(name) || isShardOfLocalRegion ? null : Of(system);
+        var smr = Smr.Get(system);
+        return smr.Site.Settings.LocalGroups.Contains(smr.Names.RegionOf(name) ?? name) ? null : Of(system);
     }
 
     /// <summary>Returns null if there are no sites.</summary>

@@ -10,7 +10,11 @@ namespace Akka.Smr.Node;
 /// The scheduled backups of one group or region in a directory, which other nodes and other schedules may share. A file is named after its
 /// time, as in <c>orders-20261226T030000Z.backup</c>. Files with other names are never touched.
 /// </summary>
-internal sealed class BackupDirectory(string name, BackupSettings settings)
+/// <remarks>
+/// A group and a region of one name share their file names and their lock. So do names that differ only by case, on some file systems. The
+/// manifest therefore decides to which schedule a file belongs.
+/// </remarks>
+internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string Suffix = ".backup";
@@ -31,6 +35,8 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
             File.Delete(unfinished);
 
         var file = Path.Combine(_path, $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}");
+        if (Paths.Exists(file) && IsOfOtherSchedule(file))
+            return null;
         await backUp(file).ConfigureAwait(false);
         try
         {
@@ -44,7 +50,8 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
 
         // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
         var own = GroupIdsIn(file);
-        var others = List(Suffix).Where(other => other.File != file).ToLookup(other => Continues(own, GroupIdsIn(other.File)));
+        var others = List(Suffix).Where(other => other.File != file && !IsOfOtherSchedule(other.File))
+            .ToLookup(other => Continues(own, GroupIdsIn(other.File)));
         foreach (var (old, _) in others[true].Skip(settings.Keep - 1))
             File.Delete(old);
         return others[false].Count();
@@ -55,7 +62,7 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
     /// not suspend the schedule.
     /// </summary>
     public DateTimeOffset? Newest(DateTimeOffset now) => List(Suffix)
-        .Where(backup => backup.Time - now <= settings.Interval && GroupIdsIn(backup.File).Count > 0)
+        .Where(backup => backup.Time - now <= settings.Interval && GroupIdsIn(backup.File).Count > 0 && !IsOfOtherSchedule(backup.File))
         .Select(static backup => (DateTimeOffset?)backup.Time)
         .FirstOrDefault();
 
@@ -81,7 +88,21 @@ internal sealed class BackupDirectory(string name, BackupSettings settings)
         }
     }
 
-    /// <summary>Lists this schedule's files with a suffix, newest first.</summary>
+    private bool IsOfOtherSchedule(string file)
+    {
+        try
+        {
+            var manifest = BackupArchive.Open(file).Manifest;
+            var subject = manifest.Region ?? manifest.Groups[0].Name;
+            return subject.Equals(name, StringComparison.OrdinalIgnoreCase) && (subject, manifest.Region is not null) != (name, isRegion);
+        }
+        catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Lists the files with this schedule's name and a suffix, newest first.</summary>
     private List<(string File, DateTimeOffset Time)> List(string suffix)
     {
         var found = new List<(string File, DateTimeOffset Time)>();

@@ -19,6 +19,9 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
     // The delay before the first attempt and after a failure. The directory is read this often for the backups of other nodes.
     private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(1);
 
+    // The delay while another node or schedule has the lock, or the file name of this second.
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
+
     // A scheduled backup without a leader would be stale, and would still displace a good one.
     private static readonly BackupOptions Options = new() { RequireLeader = true };
 
@@ -34,8 +37,10 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
     public BackupScheduler(GroupSettings settings, Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
     {
         (_settings, _backUp) = (settings, backUp);
-        _directory = new BackupDirectory(settings.Name, settings.Backup);
-        _metrics = new BackupMetrics(settings.Name, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
+        var isRegion = settings.Region.Length > 0;
+        var kind = isRegion ? "region" : settings.Name == ClusterName ? "cluster" : "group";
+        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup);
+        _metrics = new BackupMetrics(settings.Name, kind, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
     }
 
     private TimeSpan CheckInterval => _settings.Backup.Interval < MaxCheckInterval ? _settings.Backup.Interval : MaxCheckInterval;
@@ -120,7 +125,7 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
 
         if (result.Newest is { } newest)
             _metrics.Record(newest);
-        var untilDue = result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
+        var untilDue = result.IsBusy ? BusyInterval : result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
         _timers.StartSingleTimer(this, new CheckDue(), untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
     }
 
@@ -131,9 +136,12 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
         try
         {
             result = result with { Newest = _directory.Newest(now) };
-            if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval)
-                && await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } exempt)
-                result = result with { Newest = now, ExemptFiles = exempt };
+            if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval))
+            {
+                result = await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } exempt
+                    ? result with { Newest = now, ExemptFiles = exempt }
+                    : result with { IsBusy = true };
+            }
         }
         catch (Exception failure)
         {
@@ -146,5 +154,5 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
 
     private sealed record CheckDue : ILocalMessage;
 
-    private sealed record Checked(DateTimeOffset? Newest, string? Failure, int ExemptFiles = 0) : ILocalMessage;
+    private sealed record Checked(DateTimeOffset? Newest, string? Failure, int ExemptFiles = 0, bool IsBusy = false) : ILocalMessage;
 }

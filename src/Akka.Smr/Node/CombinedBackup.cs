@@ -168,6 +168,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             var contents = new BackupManifest(UtcTicks: 0, subject, plans.Remove(subject, out var own) ? own : [], Groups: [])
             {
                 OtherPlans = plans.Count > 0 ? plans : null,
+                GroupsOutsideRegions = _groups.Count > 0 ? [.. _groups] : null,
                 Omitted = _omitted.Count > 0 ? [.. _omitted] : null,
             };
             return await attempt.Write(destination, contents).ConfigureAwait(false);

@@ -36,9 +36,6 @@ internal sealed class RunningGroup
 
     public SmrClient Client { get; }
 
-    /// <summary>True for a shard or the coordinator group of a region.</summary>
-    public bool IsOfRegion => _requestedSettings.Region.Length > 0;
-
     /// <summary>The public description of the group.</summary>
     public StartedGroup Description { get; private set; }
 

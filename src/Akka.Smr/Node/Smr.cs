@@ -186,9 +186,12 @@ public sealed class Smr : IExtension
     /// <summary>The regions that were started on this node, by name.</summary>
     internal ConcurrentDictionary<string, IBackupRegion> BackupRegions { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The owners of the group names on this node.</summary>
+    internal GroupNames Names { get; } = new();
+
     /// <summary>The names of the started groups that belong to no region.</summary>
     internal IEnumerable<string> GroupsOutsideRegions =>
-        _running.Where(static group => group.Value is { IsValueCreated: true, Value.IsOfRegion: false }).Select(static group => group.Key);
+        _running.Where(group => group.Value.IsValueCreated && Names.RegionOf(group.Key) is null).Select(static group => group.Key);
 
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;
@@ -219,7 +222,11 @@ public sealed class Smr : IExtension
     internal void AllowBootstrap(string group) => Running(group).AllowBootstrap();
 
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
-    internal Props EraserOf(GroupSettings settings, SurvivorReport? leader = null) => EraserActor.Props(_system, settings, leader);
+    internal Props EraserOf(GroupSettings settings, SurvivorReport? leader = null)
+    {
+        Names.Claim(settings.Name, settings.Region);
+        return EraserActor.Props(_system, settings, leader);
+    }
 
     /// <summary>
     /// Props of an actor that keeps a region's origin on this node, and sends <see cref="OriginRead"/> to its parent. Null if the shards do
@@ -264,6 +271,10 @@ public sealed class Smr : IExtension
     {
         ArgumentNullException.ThrowIfNull(settings);
         GroupSettingsValidator.CheckName(settings.Name);
+
+        // An application may start a proxy of a shard, so a proxy outside regions claims no name.
+        if (stateMachine is not null || settings.Region.Length > 0)
+            Names.Claim(settings.Name, settings.Region);
         var mine = new Lazy<RunningGroup>(() => RunningGroup.Start(_system, settings, stateMachine, effects, _guardian));
         var running = _running.GetOrAdd(settings.Name, mine);
         try
@@ -276,6 +287,7 @@ public sealed class Smr : IExtension
         catch when (!running.IsValueCreated)
         {
             // Remove a group that failed to start, so that it can be started again.
+            Names.Release(settings.Name);
             _running.TryRemove(KeyValuePair.Create(settings.Name, running));
             throw;
         }

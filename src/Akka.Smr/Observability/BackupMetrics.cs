@@ -14,9 +14,9 @@ internal sealed class BackupMetrics : IDisposable
     private readonly TimeSpan _interval;
     private long _newestUtcTicks;
 
-    public BackupMetrics(string name, string node, TimeSpan interval, ITimeProvider clock)
+    public BackupMetrics(string name, string kind, string node, TimeSpan interval, ITimeProvider clock)
     {
-        (_tags, _interval, _clock) = ([new("smr.group", name), new("smr.node", node)], interval, clock);
+        (_tags, _interval, _clock) = ([new("smr.group", name), new("smr.node", node), new("smr.kind", kind)], interval, clock);
         _newestUtcTicks = clock.Now.UtcTicks;
         Schedules[this] = true;
     }

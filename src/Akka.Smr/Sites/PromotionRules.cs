@@ -39,7 +39,8 @@ internal sealed class PromotionRules
         from replicas in _picture.Replicas
         let owner = replicas.First().Replica.Owner
         where Decision.Cut?.Find(replicas.Key) is not null
-            || (FullReplicas(replicas.Key).Any(HasData) && Decision.Cut?.Groups.Any(position => position.Owner == owner) != true)
+            || (FullReplicas(replicas.Key).Any(HasData)
+                && (replicas.Key == owner || Decision.Cut?.Groups.Any(shard => shard.Owner == owner && shard.Name != owner) != true))
         select (replicas.Key, owner);
 
     /// <summary>Explains why there is no consistent cut.</summary>

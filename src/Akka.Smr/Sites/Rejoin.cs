@@ -50,8 +50,8 @@ internal sealed class Rejoin(SiteCalls calls)
         .. from position in cut.Groups
            from replica in picture.ReplicasOf(position.Name)
            where replica.Group != default
-           group replica.Group.Id == position.Group.Id by position.Owner into isRelated
+           group replica.Group.Id == position.Group.Id by (position.Owner, IsRegion: position.Name != position.Owner) into isRelated
            where !isRelated.Contains(true)
-           select isRelated.Key,
+           select isRelated.Key.Owner,
     ];
 }

@@ -112,7 +112,8 @@ internal sealed partial class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade when _mode.QueuesMessages:
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade
+                when _mode.QueuesMessages:
                 // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
                 return true;

@@ -63,6 +63,7 @@ public sealed class StoredPlanRules
         ("disowned-1", """{"Group":3,"Node":"n1"}""", new ReplicaLost(3, "n1")),
         ("hold-1", """{"IsHeld":true}""", new PauseMoves(IsHeld: true)),
         ("bootstrapped-1", """{"Shards":[3]}""", new RecordBootstraps([3])),
+        ("reserve-numbers-1", """{"Numbers":[3]}""", new ReserveShardNumbers([3])),
         ("plan-1",
             """{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[{"Number":3,"Members":[],"Joining":null,"Leaving":null,"""
             + """ "HasMoved":false,"IsBootstrapped":true}],"Slices":[],"RecordsBootstraps":true,"Origin":"7","NodesWithOtherPlan":["n4"]}"""

@@ -122,5 +122,6 @@ internal static class HazardCatalogue
         ("110", "a disk loses a whole sector, which holds many writes that were flushed one by one"),
         ("112", "a reply to an actor's earlier incarnation makes its requests overlap, so one overtakes or outlives another"),
         ("113", "a stopped incarnation's queued snapshot replaces its successor's under the same number"),
+        ("114", "a user's name looks like a name that the product derives, such as a shard's"),
     ];
 }

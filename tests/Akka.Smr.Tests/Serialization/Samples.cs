@@ -203,6 +203,7 @@ internal static class Samples
         new GroupExists("bank", Group, LogIndex.Zero) { MemberAt = "akka.tcp://s@b:1", RecordedAt = At.Index },
         new StatusReport(
             new GroupStatus { Group = "", Node = "", Role = "", Members = [], CopyWarning = "n2", FaultKind = ReplicaFault.CopiedStorage }),
+        new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], UpgradeWarning = "1 to 2" }),
         new GetGroupId("bank", Group, "n1"),
         new GroupIdResponse("bank", Group, "n2"),
         new GroupIdResponse("", default, ""),

@@ -47,6 +47,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["show-load-1"] = typeof(ShowLoad),
         ["load-1"] = typeof(RegionLoad),
         ["split-1"] = typeof(SplitShard),
+        ["reserve-numbers-1"] = typeof(ReserveShardNumbers),
         ["merge-1"] = typeof(MergeShard),
         ["resumed-1"] = typeof(ShardsResumed),
         ["weigh-1"] = typeof(GetShardStats),

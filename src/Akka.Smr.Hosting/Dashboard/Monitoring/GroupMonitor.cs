@@ -24,7 +24,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         await _local.Poll().ConfigureAwait(false);
         var status = _local.Answer;
         var isHealthy = status is { IsHealthy: true } && (status.Leader is not null || status.IsStandby());
-        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, isHealthy);
+        var region = Smr.Get(client.System).Names.RegionOf(group.Name);
+        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, isHealthy, region);
     }
 
     /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>

@@ -31,9 +31,13 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Omitted { get; init; }
 
+    /// <summary>The groups that belong to no region, in the backup of a region or a cluster; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? GroupsOutsideRegions { get; init; }
+
     /// <summary>Returns the region of a shard in this backup; null for any other group.</summary>
     public string? RegionOf(string group) =>
-        group.Split('.') is [var region, var number] && number.All(char.IsAsciiDigit) && PlanOf(region) is not null ? region : null;
+        GroupsOutsideRegions?.Contains(group) != true && group.Split('.') is [var region, _] && PlanOf(region) is not null ? region : null;
 
     /// <summary>Lists the regions and the other groups, for messages.</summary>
     public string ListContents() => string.Join(

@@ -145,7 +145,7 @@ internal sealed class RestoreAudit : IExtension
     };
 
     private static bool IsShardOf(RestoreTarget region, RestoreTarget group) =>
-        region.IsRegion && !group.IsRegion && group.Name.Split('.') is [var prefix, var number] && prefix == region.Name
+        region.IsRegion && !group.IsRegion && group.Name.Split('.') is [var prefix, [_, ..] number] && prefix == region.Name
         && number.All(char.IsAsciiDigit);
 
     /// <summary>
@@ -157,9 +157,9 @@ internal sealed class RestoreAudit : IExtension
         if (file.Length == 0 || section == target
             || (section.Name.Length == 0 ? _started.Keys.Any(static started => started.IsRegion) : _started.ContainsKey(section)))
             return false;
-        if (IsShardOf(target, section))
-            return true;
         var backup = ManifestOf(file);
+        if (IsShardOf(target, section) && backup?.GroupsOutsideRegions?.Contains(section.Name) != true)
+            return true;
         var typos = Math.Min(MaxTypos, target.Name.Length / 3);
         return !Holds(backup, section)
             && (Holds(backup, target) || KnownKeys.EditDistance(section.Name.ToUpperInvariant(), target.Name.ToUpperInvariant()) <= typos);

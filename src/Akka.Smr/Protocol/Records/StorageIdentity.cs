@@ -6,14 +6,30 @@ namespace Akka.Smr.Protocol.Records;
 /// <summary>The first record written to a storage: its storage id, and the group and member that own it.</summary>
 internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
-    public static StorageIdentity Of(string group, Identity self)
+    private const int OwnerField = 350;
+
+    public static StorageIdentity Of(string group, Identity self, string owner = "")
     {
         var writer = new ProtoWriter(128);
-        var start = BeginBody(ref writer, 32 + group.Length);
+        var start = BeginBody(ref writer, 36 + group.Length + owner.Length);
         writer.String(1, group);
         writer.Fixed64(2, self.Member.Value);
         writer.Fixed64(3, self.Storage.Value);
+        if (owner.Length > 0)
+            writer.String(OwnerField, owner);
         return new StorageIdentity(Seal(ref writer, start));
+    }
+
+    /// <summary>Returns the group's region, or its own name outside regions; null if a version before 1.2.0 wrote the record.</summary>
+    public string? ReadOwner()
+    {
+        for (var reader = Open(); reader.Next();)
+        {
+            if (reader.Field == OwnerField)
+                return reader.String();
+        }
+
+        return null;
     }
 
     public (string Group, Identity Self) Read()

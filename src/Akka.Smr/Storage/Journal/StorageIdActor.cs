@@ -22,6 +22,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private readonly MemberId _member;
     private readonly RecordReader _reader;
     private Identity? _self;
+    private string? _owner;
 
     public StorageIdActor(GroupSettings settings)
     {
@@ -43,12 +44,19 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         switch (message)
         {
+            case RecoveryCompleted when _owner is { } owner && owner != _settings.Owner:
+                // This is not reported as corruption, whose remedy is to wipe the storage.
+                Context.Parent.Tell(new JournalFailed(
+                    $"The storage of {_settings.Name} belongs to {Describe(owner)}, so {Describe(_settings.Owner)} cannot use it. "
+                    + "The data is intact. Give the newer of the two another name."));
+                break;
             case RecoveryCompleted when _self is not null:
                 ReportResult(null);
                 break;
             case RecoveryCompleted:
                 // Read the first record back before anything relies on this journal.
-                Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, CreateIdentity())), _ => _reader.ReadOne(LastSequenceNr));
+                var identity = StorageIdentity.Of(_settings.Name, CreateIdentity(), _settings.Owner);
+                Persist(StorageEnvelope.Write(identity), _ => _reader.ReadOne(LastSequenceNr));
                 break;
             default:
                 OnStoredIdentity(message);
@@ -97,8 +105,10 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 $"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
         if (_self is not null && _self != self)
             throw new CorruptJournalException($"The journal contains two storage identities, {_self} and {self}: it had two writers.");
-        _self = self;
+        (_self, _owner) = (self, identity.ReadOwner());
     }
+
+    private string Describe(string owner) => $"the {(owner == _settings.Name ? "group" : "region")} \"{owner}\"";
 
     private Identity CreateIdentity()
     {
