@@ -26,7 +26,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     public SiteView Site => _sites.ViewFor(settings.Name);
 
     /// <summary>The reason why this site does not bootstrap the region, with the remedy; null if this node is not waiting.</summary>
-    public string? SiteObstacle => _sites.Waiting.ContainsKey(NameOf(0)) ? _sites.BootstrapObstacle(Site, settings.Name) : null;
+    public string? SiteObstacle =>
+        _sites.Waiting.TryGetValue(NameOf(0), out var waiting) ? _sites.BootstrapObstacle(Site, waiting.Owner) : null;
 
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
     public StandbyPlacement? Standby => field ??= _sites.Covers(settings.Name)

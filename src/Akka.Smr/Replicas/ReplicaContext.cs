@@ -57,7 +57,9 @@ internal sealed class ReplicaContext
     public bool MayBootstrap => Site.TakesCommands && !AwaitsPlan && SiteObstacle is null;
 
     /// <summary>The reason why the primary site does not bootstrap this group; null if there is none.</summary>
-    public string? SiteObstacle => Settings.IsShard ? null : _sites.BootstrapObstacle(Site, Settings.Owner);
+    public string? SiteObstacle => Settings.IsShard ? null : _sites.BootstrapObstacle(Site, InventoryEntry);
+
+    private string InventoryEntry => SiteInventory.EntryOf(Settings.Name, Settings.Owner);
 
     /// <inheritdoc cref="GroupSettings.AwaitsPlan" />
     public bool AwaitsPlan { get; set; }
@@ -185,8 +187,8 @@ internal sealed class ReplicaContext
     /// <summary>Tells the site that this replica has empty storage, and would bootstrap its group if the site allowed it.</summary>
     public void ReportWaiting()
     {
-        _sites.Joined.TryRemove(Settings.Owner, out _);
-        _sites.Waiting[Settings.Name] = (Settings.Owner, Clock);
+        _sites.Joined.TryRemove(InventoryEntry, out _);
+        _sites.Waiting[Settings.Name] = (InventoryEntry, Clock);
     }
 
     /// <summary>Tells the site that this replica's group exists.</summary>
@@ -194,7 +196,7 @@ internal sealed class ReplicaContext
     {
         _sites.Waiting.TryRemove(Settings.Name, out _);
         if (IsFollowed)
-            _sites.Joined[Settings.Owner] = true;
+            _sites.Joined[InventoryEntry] = true;
     }
 
     // Without a list that has this node, any node of the site may have a replica.

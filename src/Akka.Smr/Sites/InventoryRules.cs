@@ -12,6 +12,8 @@ internal sealed class InventoryRules(SiteSettings settings, IReadOnlyList<SiteRe
 {
     public static string[] Sorted(IEnumerable<string> owners) => [.. owners.Distinct().Order(StringComparer.Ordinal)];
 
+    public static string EntryOf(ReplicaProgress replica) => SiteInventory.EntryOf(replica.Name, replica.Owner);
+
     /// <summary>Returns a node's next inventory.</summary>
     /// <param name="inventory">The current one.</param>
     /// <param name="waiting">The groups and regions whose replicas on the node have found empty storage.</param>
@@ -40,13 +42,13 @@ internal sealed class InventoryRules(SiteSettings settings, IReadOnlyList<SiteRe
     private static IEnumerable<string> DataOf(SiteReport report) =>
     [
         .. report.State.Inventory?.Held ?? [],
-        .. (report.State.Cut?.Groups ?? []).Select(static position => position.Owner),
-        .. report.Replicas.Where(static replica => replica.Group != default).Select(static replica => replica.Owner),
+        .. (report.State.Cut?.Groups ?? []).Select(static position => SiteInventory.EntryOf(position.Name, position.Owner)),
+        .. report.Replicas.Where(static replica => replica.Group != default).Select(EntryOf),
     ];
 
     /// <summary>Returns false if the node may have data that it has not read yet.</summary>
     private static bool IsComplete(SiteReport report) =>
-        !report.Replicas.Where(static replica => replica.IsLoading).Select(static replica => replica.Owner).Except(DataOf(report)).Any()
+        !report.Replicas.Where(static replica => replica.IsLoading).Select(EntryOf).Except(DataOf(report)).Any()
         && (report is not { State: { Inventory: null, Cut: null }, Replicas.Count: 0 }
             || report.State.Record.RoleOf(report.State.Site) != SiteRole.Halted);
 }

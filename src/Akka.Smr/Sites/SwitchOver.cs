@@ -84,7 +84,7 @@ internal sealed class SwitchOver(SiteCalls calls)
                 + "follow this site afterwards. Run the same groups and regions at both sites, with the same local-groups.";
 
         static IEnumerable<string> OwnersOn(IEnumerable<SiteReport> nodes) =>
-            nodes.SelectMany(static node => node.Replicas).Select(static replica => replica.Owner);
+            nodes.SelectMany(static node => node.Replicas).Select(InventoryRules.EntryOf);
     }
 
     /// <summary>Takes a cut, and waits until the standby has it.</summary>

@@ -30,7 +30,7 @@ public sealed class WipedSiteRegionTests
         world.RunFor(TimeSpan.FromSeconds(10));
 
         var refused = Assert.IsType<Status.Failure>(sites.Ask("w1", Orders, Ids[0], new Book(9, 0)));
-        Assert.Contains("does not bootstrap orders again", refused.Cause.Message, StringComparison.Ordinal);
+        Assert.Contains("does not bootstrap region:orders again", refused.Cause.Message, StringComparison.Ordinal);
         sites.CrashSite(West);
         sites.Operate(East, static site => site.Promote(Confirmed with { AcceptInconsistentCut = true }));
         BookAll(sites, "e2", 2);

@@ -21,6 +21,9 @@ internal sealed record SiteInventory
     /// </summary>
     public IReadOnlyList<string> AtSite { get; init; } = [];
 
+    /// <summary>Returns the entry of a group or of its region. A group and a region may have the same name.</summary>
+    public static string EntryOf(string group, string owner) => group == owner ? group : $"region:{owner}";
+
     public bool Lists(string owner) => Held.Contains(owner) || Elsewhere.Contains(owner);
 
     /// <summary>Explains why a primary does not bootstrap groups or regions that have existed, with the operator's choices.</summary>
