@@ -82,7 +82,7 @@ public sealed class AggregateHistory
     /// <summary>
     /// Removes the remaining copies of erased aggregates from the files of all members and standbys. It trims the events of <b>all</b>
     /// aggregates from the shards' feeds, as far as named subscriptions allow, so that afterwards only the history has them. It also
-    /// removes the content of <b>all</b> replies that are kept for retries. A later retry gets the outcome without the reply.
+    /// removes the erased aggregates' replies that are kept for retries. A later retry gets the outcome without the reply.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The places that may still hold a copy.</returns>

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Keys;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -14,19 +16,19 @@ public static class SmrTransactionExtensions
 {
     /// <summary>
     /// Begins to declare a transaction without a session. It takes effect at most once, but if its outcome is unknown, a second call may
-    /// apply it again.
+    /// apply it again. <see cref="AggregateTransaction.WithIdempotencyKey"/> prevents that.
     /// </summary>
     /// <param name="smr">The plugin.</param>
     public static AggregateTransaction Transaction(this Smr smr) => Begin(smr, new TransactionRequest([]), isRead: false);
 
     /// <summary>
     /// Begins to declare a transaction that takes effect once, however often and through whichever nodes it is committed. Every retry must
-    /// have the same steps, and gets the original result. The transaction occupies one of a shard's <c>sessions.max-sessions</c> for
-    /// <c>sessions.expire-after</c>.
+    /// have the same steps, and gets the original result. After <c>group.idempotency-key-retention</c> a retry gets
+    /// <see cref="UnknownReason.StaleSequence"/> instead, and runs nothing.
     /// </summary>
     /// <param name="smr">The plugin.</param>
     /// <param name="session">A name that the caller chooses.</param>
-    /// <param name="sequence">A number from 1 that no other transaction of the session has. The numbers may have gaps.</param>
+    /// <param name="sequence">A number from 1 that no other transaction of the session has. They should increase, with any gaps.</param>
     public static AggregateTransaction Transaction(this Smr smr, string session, long sequence)
     {
         ArgumentNullException.ThrowIfNull(session);
@@ -79,6 +81,30 @@ public static class SmrTransactionExtensions
         }
     }
 
+    /// <summary>
+    /// Reads the outcome of the command or transaction that has used an idempotency key, and runs nothing. The reply of a transaction is
+    /// its <see cref="TransactionResult"/>.
+    /// </summary>
+    /// <param name="smr">The plugin.</param>
+    /// <param name="region">The name of the aggregate's region.</param>
+    /// <param name="id">The aggregate to which the command was sent, or the owner of the transaction's key.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public static Task<SmrResult<SmrKeyOutcome>> LookUpKey(
+        this Smr smr, string region, string id, string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        if (RegionExtension.Of(smr.System).Find(region) is null)
+            throw new InvalidOperationException(RegionExtension.NotStarted(region));
+        var (_, caller, result) = smr.Client(RegionGroups.NameOf(region, 0)).NewCall<SmrKeyOutcome>(cancellationToken);
+        if (!result.IsCompleted)
+            KeyedCall.LookUp(smr.System, new AggregateAddress(region, id), key, caller);
+        return result;
+    }
+
     private static AggregateTransaction Begin(Smr smr, TransactionRequest empty, bool isRead)
     {
         ArgumentNullException.ThrowIfNull(smr);
@@ -88,10 +114,20 @@ public static class SmrTransactionExtensions
     private static Task<TransactionResult> Run(Smr smr, TransactionRequest request, bool isRead, CancellationToken cancellationToken)
     {
         var regions = RegionExtension.Of(smr.System);
-        foreach (var (aggregate, _) in request.Steps)
+        foreach (var aggregate in request.Steps.Select(static step => step.Aggregate).Concat(request.Owners()))
         {
             if (regions.Find(aggregate.Region) is null)
                 throw new InvalidOperationException(RegionExtension.NotStarted(aggregate.Region));
+        }
+
+        try
+        {
+            request = request.WithKey(smr.System.Serialization);
+        }
+        catch (Exception thrown)
+        {
+            var rejection = TransactionResults.Rejected(SmrRejection.NotSerializable, $"A step can't be serialized: {thrown.Message}");
+            return Task.FromResult(rejection with { Id = request.Id ?? "" });
         }
 
         var region = request.Steps[0].Aggregate.Region;

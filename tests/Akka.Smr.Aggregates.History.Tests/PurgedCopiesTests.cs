@@ -18,7 +18,7 @@ public class PurgedCopiesTests
     [Theory]
     [InlineData("on")]
     [InlineData("off")]
-    public async Task Purge_removes_the_replies_of_commands_and_transactions_in_all_regions_and_keeps_their_outcomes(string directAppend)
+    public async Task Purge_removes_only_the_replies_of_erased_aggregates_in_all_regions_and_keeps_their_outcomes(string directAppend)
     {
         await using var nodes = new HistoryNodes(1, "shards = 1, state = disk");
         nodes.Overrides = $$"""
@@ -36,6 +36,12 @@ public class PurgedCopiesTests
         await Assert.ThrowsAsync<SmrCommandFailedException>(() => nodes.Retry(() => nodes.Ask<int>("jane", complaint)));
         var done = await Settle(checkout);
         Assert.Equal((Secret, Secret), (done.Reply<Pages>(0).Last, (await Settle(refused)).Detail));
+        await nodes.Send("john", new Write("kept"));
+        var keyed = new SmrKeyedCommand(new Quote(), "quote");
+        var unrelated = nodes.Smr.Transaction("checkout", 2).Query(HistoryNodes.Region, "john", new Read()).Query(Home, "o", new Read());
+        Assert.Equal(Secret, await nodes.Retry(() => nodes.Ask<string>("jane", keyed)));
+        await AssertRepliesOfJohn();
+        await nodes.Send("john", new Write("later"));
         await nodes.History.Erase("jane", nodes.Deadline);
 
         var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
@@ -52,6 +58,35 @@ public class PurgedCopiesTests
         var withoutReason = await Assert.ThrowsAsync<SmrCommandFailedException>(() => nodes.Ask<int>("jane", complaint));
         Assert.Equal(UnknownReason.UnreadableReply, withoutReply.Reason);
         Assert.DoesNotContain(Secret, withoutReason.Message + refusedAgain.Detail, StringComparison.Ordinal);
+        var found = await nodes.Ask<SmrKeyOutcome>("jane", new SmrKeyLookup("quote"));
+        Assert.Equal((SmrKeyState.Done, false), (found.State, found.HasReply));
+        await AssertRepliesOfJohn();
+
+        async Task AssertRepliesOfJohn()
+        {
+            Assert.Equal("kept", (await Settle(unrelated)).Reply<Pages>(0).Last);
+            Assert.Equal("kept", await nodes.Retry(() => nodes.Ask<string>("john", quote)));
+            Assert.Equal("kept", await nodes.Retry(() => nodes.Ask<string>("john", keyed)));
+        }
+    }
+
+    [Fact]
+    public async Task Purge_removes_a_refusal_from_a_region_that_has_shared_no_successful_step_and_has_many_keys()
+    {
+        await using var nodes = new HistoryNodes(1, "shards = 1");
+        nodes.Overrides = $"akka.smr.regions.{Home} {{ members = [{nodes.Member(1)}], shards = 1, replicas = 1 }}";
+        nodes.Start().Smr.StartAggregates(Home, Props.Create<Notebook>());
+        await nodes.Send("jane", new Write(Secret));
+        AggregateTransaction Keyed(int key) => nodes.Smr.Transaction().WithIdempotencyKey(Home, "o", $"{key}").Query(Home, "o", new Read());
+        foreach (var keys in Enumerable.Range(1, 2100).Chunk(300))
+            await Task.WhenAll(keys.Select(key => Settle(Keyed(key))));
+        var refused = Keyed(0).Execute(HistoryNodes.Region, "jane", new Complain());
+        Assert.Equal(Secret, (await Settle(refused)).Detail);
+        await nodes.History.Erase("jane", nodes.Deadline);
+
+        Assert.Empty((await nodes.Retry(() => nodes.History.Purge(nodes.Deadline))).Remaining);
+
+        Assert.Equal("It was refused. Purge has removed the reason.", (await Settle(refused)).Detail);
     }
 
     [Fact]

@@ -1,8 +1,10 @@
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.StateMachines;
 
@@ -10,36 +12,41 @@ namespace Akka.Smr.Aggregates.History.Erasure;
 
 /// <summary>
 /// Removes the copies of erased aggregates that replication leaves behind. It first removes them from the replicated state: the events in
-/// the feed of each shard that has hosted an aggregate, and the replies in sessions. A snapshot on each member then replaces its older
+/// the feed of each shard that has hosted an aggregate, and its replies for retries. A snapshot on each member then replaces its older
 /// snapshot and its log. Each member finally removes the deleted bytes from its files, and confirms that.
 /// </summary>
 internal sealed class Purger(RegionArchive archive, CancellationToken cancellation)
 {
+    // A hash has up to 20 digits and a comma. This leaves half of a command for its other parts.
+    private const int CommandBytesPerId = 42;
+
     private readonly PurgeFindings _findings = new();
+    private readonly List<ulong> _erased = [];
 
     public async Task<PurgeReport> Run()
     {
         var plans = new Dictionary<RegionArchive, RegionPlan> { [archive] = await PlanOf(archive).ConfigureAwait(false) };
         var shards = await archive.Shards(cancellation).ConfigureAwait(false);
         await TrimFeeds(shards).ConfigureAwait(false);
+        await FindErased().ConfigureAwait(false);
         var upload = (await archive.State(cancellation).ConfigureAwait(false)).UploadExpiresAt;
         foreach (var home in await HomeRegions(shards.Values).ConfigureAwait(false))
             plans[home] = await PlanOf(home).ConfigureAwait(false);
 
         var standby = await StandbyReplicas.Find(archive, _findings, cancellation).ConfigureAwait(false);
         var journal = new GroupPurge(archive.Journal.Group, archive.Settings.Group.RequestTimeout, standby, _findings, cancellation);
-        var groups = new List<(GroupPurge Purge, bool IsOwn)>();
+        var groups = new List<(GroupPurge Purge, RegionArchive Region)>();
         foreach (var region in plans.Keys)
         {
             groups.AddRange((await region.Shards(cancellation).ConfigureAwait(false)).Values.Select(shard =>
-                (new GroupPurge(shard, region.Settings.Group.RequestTimeout, standby, _findings, cancellation), region == archive)));
+                (new GroupPurge(shard, region.Settings.Group.RequestTimeout, standby, _findings, cancellation), region)));
         }
 
         // A member that is down delays the purge only once.
         List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), journal];
         await Task.WhenAll(all.Select(static purge => purge.FindMembers())).ConfigureAwait(false);
-        foreach (var (shard, isOwn) in groups)
-            await PurgeState(shard, isOwn).ConfigureAwait(false);
+        foreach (var (shard, region) in groups)
+            await PurgeState(shard, region).ConfigureAwait(false);
         await PurgeState(journal, upload).ConfigureAwait(false);
 
         // The groups of a node share its journal's files, which are therefore rewritten after all deletions.
@@ -92,14 +99,14 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         return [.. names.Intersect(started).Select(name => new RegionArchive(archive.Smr, name))];
     }
 
-    private async Task PurgeState(GroupPurge purge, bool isOwn)
+    private async Task PurgeState(GroupPurge purge, RegionArchive region)
     {
         // Version 1.1.0 would stop at the command. The report names each replica that has that version, or may have it.
         var shard = purge.Group;
         if (await purge.AreAllUpgraded().ConfigureAwait(false))
         {
-            await RegionArchive.ValueOf(shard.Execute<object?>(new PurgeReplies(), cancellation), cancellation).ConfigureAwait(false);
-            if (isOwn && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
+            await RedactReplies(shard, region.Settings).ConfigureAwait(false);
+            if (region == archive && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
                 _findings.Remains(
                     $"{shard.Group} keeps the messages of {effects} unfinished effects of aggregates that were erased or have ended. "
                     + "Purge again when those effects have finished.");
@@ -108,6 +115,29 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         // A snapshot contains the replies and events of the last entries, as a part of the digest.
         await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => Trim(shard, 0))).ConfigureAwait(false);
         await purge.TakeSnapshots(new PurgeFeed(0)).ConfigureAwait(false);
+    }
+
+    private async Task FindErased()
+    {
+        var (reader, prefix) = (new EventReader(archive.Journal), archive.PersistenceIdOf(""));
+        var range = reader.Range(Listing.Tag, AggregateErased.Tag, after: 0, until: long.MaxValue);
+        await foreach (var page in reader.Pages(range, atLeast: 0, cancellation).ConfigureAwait(false))
+        {
+            _erased.AddRange(page.Value.Rows.Select(static row => EventRow.Parser.ParseFrom(row).PersistenceId)
+                .Where(id => id.StartsWith(prefix, StringComparison.Ordinal)).Select(static id => RequestKey.SubjectOf(id)));
+        }
+    }
+
+    private async Task RedactReplies(SmrClient shard, RegionSettings region)
+    {
+        foreach (var erased in _erased.Chunk(region.Group.MaxCommandBytes / CommandBytesPerId))
+        {
+            for (var from = ""; from is not null;)
+            {
+                var step = shard.Execute<string?>(new PurgeReplies(region.Name, erased, from), cancellation);
+                from = await RegionArchive.ValueOf(step, cancellation).ConfigureAwait(false);
+            }
+        }
     }
 
     private Task<long> CountOrphanedEffects(SmrClient shard) =>

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
@@ -99,11 +100,11 @@ internal sealed class HandoverDriver : UntypedActor
     }
 
     /// <summary>Returns true if a retry would keep slices out of service until an operator acts.</summary>
-    /// <remarks>A chunk can be too large if nodes have different max-command-bytes. Version 1.1.0 cannot read a forked one.</remarks>
+    /// <remarks>A chunk can be too large if nodes have different max-command-bytes. Version 1.1.0 cannot read forks or keys.</remarks>
     internal static bool IsPermanentFailure(object request, in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
         or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }
         or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply }
-        || (request is ForkedTransfer
+        || (request is ForkedTransfer or KeyTransfer
             && result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled });
 
     private void ScheduleRetry() => _timers.StartSingleTimer(this, new RetryDue(), _settings.Group.Raft.HeartbeatInterval);

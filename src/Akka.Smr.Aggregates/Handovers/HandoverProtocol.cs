@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 
 namespace Akka.Smr.Aggregates.Handovers;
 
@@ -26,6 +27,9 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
 
     // The position of the open batch's current page; null for the first.
     private string? _after;
+
+    // The size of the open batch's pages of keys, and the position after them.
+    private (long Bytes, string? End) _keys;
 
     /// <summary>
     /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
@@ -60,7 +64,7 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
                 Outcome = new HandoverCompleted(handover.Number, finished.Slices);
                 break;
             case HandoverProgress open:
-                (_open, _after) = (open, null);
+                (_open, _after, _keys) = (open, null, default);
                 Read(0);
                 break;
             case TransferChunk chunk:
@@ -72,8 +76,13 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
             case ForkedTransfer forked:
                 Forward(forked, forked.IsPage ? SizeOfPages(forked.Chunk) : forked.Chunk.Length);
                 break;
+            case KeyTransfer keys:
+                _keys.Bytes += keys.Chunk.Bytes.Length;
+                Next = (handover.To, keys);
+                break;
             case TransferAck { Decision: null } missing:
                 _after = missing.After ?? _after;
+                _keys.End = Next.Request is KeyTransfer ? _after : _keys.End;
                 Read(missing.Bytes);
                 break;
             case TransferAck { Decision: { } decision } when decision.Batch == _open.Open:
@@ -92,16 +101,18 @@ internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
     /// </summary>
     public void Fail(string reason)
     {
-        if (Next.Request is ReadTransferChunk or TransferChunk or TransferPage or ForkedTransfer)
+        if (Next.Request is ReadTransferChunk or TransferChunk or TransferPage or ForkedTransfer or KeyTransfer)
             Next = (handover.To, new RejectTransferBatch(_open.Open!.Value, reason));
     }
 
     // A batch of several pages counts as at least twice the intended size.
-    private long SizeOfPages(TransferChunk last) => last.Length + (string.IsNullOrEmpty(_after) ? 0 : 2L * chunkBytes);
+    private long SizeOfPages(TransferChunk last) =>
+        last.Length + (string.IsNullOrEmpty(_after) || _after == _keys.End ? 0 : 2L * chunkBytes);
 
     /// <summary>Passes a chunk on to the target, and sizes the next batch from the size of this one.</summary>
     private void Forward(object chunk, long batchBytes)
     {
+        batchBytes += _keys.Bytes;
         _slices = (int)Math.Clamp(
             (long)_open.Slices.Count * chunkBytes / batchBytes, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
         Next = (handover.To, chunk);

@@ -11,6 +11,10 @@ internal static class SessionNames
     /// <summary>Returns the name under which a shard stores a caller's session.</summary>
     public static string Of(string id, string session) => $"{id}{Separator}{session}";
 
+    /// <summary>Returns the aggregate's id in every possible reading of a stored name.</summary>
+    public static IEnumerable<string> IdsIn(string name) =>
+        Enumerable.Range(0, name.Length).Where(end => name[end] == Separator).Select(end => name[..end]);
+
     /// <summary>
     /// Returns true if the session may belong to one of the slices. If the id or the caller's session name contains the separator, the name
     /// is ambiguous and belongs to the slice of every possible reading.

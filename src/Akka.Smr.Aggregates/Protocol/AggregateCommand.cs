@@ -1,6 +1,12 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
+
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>A command for one of a shard's aggregates. The shard returns the aggregate's reply.</summary>
 /// <param name="Id">The aggregate's id within its region.</param>
 /// <param name="Message">The user's command.</param>
-internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message);
+internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message)
+{
+    /// <summary>The idempotency key; null for none. With a key, the reply is a <see cref="Transactions.TransactionReply"/>.</summary>
+    public RequestKey? Key { get; init; }
+}

@@ -11,8 +11,14 @@ internal sealed record EraseAggregate : IRegionMessage;
 /// <param name="UpTo">The last event that should go. Later events in the same chunk go with it.</param>
 internal sealed record PurgeFeed(long UpTo) : IRegionMessage;
 
-/// <summary>A command that makes a shard remove the application's data from the replies that it keeps for retries.</summary>
-internal sealed record PurgeReplies : IRegionMessage;
+/// <summary>
+/// A command that makes a shard remove the data of erased aggregates from some of the replies that it keeps for retries. The reply is the
+/// position at which to continue, or null after the last step.
+/// </summary>
+/// <param name="Region">The shard's region.</param>
+/// <param name="Erased">The aggregates, of any region; see <see cref="Keys.RequestKey.SubjectOf(string)"/>.</param>
+/// <param name="From">The reply to the previous step; empty for the first.</param>
+internal sealed record PurgeReplies(string Region, IReadOnlyList<ulong> Erased, string From) : IRegionMessage;
 
 /// <summary>Queries a shard for the number of pending effects whose aggregates have ended. Their messages are in its snapshots.</summary>
 internal sealed record CountOrphanedEffects : IRegionMessage;

@@ -34,6 +34,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     [JsonPropertyName("Arriving")]
     public ImmutableList<TransferChunk> IncomingChunks { get; init; } = [];
 
+    /// <summary>The keys received so far of an undecided batch; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Keys.IncomingKeys? IncomingKeys { get; init; }
+
     /// <summary>The decision on the last incoming batch. Chunks of that batch and of earlier ones are no longer accepted.</summary>
     public TransferDecision? Decided { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
 
@@ -16,6 +17,7 @@ namespace Akka.Smr.Aggregates.Protocol;
 ///   bool is_checked = 5;      // the source's states have always been checked for serialization loss
 ///   string after = 6;         // of a page from disk: the source's position before it; present but empty for the first
 ///   string next = 7;          // the position after it; absent for the last page
+///   KeyPart keys = 330;       // of a page of keys, which has no aggregates
 /// }
 /// </code>
 /// </summary>
@@ -29,13 +31,16 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
     /// <summary>The source's position after this page; null if the batch is complete with it.</summary>
     public string? Next { get; init; }
 
+    /// <summary>The rows of a page of keys; otherwise null.</summary>
+    public KeyPart? Keys { get; init; }
+
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
 
     /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
     public static TransferPayload Read(byte[] bytes)
     {
         var (version, batch, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
-        var (isChecked, after, next) = (false, (string?)null, (string?)null);
+        var (isChecked, after, next, keys) = (false, (string?)null, (string?)null, (KeyPart?)null);
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -53,6 +58,8 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
                 after = reader.String();
             else if (reader.Field == 7)
                 next = reader.String();
+            else if (reader.Field == 330)
+                keys = KeyPart.Read(reader.Bytes());
         }
 
         return new TransferPayload(
@@ -61,6 +68,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
             IsChecked = isChecked,
             After = after,
             Next = next,
+            Keys = keys,
         };
     }
 
@@ -76,6 +84,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
         if (After is not null)
             writer.String(6, After, keepEmpty: true);
         writer.String(7, Next);
+        writer.Bytes(330, Keys?.Write());
         return writer.ToArray();
     }
 

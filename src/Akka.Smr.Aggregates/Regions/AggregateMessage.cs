@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -9,6 +10,10 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <param name="Message">The user's message.</param>
 internal sealed record AggregateMessage(string Id, object Message) : IEntityMessage, INoSerializationVerificationNeeded
 {
+    /// <summary>The idempotency key of a command; null for none.</summary>
+    public RequestKey? Key { get; init; }
+
     /// <inheritdoc />
-    public object For(MessageKind kind) => kind == MessageKind.Query ? new AggregateQuery(Id, Message) : new AggregateCommand(Id, Message);
+    public object For(MessageKind kind) =>
+        kind == MessageKind.Query ? new AggregateQuery(Id, Message) : new AggregateCommand(Id, Message) { Key = Key };
 }

@@ -19,7 +19,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         var (found, content) = Extract(message);
         if (found.Length == 0 && Unwrap(message) is { } inner)
         {
-            // The envelope may also be inside a session command or a query with a consistency level.
+            // The envelope may also be inside a command with a session or a key, or a query with a consistency level.
             (found, content) = Extract(inner);
             content = content is null ? null : Rewrap(message, content);
         }
@@ -41,6 +41,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     private static object? Unwrap(object message) => message switch
     {
         SmrCommand command => command.Message,
+        SmrKeyedCommand command => command.Message,
         SmrQuery query => query.Message,
         SmrBoundedQuery query => query.Message,
         _ => null,
@@ -49,6 +50,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     private static object Rewrap(object message, object content) => message switch
     {
         SmrCommand command => command with { Message = content },
+        SmrKeyedCommand command => command with { Message = content },
         SmrQuery query => query with { Message = content },
 
         // An index refers to one shard's log, and the aggregate may have moved to another shard. A linearizable read satisfies any index.
@@ -61,7 +63,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     {
         if (Unwrap(content) is { } inner)
             content = Rewrap(content, new AggregateMessage(id, inner));
-        else if (content is SmrCommand or SmrQuery or SmrBoundedQuery)
+        else if (content is SmrCommand or SmrKeyedCommand or SmrQuery or SmrBoundedQuery)
             return null;
         else
             return new AggregateMessage(id, content);

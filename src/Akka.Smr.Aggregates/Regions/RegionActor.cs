@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Keys;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -217,7 +218,11 @@ internal sealed partial class RegionActor : UntypedActor
             return;
         }
 
-        Route(Slices.Of(id), payload, SenderCompletion, isUnordered: false);
+        var caller = SenderCompletion;
+        if (KeyedCall.Prepare(Context.System, _settings.Name, ref payload, ref caller) is { } rejected)
+            Reject(caller, rejected.Rejection, rejected.Detail!);
+        else
+            Route(Slices.Of(id), payload, caller, isUnordered: false);
     }
 
     private void Route(int slice, object payload, RequestCompletion? completion, bool isUnordered)

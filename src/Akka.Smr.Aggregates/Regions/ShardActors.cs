@@ -24,6 +24,8 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
         {
             Signals = new DiskSignals(),
             Region = settings.Name,
+            KeyRetention = settings.Group.IdempotencyKeyRetention,
+            NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
             DescribeHost = static system =>

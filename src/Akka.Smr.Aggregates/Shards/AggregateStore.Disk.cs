@@ -48,11 +48,16 @@ internal sealed partial class AggregateStore
         }
 
         _passivatedBytes = 0;
+        Keys.MoveToDisk();
         return Rows = rows;
     }
 
     /// <summary>Continues from a checkpoint, whose rows are in the table.</summary>
-    public void Restore(DiskLayout layout) => Rows = new AggregateRows(Table, RowCodec, layout);
+    public void Restore(DiskLayout layout)
+    {
+        Rows = new AggregateRows(Table, RowCodec, layout);
+        Keys.MoveToDisk();
+    }
 
     /// <summary>Returns the snapshot parts of the aggregates. On disk, it first writes the changed ones to the table.</summary>
     public IEnumerable<IShardPart> TakeParts()

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -31,6 +32,9 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
     private ActiveAggregate? _oldest;
 
     public EndedImports EndedImports { get; } = new();
+
+    /// <summary>The idempotency keys. They are on disk whenever the aggregates are.</summary>
+    public required ShardKeys Keys { get; init; }
 
     /// <summary>The number of aggregates.</summary>
     public long Count => Rows?.Count ?? _slices.Values.Sum(static slice => slice.Count);
@@ -113,6 +117,7 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
     {
         ClearAggregates();
         EndedImports.Clear();
+        Keys.Clear();
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Keys;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -13,7 +14,7 @@ internal sealed partial class HandoverParticipant
 
     private TransferChunk PackPage(TransferBatch batch, ReadTransferChunk query)
     {
-        var (slices, after) = (batch.Slices.Keys.ToList(), query.After ?? "");
+        var (slices, after) = (batch.Slices.Keys.ToList(), KeyPages.AfterKeys(query.After));
         var (rows, next) = store.ReadPage(slices, after, query.MaxBytes - PageOverheadBytes - (2 * after.Length));
         var payload = next is null
             ? PayloadOf(batch, rows with { EndedImports = [.. rows.EndedImports, .. store.EndedImports.View(slices)] }, query.SessionMark)
@@ -40,5 +41,26 @@ internal sealed partial class HandoverParticipant
             store.Drop(slice);
         rows.AcceptStaged();
         return Decide(Accept(page, mark));
+    }
+
+    private TransferAck ReceiveKeys(TransferPayload page)
+    {
+        Ownership = Ownership with { IncomingChunks = [], IncomingKeys = KeyPages.Store(store.Keys, Ownership.IncomingKeys, page) };
+        return new TransferAck(0, null) { After = Ownership.IncomingKeys.After };
+    }
+
+    /// <summary>Removes the pages of an incoming batch, unless it was accepted.</summary>
+    private void DiscardStaged()
+    {
+        store.Rows?.DiscardStaged();
+        foreach (var slice in Ownership.IncomingKeys?.Slices.Where(slice => !Serves(slice)) ?? [])
+            store.Keys.Drop(slice);
+        Ownership = Ownership with { IncomingKeys = null };
+    }
+
+    private void Drop(int slice)
+    {
+        store.Drop(slice);
+        store.Keys.Drop(slice);
     }
 }

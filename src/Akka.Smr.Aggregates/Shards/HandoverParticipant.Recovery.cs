@@ -32,7 +32,7 @@ internal sealed partial class HandoverParticipant
         if (command.UpTo > Ownership.Stopped)
         {
             Ownership = Ownership with { Stopped = command.UpTo, IncomingChunks = [] };
-            store.Rows?.DiscardStaged();
+            DiscardStaged();
         }
 
         return Describe();
@@ -90,7 +90,7 @@ internal sealed partial class HandoverParticipant
         foreach (var effect in shard.Effects.Where(effect => IsDiscarded(effect.Message)).ToList())
             shard.RemoveEffect(effect.Id);
         foreach (var slice in slices)
-            store.Drop(slice);
+            Drop(slice);
         Ownership = Ownership with
         {
             Received = Ownership.Received.RemoveRange(slices),

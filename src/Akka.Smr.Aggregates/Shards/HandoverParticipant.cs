@@ -2,7 +2,9 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 
@@ -18,7 +20,7 @@ internal sealed partial class HandoverParticipant(
     StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
 {
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
-    private (TransferChunk Whole, UInt128 Mark, string? After)? _packed;
+    private (TransferChunk Whole, bool HasKeys, (UInt128 Mark, string After, bool IsPage) For)? _packed;
 
     public SliceOwnership Ownership { get; private set; } = SliceOwnership.Untouched;
 
@@ -83,20 +85,28 @@ internal sealed partial class HandoverParticipant(
     /// <summary>
     /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
     /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
+    /// The batch's keys come first, each chunk as a <see cref="KeyTransfer"/>.
     /// </summary>
     public object? Read(ReadTransferChunk query)
     {
         if (Ownership.OutgoingBatch is not { } batch || batch.Id != query.Batch)
             return null;
-        var after = store.Rows is null ? null : query.After ?? "";
-        if (_packed?.Mark != query.SessionMark || _packed.Value.After != after)
-            _packed = (after is null ? Pack(batch, query.SessionMark) : PackPage(batch, query), query.SessionMark, after);
+        var wanted = (query.SessionMark, After: query.After ?? "", IsPage: store.Rows is not null);
+        if (_packed is null || _packed.Value.For != wanted)
+        {
+            _packed = KeyPages.Read(store.Keys, batch, wanted.After, query.MaxBytes - PageOverheadBytes, apply.Version) is { } keys
+                ? (ChunkOf(keys), true, wanted)
+                : (wanted.IsPage ? PackPage(batch, query) : Pack(batch, query.SessionMark), false, wanted);
+        }
+
         var whole = _packed.Value.Whole;
         var offset = Math.Min(query.Offset, whole.Length);
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
+        if (_packed.Value.HasKeys)
+            return new KeyTransfer(chunk);
         if (shard.LastForkIndex != 0 || HasForkedSlices)
-            return new ForkedTransfer(chunk, IsPage: after is not null);
-        return after is null ? chunk : new TransferPage(chunk);
+            return new ForkedTransfer(chunk, wanted.IsPage);
+        return wanted.IsPage ? new TransferPage(chunk) : chunk;
     }
 
     public TransferAck Receive(TransferChunk chunk)
@@ -126,7 +136,7 @@ internal sealed partial class HandoverParticipant(
     private TransferAck Decide(TransferDecision decision)
     {
         Ownership = Ownership with { IncomingChunks = [], Decided = decision };
-        store.Rows?.DiscardStaged();
+        DiscardStaged();
         return new TransferAck(0, decision);
     }
 
@@ -198,7 +208,7 @@ internal sealed partial class HandoverParticipant(
 
         Ownership = Ownership with { MovedOut = GoneTo(batch.To, batch) };
         foreach (var slice in batch.Slices.Keys)
-            store.Drop(slice);
+            Drop(slice);
         var serves = Serves;
         Sessions.Drop(name => !SessionNames.MayBeOf(name, serves));
     }
@@ -245,6 +255,10 @@ internal sealed partial class HandoverParticipant(
                 + $"nodes first.", 0));
         if (ObjectionTo(payload.Batch) is { } objection)
             return Decide(new TransferDecision(id, objection, 0));
+        if (Ownership.IncomingKeys is { } earlier && earlier.Batch != id)
+            DiscardStaged();
+        if (payload.Keys is not null)
+            return ReceiveKeys(payload);
         if (payload.After is not null)
             return ReceivePage(payload);
 

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
@@ -34,13 +35,14 @@ internal sealed partial class ShardActor
         DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
         DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
         DeclareHandoverStep<ForkedTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
+        DeclareHandoverStep<KeyTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
         DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
         DeclareShardCommand<StopHandovers>(_slices.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
         DeclareShardCommand<AssignSlices>(assign => _slices.Assign(assign, fork: null));
         DeclareShardCommand<AssignForkedSlices>(assign => _slices.Assign(assign.Assignment, assign.Fork));
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
-        DeclareShardCommand<PurgeReplies>(_ => ShardPurge.RedactReplies(_api));
+        DeclareShardCommand<PurgeReplies>(purge => ShardPurge.RedactReplies(purge, _api, _store.Keys));
         _api.Declare(new Handler<CountOrphanedEffects>(_ => ShardPurge.CountOrphanedEffects(_api, _store), isQuery: true));
         _api.DeclareSuccession(_slices.OnSuccession);
         _api.DeclareSuccession(_slices.MarkForked);
@@ -68,7 +70,7 @@ internal sealed partial class ShardActor
     private ShardStats Measure()
     {
         var sessions = _api.Sessions;
-        var bytes = _store.EstimateBytes() + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
+        var bytes = _store.EstimateBytes() + _store.Keys.BytesInMemory + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         return new ShardStats(
             Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands + _decider.Applied, Apply.ClusterTime)
         {

@@ -1,13 +1,15 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>Declares transactions, and answers their queries.</content>
+/// <content>Declares transactions and idempotency keys, and answers their queries.</content>
 internal sealed partial class ShardActor
 {
     private const int MaxListedTransactions = 100;
@@ -17,12 +19,15 @@ internal sealed partial class ShardActor
     {
         var system = ((IInternalActor)this).ActorContext.System;
         var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization);
-        _api.DeclareDecider(new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system));
+        var transactions = new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system);
+        _api.DeclareDecider(new KeyDecider(transactions, new KeyContext(_store.Keys, _slices, _api, options), Apply, system.Serialization));
+        _api.Declare(new Handler<FindKey>(
+            query => Enter(query.Id) is { } redirect ? redirect with { IsQuery = true } : Find(query), isQuery: true));
         _api.Declare(new Handler<ReadSteps>(
             read => Enter(read.Id) is { } redirect ? redirect with { IsQuery = true } : Read(read, steps), isQuery: true));
         _api.Declare(new Handler<QueryDespiteLock>(
             query => RunQuery(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
-        DeclareShardCommand<TransactionMessage>(RunUndecided);
+        DeclareShardCommand<TransactionMessage>(message => RunUndecided(message.Id, message.Attempt, "transactions"));
         _api.Declare(new Handler<GetTransactions>(query => ListTransactions(options.Number, query.SharedWith), isQuery: true));
         _api.Declare(new Handler<GetHoldings>(
             _ => _slices.Describe() with
@@ -37,13 +42,17 @@ internal sealed partial class ShardActor
     }
 
     /// <summary>Runs only in a shard that still replicates commands.</summary>
-    private object RunUndecided(TransactionMessage message) =>
-        Enter(message.Id) ?? (object)new TransactionReply(ReplyStatus.Unavailable)
+    private object RunUndecided(string id, AttemptId attempt, string feature) =>
+        Enter(id) ?? (object)new TransactionReply(ReplyStatus.Unavailable)
         {
-            Attempt = message.Attempt,
-            Detail = "The region still replicates commands, as version 1.0.0 does, and transactions need decisions. Upgrade all nodes, "
+            Attempt = attempt,
+            Detail = $"The region still replicates commands, as version 1.0.0 does, and {feature} need decisions. Upgrade all nodes, "
                 + "and call RegionClient.ReplicateDecisions.",
         };
+
+    private TransactionReply Find(FindKey query) =>
+        ShardKeys.EntryIn(_store.Keys.Find(Slices.Of(query.Id), query.Key), Apply.ClusterTime.Ticks)?.AsReply()
+        ?? TransactionReply.Of(KeyVerdict.None);
 
     private TransactionReply Read(ReadSteps read, StepRunner steps)
     {

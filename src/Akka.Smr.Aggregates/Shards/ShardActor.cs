@@ -4,7 +4,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -46,6 +48,7 @@ internal sealed partial class ShardActor : StateMachineBase
         pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
         {
             Table = new ShardTable(_api),
+            Keys = new ShardKeys(new DiskKeyRows(_api)),
             RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
@@ -95,7 +98,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareHandlers()
     {
         var handlers = _definition.Handlers;
-        _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false)
+        _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, RunCommand, isQuery: false)
         {
             ImportedTypes = [.. _definition.ImportedTypes],
         });
@@ -126,7 +129,8 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareState(AggregateRecordCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
-            () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View())),
+            () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(_store.TakeParts()).Concat(ShardParts.Of(_store.EndedImports.View()))
+                .Concat(_store.Keys.TakeParts()),
             () =>
             {
                 _store.Clear();
@@ -137,12 +141,19 @@ internal sealed partial class ShardActor : StateMachineBase
         {
             ShardParts.Digest(_store.InOrder(), codec, _definition, destination);
             DigestLayout(destination);
+            _store.Keys.Digest(destination);
             foreach (var ownership in OwnershipParts)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest()));
         });
         if (_definition.Upgrade is { } upgrade)
             _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part =>
                 RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion), UpgradeLossyAggregates);
+    }
+
+    private object? RunCommand(AggregateCommand command)
+    {
+        _pending.Clear();
+        return command.Key is null ? Run(command.Id, command.Message) : RunUndecided(command.Id, attempt: default, "idempotency keys");
     }
 
     /// <summary>Runs a logged command, in a shard that has not switched to decisions.</summary>
@@ -270,6 +281,12 @@ internal sealed partial class ShardActor : StateMachineBase
         if (part is SliceOwnership ownership)
         {
             _slices.Restore(ownership);
+            return;
+        }
+
+        if (part is KeyPart keys)
+        {
+            _store.Keys.Restore(keys);
             return;
         }
 

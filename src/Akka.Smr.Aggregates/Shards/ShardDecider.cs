@@ -223,7 +223,7 @@ internal sealed partial class ShardDecider(
     /// </summary>
     internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
     {
-        /// <summary>The speculations of the other aggregates, for a command that has several; null if there are none.</summary>
+        /// <summary>The speculations of other aggregates and of keys, for a command that needs them; otherwise null.</summary>
         public ISpeculations? Others { get; init; }
 
         /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>

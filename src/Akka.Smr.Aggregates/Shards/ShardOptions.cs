@@ -23,6 +23,12 @@ internal sealed record ShardOptions
     /// <summary>The journal of the region's history, according to this node's settings; null for none.</summary>
     public string? History { get; init; }
 
+    /// <summary>How long this node, as the leader, has an idempotency key kept.</summary>
+    public TimeSpan KeyRetention { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>The same for the outcome of a session's transaction.</summary>
+    public TimeSpan NumberRetention { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 

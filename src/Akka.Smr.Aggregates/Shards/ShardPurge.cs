@@ -1,8 +1,12 @@
 using System.Buffers.Binary;
+using System.Text;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
@@ -11,16 +15,28 @@ namespace Akka.Smr.Aggregates.Shards;
 /// <summary>Handles the copies of erased data that a shard keeps outside its aggregates and its feed.</summary>
 internal static class ShardPurge
 {
-    // It is part of the replicated state, so it must never change.
-    private const string RemovedReason = "A step was refused. Purge has removed the reason.";
+    // These determine the replicated state, so they must never change.
+    private const int KeysPerStep = 2048;
+    private const string RemovedReason = "It was refused. Purge has removed the reason.";
 
     private static readonly byte[] TransactionReplyHead =
         UserPayload.HeadFor(AggregateSerializer.Id, TransactionMessageCodec.ReplyManifest);
 
-    /// <summary>Runs <see cref="PurgeReplies"/>. A reply does not show which aggregates it describes, so it affects all.</summary>
-    public static object? RedactReplies(StateMachineApi shard)
+    /// <summary>Runs <see cref="PurgeReplies"/>. The sessions come last, because a retry copies a key's outcome into one.</summary>
+    public static string? RedactReplies(PurgeReplies command, StateMachineApi shard, ShardKeys keys)
     {
-        shard.RedactReplies(Redact);
+        var erased = command.Erased.ToHashSet();
+        foreach (var (count, row) in keys.Scan(Enumerable.Range(0, Slices.Count), KeyRow.At(command.From)).Index())
+        {
+            if (count == KeysPerStep)
+                return row.Cursor;
+            if (row.Kind != KeyRowKind.Key || KeyEntry.Read(row.Body) is not { Subjects: { } subjects } entry || !erased.Overlaps(subjects))
+                continue;
+            keys.Put(row.WithBody((entry with { Subjects = null, Outcome = RedactOutcome(entry.Outcome) }).Write()));
+        }
+
+        shard.InvalidateDecisions();
+        shard.RedactReplies(name => MayConcern(Encoding.UTF8.GetString(name), command.Region, erased), Redact);
         return null;
     }
 
@@ -42,13 +58,22 @@ internal static class ShardPurge
             return default;
 
         // An evicted reply would count as done, although it may record a refusal or an attempt without an outcome.
-        var recorded = TransactionReplyCodec.Read(reply[head.Length..]);
-        var redacted = recorded with
+        return (byte[])[.. head, .. RedactOutcome(reply[head.Length..])];
+    }
+
+    /// <summary>The session of a proxy, and that of a transaction of version 1.1.0, do not show which aggregates have replied.</summary>
+    private static bool MayConcern(string session, string region, HashSet<ulong> erased) =>
+        session.Length == 0 || session.Contains(RequestKey.NumberSeparator, StringComparison.Ordinal)
+        || SessionNames.IdsIn(session).Any(id => erased.Contains(RequestKey.SubjectOf(region, id)));
+
+    private static byte[] RedactOutcome(ReadOnlyMemory<byte> outcome)
+    {
+        var recorded = TransactionReplyCodec.Read(outcome);
+        return TransactionReplyCodec.Write(recorded with
         {
             Detail = recorded.Status == ReplyStatus.Refused ? RemovedReason : recorded.Detail,
             Results = [.. recorded.Results.Select(static step => step.Reply.Length == 0 || IsNull(step.Reply) ? step : step.Purged())],
-        };
-        return (byte[])[.. head, .. TransactionReplyCodec.Write(redacted)];
+        });
     }
 
     private static bool IsNull(ReadOnlySpan<byte> payload) => payload.SequenceEqual(UserPayload.NullPayload);

@@ -25,8 +25,8 @@ public sealed partial class AggregateTest
 
     /// <summary>
     /// Begins to declare a transaction across the aggregates of some tests. It runs the same protocol as in a cluster, on the caller's
-    /// thread, so the task of <see cref="AggregateTransaction.Commit"/> is already complete when it is returned. It has no session: each
-    /// commit runs the steps again.
+    /// thread, so the task of <see cref="AggregateTransaction.Commit"/> is already complete when it is returned. Without an
+    /// idempotency key, each commit runs the steps again.
     /// </summary>
     /// <param name="aggregates">Each test, with the name of the region by which the steps address its aggregate.</param>
     /// <exception cref="ArgumentException">A test or an aggregate is listed twice, or the tests use different actor systems.</exception>
@@ -50,11 +50,11 @@ public sealed partial class AggregateTest
 
     private static TransactionResult Commit(TransactionRequest request, Dictionary<AggregateAddress, AggregateTest> tests)
     {
-        var participants = request.Steps.Select(static step => step.Aggregate).Distinct().Select(address =>
+        var participants = request.Steps.Select(static step => step.Aggregate).Concat(request.Owners()).Distinct().Select(address =>
             tests.GetValueOrDefault(address) ?? throw new InvalidOperationException(
-                $"A step addresses the aggregate {address}, which has no test. Pass its test to AggregateTest.Transaction.")).ToList();
+                $"A step or a key addresses the aggregate {address}, which has no test. Pass one to AggregateTest.Transaction.")).ToList();
         var host = new InMemoryTransactionHost(participants[0]._system.Serialization, address => tests[address]._shard);
-        var result = Verified(() => host.Run(request));
+        var result = Verified(() => host.Run(request.WithKey(host.Serialization)));
         foreach (var test in participants)
             test.TransactionEvents = test.Outcome(default).Events;
         return result;

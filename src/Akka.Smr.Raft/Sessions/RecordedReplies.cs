@@ -58,11 +58,13 @@ internal sealed class RecordedReplies(int maxBytes)
     }
 
     /// <inheritdoc cref="SessionTable.Redact" />
-    public void Redact(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
+    public void Redact(Func<ReadOnlySpan<byte>, bool> isAffected, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
     {
         for (var next = _byAge.First; next is { } node;)
         {
             next = node.Next;
+            if (!isAffected(Convert.FromHexString(node.Value.Session.Name)))
+                continue;
             var redacted = node.Value with { Bytes = replace(node.Value.Bytes) };
             Bytes += redacted.Cost - node.Value.Cost;
             node.Value = redacted;

@@ -167,13 +167,16 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// Replaces each stored reply, oldest first, with the result of a function. An empty result evicts the reply, and its command keeps its
-    /// outcome. The function must have the same result on every replica, apart from the text of a failure.
+    /// Replaces each stored reply of some sessions, oldest first, with the result of a function. An empty result evicts the reply, and its
+    /// command keeps its outcome. The function must have the same result on every replica, apart from the text of a failure.
     /// </summary>
-    public void Redact(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
+    /// <param name="isAffected">Selects sessions by name, which is empty for a session without one.</param>
+    /// <param name="replace">The function.</param>
+    public void Redact(Func<ReadOnlySpan<byte>, bool> isAffected, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace)
     {
+        ArgumentNullException.ThrowIfNull(isAffected);
         ArgumentNullException.ThrowIfNull(replace);
-        _replies.Redact(replace);
+        _replies.Redact(isAffected, replace);
     }
 
     /// <summary>Writes the table for a snapshot. Equal tables produce equal bytes on every replica.</summary>

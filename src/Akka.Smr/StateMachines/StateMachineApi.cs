@@ -140,10 +140,11 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="Feed.Purge" />
     public object? PurgeFeed(long upTo) => ScheduledWork.PurgeFeed(upTo);
 
-    /// <summary>Evicts the reasons of all failures that the sessions keep for retries, and replaces or evicts all other replies.</summary>
+    /// <summary>Evicts the reasons of the failures that some sessions keep for retries, and replaces or evicts their replies.</summary>
+    /// <param name="isAffected">Selects sessions by name. That of a proxy's session is empty.</param>
     /// <param name="replace">Gets a serialized reply, and returns its replacement; empty to evict it.</param>
-    public void RedactReplies(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace) =>
-        Sessions.Redact(recorded => RecordedOutcome.Redact(recorded, replace));
+    public void RedactReplies(Func<ReadOnlySpan<byte>, bool> isAffected, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace) =>
+        Sessions.Redact(isAffected, recorded => RecordedOutcome.Redact(recorded, replace));
 
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);

@@ -11,7 +11,7 @@ public static class Transfers
         smr.StartAggregates("accounts", Props.Create<Account>());
         await smr.Transaction().Execute("accounts", "ann", new Deposit(100)).Commit();
 
-        var result = await smr.Transaction(session: "transfer-17", sequence: 1)
+        var result = await smr.Transaction().WithIdempotencyKey("accounts", owner: "ann", key: "transfer-17")
             .Execute("accounts", "ann", new Withdraw(10))
             .Execute("accounts", "bob", new Deposit(10))
             .Commit();

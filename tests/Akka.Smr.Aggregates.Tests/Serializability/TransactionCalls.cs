@@ -54,12 +54,14 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
     }
 
     /// <summary>
-    /// Commits a transaction in a session until its outcome is known. Some retries overlap an attempt, and some follow the result.
+    /// Commits a transaction in a session or with a key until its outcome is known. Some retries overlap an attempt, and some follow the
+    /// result.
     /// </summary>
     public ClientCall InSession(Func<AggregateTransaction, AggregateTransaction> declare)
     {
         var call = NewCall("transaction in a session");
         var (session, sequence) = ($"client {_random.Next(4)}", call.InvokedAt);
+        var hasKey = sequence % 3 == 0;
         var interval = TimeSpan.FromMilliseconds(_random.Pick([700, 2000, 5000]));
         Open++;
         RetryUntilKnown();
@@ -75,9 +77,13 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
             world.After(interval, "retry", RetryUntilKnown);
         }
 
-        void Commit() => Attempt(smr => WithAnyLockTimeout(declare(smr.Transaction(session, sequence))).Commit(), result =>
+        AggregateTransaction Begin(Smr smr) =>
+            hasKey ? smr.Transaction().WithIdempotencyKey("orders", session, $"{sequence}") : smr.Transaction(session, sequence);
+
+        void Commit() => Attempt(smr => WithAnyLockTimeout(declare(Begin(smr))).Commit(), result =>
         {
-            if (result.Unknown == UnknownReason.UnreadableReply || result.Rejection == SmrRejection.InvalidSession)
+            if (result.Unknown is UnknownReason.UnreadableReply or UnknownReason.StaleSequence
+                || result.Rejection is SmrRejection.InvalidSession or SmrRejection.KeyReused)
                 Violations.Add($"{call.Name} got {result}.");
             if (result.Outcome is not (SmrOutcome.Done or SmrOutcome.Failed))
                 return;
@@ -88,6 +94,9 @@ internal sealed class TransactionCalls(SimulatedWorld world, TwoRegions regions)
                 return;
             }
 
+            // A key does not store a conflict, so another call may fail differently.
+            if (hasKey && result.Outcome == call.Result.Outcome && (result.IsConflict || call.Result.IsConflict))
+                return;
             RepeatedResults++;
             if (Describe(result) != Describe(call.Result))
                 Violations.Add($"{call.Name} got two results: {Describe(call.Result)}, and {Describe(result)}.");

@@ -75,10 +75,11 @@ internal sealed class AccountRegions
     }
 
     /// <summary>Sends a message of the protocol through n1, and returns its reply.</summary>
-    public TransactionReply Step(TransactionMessage message, string region = Orders)
+    public TransactionReply Step(TransactionMessage message, string region = Orders, (string Name, long Number)? session = null)
     {
+        object request = session is var (name, number) ? new SmrCommand(message, name, number) : message;
         var caller = new TaskRequestCompletion<TransactionReply>(TaskCreationOptions.None);
-        RegionExtension.Of(_world["n1"].System).Find(region)!.Region.Tell(new RouteUnordered(Slices.Of(message.Id), message, caller));
+        RegionExtension.Of(_world["n1"].System).Find(region)!.Region.Tell(new RouteUnordered(Slices.Of(message.Id), request, caller));
         var result = Await(caller.Result);
         return result.Value ?? throw new InvalidOperationException(result.ToString());
     }

@@ -110,7 +110,8 @@ public sealed class TransactionFailureTests
                 world.RunFor(TimeSpan.FromSeconds(15));
             }
 
-            Assert.All([Ann, Abe], id => bank.Nodes.Ask<int>(id, new Count(5)));
+            var first = new SmrKeyedCommand(new Count(5), "first");
+            Assert.All([Ann, Abe], id => bank.Nodes.Ask<int>(id, first));
             var (aborted, attempt) = (bank.Lock(Ann, new Count(-1), home: Bea, 60), bank.Lock(Abe, new Count(-1), home: Bob, 60));
             Reshape(bank, static admin => admin.Split(1));
             Assert.Equal([(Ann, 1), (Abe, 3)], bank.Report().Open.Select(static open => (open.AggregateId, open.Shard)));
@@ -121,6 +122,7 @@ public sealed class TransactionFailureTests
             Deploy<Counter>();
             bank.Settle();
 
+            Assert.All([Ann, Abe], id => bank.Nodes.Ask<int>(id, first));
             Assert.Equal(new CountV3(4, 100, "2"), bank.Nodes.Ask<CountV3>(Abe, new GetCount()));
             Assert.Equal(new CountV3(1, 1, "2"), bank.Nodes.Ask<CountV3>(Bob, new GetCount()));
             Assert.Equal(new CountV3(5, 100, "2"), bank.Nodes.Ask<CountV3>(aborted.Prepare.Id, new GetCount()));

@@ -12,28 +12,6 @@ namespace Akka.Smr.Aggregates.Tests.Transactions;
 public sealed class TransactionTests
 {
     [Fact]
-    public void Sequence_number_that_is_reused_for_other_steps_is_rejected() => SimulatedWorld.Run(11, world =>
-    {
-        var bank = new AccountRegions(world);
-        bank.Fill(30, Ann, Abe);
-        AggregateTransaction Empty() => bank.On().Transaction("reused", 1);
-        bank.Commit(bank.Transfer(Ann, Bob, 10, Empty()));
-
-        AggregateTransaction[] others =
-        [
-            bank.Transfer(Abe, Bob, 10, Empty()),
-            bank.Transfer(Abe, Bob, 1000, Empty()),
-            Empty().Execute(Orders, Bob, new Deposit(10)).Execute(Orders, Ann, new Withdraw(10)),
-            Empty().Execute(Orders, Bob, new Deposit(10)),
-        ];
-
-        Assert.All(others.Select(other => bank.Await(other.Commit())), static result =>
-            Assert.Equal((SmrOutcome.Rejected, SmrRejection.InvalidSession), (result.Outcome, result.Rejection)));
-        bank.Commit(bank.Transfer(Ann, Bob, 10, Empty()));
-        Assert.Equal([20, 30, 10], bank.Balances(Ann, Abe, Bob));
-    });
-
-    [Fact]
     public void Transfer_across_shards_changes_both_accounts_and_its_events_carry_its_id_and_stamp() => SimulatedWorld.Run(1, world =>
     {
         var bank = new AccountRegions(world);
@@ -192,6 +170,7 @@ public sealed class TransactionTests
             var result = bank.Await(transaction.Commit());
             Assert.Equal((SmrOutcome.Rejected, reason), (result.Outcome, result.Rejection));
             Assert.Contains(cause, result.Detail, StringComparison.Ordinal);
+            Assert.DoesNotContain("Aggregates.Protocol", result.Detail, StringComparison.Ordinal);
         }
 
         var many = Enumerable.Range(0, 63).Aggregate(deposit, static (all, i) => all.Execute(Orders, $"{i}", new Deposit(1)));
@@ -199,7 +178,7 @@ public sealed class TransactionTests
         AssertRejected(many.Execute(Orders, Bob, new Deposit(1)), SmrRejection.TooLarge, "65 steps");
         AssertRejected(deposit.Execute(Orders, Bob, new Remind(new string('x', 9000))), SmrRejection.TooLarge, "max-command-bytes");
         AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction("s", 0)), SmrRejection.InvalidSession, "at least 1");
-        AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction(new string('s', 300), 1)), SmrRejection.InvalidSession, "max-name");
+        AssertRejected(bank.Transfer(Ann, Bob, 1, bank.On().Transaction(new string('s', 513), 1)), SmrRejection.InvalidSession, "is 512");
         Assert.Throws<InvalidOperationException>(() => { _ = deposit.Execute("unknown", Bob, new Deposit(1)).Commit(); });
         Assert.Throws<InvalidOperationException>(() => { _ = bank.On().Transaction().Commit(); });
         Assert.Throws<ArgumentException>(() => deposit.Execute(Orders, "x\ud800", new Deposit(1)));

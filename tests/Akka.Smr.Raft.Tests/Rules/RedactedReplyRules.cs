@@ -19,7 +19,9 @@ public sealed class RedactedReplyRules
         for (byte sequence = 1; sequence <= 4; sequence++)
             Run(sequence, hasFailed: sequence == 3);
 
-        _table.Redact(static reply => reply.Span[0] switch { 1 => reply, 4 => new byte[] { 8, 9 }, _ => ReadOnlyMemory<byte>.Empty });
+        _table.Redact(
+            static _ => true,
+            static reply => reply.Span[0] switch { 1 => reply, 4 => new byte[] { 8, 9 }, _ => ReadOnlyMemory<byte>.Empty });
 
         var saved = new ArrayBufferWriter<byte>();
         _table.Save(saved);
@@ -36,7 +38,7 @@ public sealed class RedactedReplyRules
         Run(1);
         Run(2);
 
-        _table.Redact(static _ => new byte[3000]);
+        _table.Redact(static _ => true, static _ => new byte[3000]);
 
         Assert.Equal(RecordedReply.OverheadBytes + 3000, _table.ReplyBytes);
         Assert.Equal(["Forgotten "], Recall(_table, 1));

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Akka.Smr.Aggregates;
 
 /// <summary>The result of a transaction, or of a read of several aggregates. Expected failures are returned as values.</summary>
@@ -40,6 +42,11 @@ public sealed record TransactionResult
     /// <summary>An explanation for every outcome except <see cref="SmrOutcome.Done"/>. For a refused step, the handler's reason.</summary>
     public string? Detail { get; init; }
 
+    /// <summary>
+    /// For <see cref="SmrRejection.KeyReused"/>, the result of the request that first used the key or number; null if it is not known.
+    /// </summary>
+    public TransactionResult? FirstOutcome { get; init; }
+
     /// <summary>True if <see cref="Outcome"/> is <see cref="SmrOutcome.Done"/>.</summary>
     public bool IsDone => Outcome == SmrOutcome.Done;
 
@@ -60,5 +67,18 @@ public sealed record TransactionResult
             var other => throw new InvalidOperationException(
                 $"The reply of step {step} is {other?.GetType().ToString() ?? "null"}, and not {typeof(T)}."),
         };
+    }
+
+    // Prints only the members that apply to the outcome. The others have defaults, such as NoLeader, that would mislead.
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("Outcome = ").Append(Outcome).Append(", Id = ").Append(Id).Append(Outcome switch
+        {
+            SmrOutcome.Done => $", Stamp = {Stamp}, Replies = [{string.Join(", ", Replies)}]",
+            SmrOutcome.Failed => $", FailedStep = {FailedStep}, IsConflict = {IsConflict}, Detail = {Detail}",
+            SmrOutcome.Rejected => $", Rejection = {Rejection}, Detail = {Detail}",
+            _ => $", Unknown = {Unknown}, Detail = {Detail}",
+        });
+        return true;
     }
 }

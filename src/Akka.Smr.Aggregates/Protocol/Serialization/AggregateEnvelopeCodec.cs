@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
@@ -16,6 +17,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 ///   string key = 3;               // of a timer, or of an effect that another shard started
 ///   bool is_periodic = 4;
 ///   uint64 created_at_index = 5;  // of an effect and its result
+///   RequestKey request_key = 330; // of a command
 /// }
 /// </code>
 /// </summary>
@@ -46,6 +48,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case 5:
                     CreatedAtIndex = reader.Count();
                     break;
+                case 330:
+                    RequestKey = RequestKey.Read(reader.Message());
+                    break;
             }
         }
 
@@ -61,6 +66,8 @@ internal readonly struct AggregateEnvelopeCodec
     public ReadOnlyMemory<byte> Payload { get; }
 
     public string Key { get; } = "";
+
+    public RequestKey? RequestKey { get; }
 
     public bool IsPeriodic { get; }
 
@@ -78,6 +85,7 @@ internal readonly struct AggregateEnvelopeCodec
             writer.Bool(4, timer.IsPeriodic);
         }
 
+        (envelope as AggregateCommand)?.Key?.Write(ref writer, 330);
         writer.String(3, (envelope as AggregateEffect)?.Key);
         writer.Int64(5, (envelope as AggregateEffect)?.CreatedAtIndex ?? (envelope as AggregateEffectResult)?.CreatedAtIndex ?? 0);
         return writer.ToArray();

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Protocol.Serialization;
@@ -30,6 +31,11 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Import = "h1";
     private const string AdaptedImportManifest = "h2";
     private const string EndedImportQuery = "i1";
+    private const string KeyedCommand = "k1";
+    private const string Keys = "K1";
+
+    // A leader asks its members about each new type and payload head. This head makes it ask again for a command with a key.
+    private static readonly byte[] KeyedHead = UserPayload.HeadFor(Id, KeyedCommand);
 
     private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>(
         "Akka.Smr.Aggregates.serialization.conf");
@@ -53,7 +59,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     /// <inheritdoc />
     public override string Manifest(object o) => o switch
     {
-        AggregateCommand => Command,
+        AggregateCommand command => command.Key is null ? Command : KeyedCommand,
         AggregateQuery => Query,
         AggregateTimer => Timer,
         AggregateEffect => Effect,
@@ -63,6 +69,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         TransactionMessage message => TransactionMessageCodec.ManifestOf(message),
         TransactionReply => TransactionMessageCodec.ReplyManifest,
         ShardPart => Part,
+        KeyPart => Keys,
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
         GetEndedImport => EndedImportQuery,
@@ -81,6 +88,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 TransactionMessage message => TransactionMessageCodec.Write(message, system.Serialization),
                 TransactionReply reply => TransactionReplyCodec.Write(reply),
                 ShardPart part => PartCodec.Write(part),
+                KeyPart keys => keys.Write(),
                 ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
                 AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
                 GetEndedImport => [],
@@ -100,7 +108,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or Query or Timer or Effect or EffectResultManifest or Sample =>
+                Command or KeyedCommand or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 [TransactionMessageCodec.ManifestPrefix, ..]
@@ -108,6 +116,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 ArchivedEvent => EventCodec.Upcast(
                     UserPayload.Decode(system.Serialization, bytes) ?? throw ProtoReader.Malformed("an event is missing")),
                 Part => PartCodec.Read(bytes),
+                Keys => KeyPart.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
@@ -126,13 +135,14 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEnvelope envelope = manifest switch
         {
             Command => new AggregateCommand(read.Id, read.Message),
+            KeyedCommand => new AggregateCommand(read.Id, read.Message) { Key = read.RequestKey },
             Query => new AggregateQuery(read.Id, read.Message),
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
             Sample => new EventSample(read.Id, read.Message),
             Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key },
             _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };
-        return envelope with { Payload = read.Payload };
+        return envelope with { Payload = manifest == KeyedCommand ? KeyedHead : read.Payload };
     }
 
     private static SerializationException Unknown(object message) =>

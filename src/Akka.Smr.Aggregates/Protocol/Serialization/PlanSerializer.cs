@@ -7,6 +7,7 @@ using Akka.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
@@ -88,6 +89,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["transfer-page-1"] = typeof(TransferPage),
         ["forked-transfer-1"] = typeof(ForkedTransfer),
         ["forked-slices-1"] = typeof(ForkedSlices),
+        ["key-transfer-1"] = typeof(KeyTransfer),
+        ["find-key-1"] = typeof(FindKey),
         ["move-to-disk-1"] = typeof(MoveToDisk),
         ["get-disk-status-1"] = typeof(GetDiskStatus),
         ["disk-status-1"] = typeof(DiskStatus),

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 
@@ -12,7 +13,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 ///   repeated Participant participants = 5; string transaction = 6; uint64 wait_ticks = 7;
 ///   Ticket home = 8; uint64 resolve_after_ticks = 9; repeated Ticket tickets = 10; repeated StepResult results = 11;
 ///   TransactionReply outcome = 12; fixed64 ticket = 13; bool is_committed_or_of_lock = 14; repeated Attempt commits = 15;
-///   bytes query = 16; int64 fingerprint = 17;
+///   bytes query = 16; int64 fingerprint = 17; RequestKey key = 330;
 /// }
 /// message Participant { string id = 1; repeated Step steps = 2; }
 /// message Step { uint32 index = 1; uint32 kind = 2; bytes message = 3; uint64 incarnation = 4; uint64 sequence = 5; }
@@ -39,6 +40,7 @@ internal sealed class TransactionMessageCodec
     private AggregateAddress _home = new("", "");
     private TransactionReply? _outcome;
     private object? _query;
+    private RequestKey? _key;
     private long _stamp;
     private long _ticket;
     private long _fingerprint;
@@ -48,13 +50,14 @@ internal sealed class TransactionMessageCodec
 
     private TransactionMessageCodec(Akka.Serialization.Serialization serialization) => _serialization = serialization;
 
-    // Manifests are stored in logs and timers. Never reuse one.
+    // Manifests are stored in logs and timers. Never reuse one. A version that would ignore a key does not know its manifests.
     public static string ManifestOf(TransactionMessage message) => message switch
     {
         PrepareSteps => "Tp1",
-        CommitSteps => "Tc1",
+        CommitSteps => message.Key is null ? "Tc1" : "TC1",
         ReadSteps => "Tr1",
-        RecordOutcome => "To1",
+        RecordOutcome => message.Key is null ? "To1" : "TO1",
+        ClaimKey => "TK1",
         FinishLock => "Tf1",
         ResolveAttempt => "Ts1",
         ForgetCommits => "Tg1",
@@ -72,6 +75,7 @@ internal sealed class TransactionMessageCodec
         writer.Fixed64(3, message.Stamp);
         TransactionFields.Write(ref writer, 4, message.Dependencies);
         writer.Int64(17, message.Fingerprint);
+        message.Key?.Write(ref writer, 330);
         if (message is StepsMessage steps)
         {
             foreach (var participant in steps.Participants)
@@ -92,6 +96,9 @@ internal sealed class TransactionMessageCodec
                 break;
             case RecordOutcome record:
                 writer.Bytes(12, TransactionReplyCodec.Write(record.Outcome));
+                break;
+            case ClaimKey claim:
+                TransactionFields.Write(ref writer, 8, new Ticket(claim.Home, 0));
                 break;
             case FinishLock finish:
                 writer.Fixed64(13, finish.Ticket);
@@ -129,6 +136,7 @@ internal sealed class TransactionMessageCodec
                 Stamp = fields._stamp,
                 Dependencies = fields._dependencies,
                 Fingerprint = fields._fingerprint,
+                Key = manifest is "TC1" or "TO1" or "TK1" ? Required(fields._key) : null,
             }
             : throw ProtoReader.Malformed("a transaction names no aggregate, or another one than its steps");
     }
@@ -161,7 +169,7 @@ internal sealed class TransactionMessageCodec
     private TransactionMessage? Create(string manifest) => manifest switch
     {
         "Tp1" => new PrepareSteps(Participants(max: 1), _home, _resolveAfter) { Transaction = _transaction, Wait = _wait },
-        "Tc1" => new CommitSteps(Participants(int.MaxValue))
+        "Tc1" or "TC1" => new CommitSteps(Participants(int.MaxValue))
         {
             Transaction = _transaction,
             Wait = _wait,
@@ -169,7 +177,8 @@ internal sealed class TransactionMessageCodec
             Results = _results,
         },
         "Tr1" => new ReadSteps(Participants(max: 1)),
-        "To1" => new RecordOutcome(_id, Required(_outcome)),
+        "TK1" => new ClaimKey(_id, _home),
+        "To1" or "TO1" => new RecordOutcome(_id, Required(_outcome)),
         "Tf1" => new FinishLock(_id, _ticket, _flag),
         "Ts1" => new ResolveAttempt(_id),
         "Tg1" => new ForgetCommits(Required(_commits.Count > 0 ? _commits : null)),
@@ -239,6 +248,9 @@ internal sealed class TransactionMessageCodec
                 break;
             case 17:
                 _fingerprint = reader.Int64();
+                break;
+            case 330:
+                _key = RequestKey.Read(reader.Message());
                 break;
         }
     }

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -19,6 +20,9 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
     /// <inheritdoc cref="TransactionReply.Fingerprint" />
     public long Fingerprint { get; init; }
+
+    /// <summary>The key under which the outcome is stored; null for none.</summary>
+    public RequestKey? Key { get; init; }
 
     /// <inheritdoc />
     public bool HoldsLocks { get; init; }
@@ -60,14 +64,14 @@ internal sealed record CommitSteps(IReadOnlyList<Participant> Participants) : St
     /// <summary>The locks that hold changes.</summary>
     public IReadOnlyList<Ticket> Tickets { get; init; } = [];
 
-    /// <summary>The results of the prepared steps. They become part of the reply, so that the session can repeat them.</summary>
+    /// <summary>The results of the prepared steps. They become part of the reply, so that a retry can get them.</summary>
     public IReadOnlyList<StepResult> Results { get; init; } = [];
 }
 
 /// <summary>Queries one aggregate with steps that change nothing. It does not wait for a lock.</summary>
 internal sealed record ReadSteps(IReadOnlyList<Participant> Participants) : StepsMessage(Participants);
 
-/// <summary>Records the outcome of an attempt that will never commit in the caller's session, unless the session has one.</summary>
+/// <summary>Records the outcome of an attempt that will never commit, unless the transaction's key or session has one.</summary>
 internal sealed record RecordOutcome(string Id, TransactionReply Outcome) : TransactionMessage(Id);
 
 /// <summary>Ends a lock. A commit applies the stored changes, with the message's stamp as that of their events.</summary>

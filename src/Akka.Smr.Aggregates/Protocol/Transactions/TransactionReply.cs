@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
+
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
 /// <summary>The kinds of <see cref="TransactionReply"/>. The values are stored in sessions.</summary>
@@ -56,12 +58,17 @@ internal sealed record TransactionReply(ReplyStatus Status)
     /// <summary>See <see cref="TransactionClock.Fence"/>.</summary>
     public long Fence { get; init; }
 
-    /// <summary>Identifies the aggregates and kinds of a transaction's steps, if its session records the reply; otherwise zero.</summary>
+    /// <summary>Identifies the aggregates and kinds of a transaction's steps, if it has a session; otherwise zero.</summary>
     public long Fingerprint { get; init; }
+
+    public KeyVerdict Verdict { get; init; }
 
     /// <summary>True if the reply is the outcome of the transaction, and not only of one attempt.</summary>
     public bool IsFinal => Status is ReplyStatus.Done or ReplyStatus.Refused or ReplyStatus.Conflict;
 
     /// <summary>True if the shard takes the message only after its region was compared with the regions that the message names.</summary>
     public bool AwaitsComparison => Status == ReplyStatus.Unavailable && Detail.StartsWith(NotCompared, StringComparison.Ordinal);
+
+    /// <summary>Creates a reply without an outcome.</summary>
+    public static TransactionReply Of(KeyVerdict verdict) => new(ReplyStatus.Unavailable) { Verdict = verdict };
 }

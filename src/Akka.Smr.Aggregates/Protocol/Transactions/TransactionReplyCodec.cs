@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// message TransactionReply {
 ///   uint32 status = 1; Attempt attempt = 2; fixed64 stamp = 3; uint32 shard = 4; repeated StepResult results = 5;
 ///   bool has_changes = 6; repeated Ticket tickets = 7; optional uint32 step = 8; string detail = 9; fixed64 fence = 10;
-///   int64 fingerprint = 11;
+///   int64 fingerprint = 11; uint32 verdict = 330;
 /// }
 /// </code>
 /// </summary>
@@ -31,6 +32,7 @@ internal static class TransactionReplyCodec
         writer.String(9, reply.Detail);
         writer.Fixed64(10, reply.Fence);
         writer.Int64(11, reply.Fingerprint);
+        writer.Int64(330, (int)reply.Verdict);
         return writer.ToArray();
     }
 
@@ -62,6 +64,7 @@ internal static class TransactionReplyCodec
         9 => reply with { Detail = reader.String() },
         10 => reply with { Fence = TransactionFields.ReadStamp(ref reader) },
         11 => reply with { Fingerprint = reader.Int64() },
+        330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.ClaimedAgain) },
         _ => reply,
     };
 }

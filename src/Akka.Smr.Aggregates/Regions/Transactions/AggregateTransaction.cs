@@ -62,8 +62,29 @@ public sealed class AggregateTransaction
     }
 
     /// <summary>
-    /// Runs all steps as if nothing else ran meanwhile, or none of them. In a session it may be called again after any result, on any node:
-    /// the transaction takes effect once.
+    /// Makes the transaction take effect once, however often and through whichever nodes it is committed. For
+    /// <c>group.idempotency-key-retention</c>, a retry gets the first outcome, and other steps with the same owner and key are rejected
+    /// with <see cref="SmrRejection.KeyReused"/>. A conflict leaves the key unused.
+    /// </summary>
+    /// <param name="region">The name of the owner's region.</param>
+    /// <param name="owner">
+    /// The id of the aggregate to which the key belongs, such as the paying account. It need not exist or take part. The same text with
+    /// another owner is another key.
+    /// </param>
+    /// <param name="key">Any string that is not empty, such as the value of an HTTP <c>Idempotency-Key</c> header.</param>
+    /// <exception cref="InvalidOperationException">The transaction has a session.</exception>
+    public AggregateTransaction WithIdempotencyKey(string region, string owner, string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        ArgumentException.ThrowIfNullOrEmpty(owner);
+        return _request.Session is null
+            ? new AggregateTransaction(_request with { IdempotencyKey = (new AggregateAddress(region, owner), key) }, _commit)
+            : throw new InvalidOperationException("The transaction has a session. Begin it with Transaction() to use a key instead.");
+    }
+
+    /// <summary>
+    /// Runs all steps as if nothing else ran meanwhile, or none of them. With a key or a session it may be called again after any result,
+    /// on any node: the transaction takes effect once.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the transaction. The outcome is then unknown.</param>
     /// <exception cref="InvalidOperationException">There is no step, or a region was not started on this node.</exception>

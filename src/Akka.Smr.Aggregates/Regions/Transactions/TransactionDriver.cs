@@ -104,7 +104,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                 _pendingRequests--;
                 if (result.Value is TransactionReply reply)
                     (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
-                callback.OnResult(ExplainOldVersion(result, callback.Message.GetType()));
+                callback.OnResult(Explain(result, callback.Message.GetType()));
                 break;
             case Run run:
                 Start(run);
@@ -131,13 +131,16 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         }
     }
 
-    /// <summary>A proxy rejects a type that the replica which has described the shard does not declare.</summary>
-    private static SmrResult<object?> ExplainOldVersion(in SmrResult<object?> result, Type message) =>
-        result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled, Detail: { } detail }
-        && detail.Contains(message.FullName!, StringComparison.Ordinal)
+    /// <summary>
+    /// Rewrites a proxy's rejection that names the message's type. A proxy does not handle a type that the replica which has described the
+    /// shard does not declare.
+    /// </summary>
+    private static SmrResult<object?> Explain(in SmrResult<object?> result, Type message) =>
+        result.Detail is not { } detail || !detail.Contains(message.FullName!, StringComparison.Ordinal) ? result
+        : result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled }
             ? Results.Rejected(
-                SmrRejection.NotYetHandled, $"A member of a shard runs a version without transactions. Upgrade all nodes first. {detail}")
-            : result;
+                SmrRejection.NotYetHandled, "A member of a shard runs a version without transactions. Upgrade all nodes first.")
+        : result with { Detail = detail.Replace(message.FullName!, "The transaction's request to one shard", StringComparison.Ordinal) };
 
     /// <summary>
     /// Compares a restored region with the others that a refused message names. The sender is then told to go on with its next request,

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Protocol.Keys;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
@@ -12,7 +14,7 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
 {
     public const int MaxSteps = 64;
 
-    // Every event carries the name. The limit in sessions.max-name-bytes is usually lower.
+    // Every event carries the name.
     private const int MaxSessionLength = 512;
 
     /// <summary>The caller's session; null for none.</summary>
@@ -20,26 +22,51 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
 
     public long Sequence { get; init; }
 
+    /// <summary>The idempotency key, and the aggregate to which it belongs; null for none.</summary>
+    public (AggregateAddress Owner, string Text)? IdempotencyKey { get; init; }
+
+    /// <summary>The key for <see cref="IdempotencyKey"/> or <see cref="Session"/>, after <see cref="WithKey"/>.</summary>
+    public RequestKey? Key { get; private init; }
+
     /// <summary>Replaces <see cref="TransactionSettings.LockTimeout"/> unless it is null.</summary>
     public TimeSpan? LockTimeout { get; init; }
 
     public bool IsReadOnly => Steps.All(static step => step.Step.Kind != StepKind.Command);
 
-    /// <summary>The id of a transaction in a session; otherwise null.</summary>
-    public string? Id => Session is null ? null : FormattableString.Invariant($"{Session}/{Sequence}");
+    /// <summary>The id of a transaction with a session or a key; otherwise null.</summary>
+    public string? Id => Session is not null ? FormattableString.Invariant($"{Session}/{Sequence}") : Key is null ? null : IdOf(Key.Id);
+
+    /// <summary>Returns the id of the transaction with an idempotency key.</summary>
+    public static string IdOf(UInt128 key) => FormattableString.Invariant($"{key:x32}");
+
+    /// <summary>Returns the aggregates at which the key must be claimed.</summary>
+    public IEnumerable<AggregateAddress> Owners() =>
+        Session is { } session ? Steps.Select(step => step.Aggregate with { Id = session }).Distinct()
+        : IdempotencyKey is var (owner, _) ? [owner]
+        : [];
 
     /// <summary>
-    /// Returns a positive hash of the steps' aggregates and kinds, or zero without a session. It omits the messages, because a deployment
-    /// may change their bytes between a call and its retry.
+    /// Adds the <see cref="Key"/>. Its fingerprint omits the expected versions, because a retry may have read later ones. Exceptions from
+    /// the messages' serializers propagate.
     /// </summary>
-    public long Fingerprint()
+    public TransactionRequest WithKey(Akka.Serialization.Serialization serialization)
     {
-        if (Session is null)
-            return 0;
-        var steps = Steps.Select(static step => FormattableString.Invariant(
-            $"{(int)step.Step.Kind} {step.Aggregate.Region} {step.Aggregate.Id.Length} {step.Aggregate.Id}"));
-        return (BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(steps)))) & long.MaxValue) | 1;
+        if (Session is null && IdempotencyKey is null)
+            return this;
+        var fingerprint = RequestFingerprint.OfText(DescribeSteps());
+        foreach (var (_, step) in Steps)
+            fingerprint = step.Message is { } message ? fingerprint.Append(RequestFingerprint.Of(serialization, message)) : fingerprint;
+        var id = IdempotencyKey is var (owner, text)
+            ? RequestKey.IdOf(owner.Region, owner.Id, text)
+            : RequestKey.IdOfNumber(RequestKey.NameOf(Session!, Sequence));
+        ulong[] subjects = [.. Steps.Select(static step => RequestKey.SubjectOf(step.Aggregate.Region, step.Aggregate.Id)).Distinct()];
+        return this with { Key = new RequestKey(id, fingerprint) { Session = Session ?? "", Number = Sequence, Subjects = subjects } };
     }
+
+    /// <summary>Returns version 1.1.0's fingerprint: a positive hash of the steps' aggregates and kinds; zero without a session.</summary>
+    public long Shape() => Session is null
+        ? 0
+        : (BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(DescribeSteps()))) & long.MaxValue) | 1;
 
     /// <summary>
     /// Groups the steps by aggregate, in the order in which all transactions take their locks. The order never changes, because it does not
@@ -66,5 +93,10 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
         : Session is not null && Sequence < 1
             ? TransactionResults.Rejected(
                 SmrRejection.InvalidSession, $"A session's sequence number must be at least 1, but was {Sequence}.")
+        : IdempotencyKey is var (_, text) && KeyText.Problem(text) is { } invalid
+            ? TransactionResults.Rejected(SmrRejection.InvalidKey, invalid)
         : null;
+
+    private string DescribeSteps() => string.Concat(Steps.Select(static step => FormattableString.Invariant(
+        $"{(int)step.Step.Kind} {step.Aggregate.Region} {step.Aggregate.Id.Length} {step.Aggregate.Id}")));
 }

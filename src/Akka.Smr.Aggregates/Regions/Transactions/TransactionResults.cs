@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
@@ -45,10 +46,50 @@ internal static class TransactionResults
             _ => Rejected(SmrRejection.Unavailable, reply.Detail, reply.Step),
         };
 
+    /// <summary>
+    /// Corrects the result of a request whose reply a session has evicted. It says that the request was done, but the reply may have been a
+    /// refusal.
+    /// </summary>
+    public static SmrResult<object?> WithoutAssumedOutcome(in SmrResult<object?> result, bool hasKey) =>
+        result is not { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply, Detail: { } detail }
+        || !detail.Contains("sessions.max-reply-bytes", StringComparison.Ordinal) ? result
+        : hasKey ? Results.Unknown(UnknownReason.TimedOut, "The reply was lost. Send the request again to get its outcome.")
+        : Results.Unknown(
+            UnknownReason.SessionExpired,
+            "It is no longer known whether the transaction was done or refused; see sessions.max-reply-bytes. Read its aggregates.");
+
+    public static TransactionResult Stale(TransactionRequest request) => Of(Results.Unknown(
+        UnknownReason.StaleSequence,
+        $"The number {request.Sequence} of the session \"{request.Session}\" is older than the outcomes that are kept; see "
+        + "group.idempotency-key-retention. This call has had no effect, but an earlier one may have been done. Do not retry."));
+
+    /// <summary>Builds the rejection of a request whose key belongs to another request. That one may have no outcome yet.</summary>
+    public static SmrResult<object?> KeyReused(SmrKeyOutcome first, string subject) => first.State != SmrKeyState.NotFound
+        ? Results.KeyReused(first, subject)
+        : Results.KeyReused(first, subject) with
+        {
+            Detail = $"{subject} was first used for a transaction with other aggregates, whose outcome is not known. This request was not "
+                + "applied, and sending it again gives the same error.",
+        };
+
+    /// <summary>Converts a reply with the verdict that the key belongs to another request.</summary>
+    public static TransactionResult Mismatch(
+        TransactionReply first, TransactionRequest request, Akka.Serialization.Serialization serialization)
+    {
+        var state = !first.IsFinal ? SmrKeyState.NotFound : first.Status == ReplyStatus.Done ? SmrKeyState.Done : SmrKeyState.Failed;
+        var subject = request.Session is { } name ? $"The number {request.Sequence} of the session \"{name}\"" : "The idempotency key";
+        return Of(KeyReused(new SmrKeyOutcome { State = state }, subject)) with
+        {
+            FirstOutcome = first.IsFinal ? Of(first, first.Results.Count, serialization) with { Id = request.Id! } : null,
+        };
+    }
+
     private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)
     {
         if (reply.Results.Any(static result => result.IsPurged))
             return DoneWithoutReplies(reply, "It was done, but Purge has removed its replies.");
+        if (reply.Results.Count == 0)
+            return DoneWithoutReplies(reply, "It was done, but its replies are too large to be included here. Look up the key.");
         var (replies, versions) = (new object?[steps], new AggregateVersion[steps]);
         try
         {

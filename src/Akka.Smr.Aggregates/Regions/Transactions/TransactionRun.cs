@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
 
@@ -7,10 +8,6 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// Drives one call of a transaction. It prepares the aggregates in lock order, and then asks the home to run the remaining steps and
 /// commit. It holds no state that the outcome depends on, so it may stop at any point: the shards then resolve their locks themselves.
 /// </summary>
-/// <remarks>
-/// A transaction in a caller's session has a session of its own at the home. Every call uses its numbers from 1 upwards, and goes on to the
-/// next number only after a recorded reply that is not final. All calls therefore stop at the same, first final reply.
-/// </remarks>
 /// <param name="host">Sends the messages.</param>
 /// <param name="request">The transaction.</param>
 /// <param name="lockTimeout">The time to get all locks.</param>
@@ -23,14 +20,12 @@ internal sealed class TransactionRun(
     public static readonly TimeSpan ResolveGrace = TimeSpan.FromSeconds(1);
 
     private readonly List<(string Region, Participant Steps)> _parts = request.InLockOrder();
-    private readonly long _fingerprint = request.Fingerprint();
     private readonly TimeSpan _deadline = host.Now + lockTimeout;
 
     // The locks of the current attempt. They are those of the first aggregates in _parts.
     private List<HeldLock> _locks = [];
     private AttemptId _attempt;
     private string _id = "";
-    private long _number = 1;
 
     // The position in _parts from which the steps are sent with the commit.
     private int _firstAtHome;
@@ -47,7 +42,7 @@ internal sealed class TransactionRun(
 
     private bool IsOverdue => host.Now > _deadline + requestTimeout;
 
-    private (string, long)? Session => request.Session is null ? null : ($"{request.Session}\u001f{request.Sequence:x}", _number);
+    private HomeChannel Channel => field ??= new HomeChannel(host, request, Home);
 
     public void Start()
     {
@@ -58,7 +53,7 @@ internal sealed class TransactionRun(
         while (_firstAtHome > 0 && shard > 0 && AddressOf(_firstAtHome - 1) is var other && other.Region == Home.Region
             && host.ShardOf(other) == shard)
             _firstAtHome--;
-        Continue();
+        Channel.Open(Continue, result => Answer(result.Value is TransactionReply reply ? ResultOf(reply) : TransactionResults.Of(result)));
     }
 
     private AggregateAddress AddressOf(int part) => new(_parts[part].Region, _parts[part].Steps.Id);
@@ -132,14 +127,13 @@ internal sealed class TransactionRun(
             Stamp = host.LastStamp,
             Transaction = _id,
             Wait = Wait,
-            Fingerprint = _fingerprint,
             HoldsLocks = _locks.Count > 0,
             Tickets = changing.ConvertAll(static held => held.Ticket),
             Dependencies = changing.ConvertAll(
                 static held => new Dependency(RegionGroups.NameOf(held.Ticket.Aggregate.Region, held.Reply.Shard), held.Ticket.Stamp)),
-            Results = request.Session is null ? [] : [.. PreparedResults()],
+            Results = request.Key is null ? [] : [.. PreparedResults()],
         };
-        host.Send(Home.Region, commit, Session, result => OnCommitResult(result));
+        Channel.Send(commit, result => OnCommitResult(result));
     }
 
     private IEnumerable<StepResult> PreparedResults() => _locks.SelectMany(static held => held.Reply.Results);
@@ -148,8 +142,15 @@ internal sealed class TransactionRun(
     {
         if (result.Value is TransactionReply reply)
         {
-            _number++;
             OnCommitReply(reply);
+            return;
+        }
+
+        // The shard has failed the commit without storing the key, for example because an asynchronous handler took too long.
+        var own = TransactionResults.Of(result, _firstAtHome == _parts.Count - 1 ? _parts[^1].Steps.Steps[0].Index : null);
+        if (result.Outcome == SmrOutcome.Failed && Channel.UsesKey)
+        {
+            GiveUp(own, new TransactionReply(ReplyStatus.Refused) { Step = own.FailedStep, Detail = own.Detail ?? "" });
             return;
         }
 
@@ -158,20 +159,16 @@ internal sealed class TransactionRun(
             LockResolution.Resolve(host, Home, _attempt, _locks.ConvertAll(static held => held.Ticket));
         else
             ReleaseLocks();
-        Answer(TransactionResults.Of(result, _firstAtHome == _parts.Count - 1 ? _parts[^1].Steps.Steps[0].Index : null));
+        Answer(own);
     }
 
     private void OnCommitReply(TransactionReply reply)
     {
-        if (reply.Attempt != _attempt && !reply.IsFinal)
-        {
-            Commit();
-        }
-        else if (reply.Attempt == _attempt && reply.Status == ReplyStatus.Done)
+        if (reply.Attempt == _attempt && reply.Status == ReplyStatus.Done)
         {
             var committed = _locks.Where(static held => held.Reply.HasChanges).Select(static held => held.Ticket).ToList();
             LockResolution.Complete(host, Home, reply with { Tickets = committed }, _locks.ConvertAll(static held => held.Ticket));
-            Answer(ResultOf(request.Session is null ? reply with { Results = [.. reply.Results, .. PreparedResults()] } : reply));
+            Answer(ResultOf(request.Key is null ? reply with { Results = [.. reply.Results, .. PreparedResults()] } : reply));
         }
         else if (reply.Status == ReplyStatus.Separate || (reply.Status == ReplyStatus.Locked && Remaining > TimeSpan.Zero))
         {
@@ -192,7 +189,7 @@ internal sealed class TransactionRun(
     }
 
     /// <summary>
-    /// Ends an attempt that has not asked to commit. In a session the home is asked first, because an earlier call may have committed. That
+    /// Ends an attempt that has not asked to commit. With a key the home is asked first, because an earlier call may have committed. That
     /// commit may even be the cause of this refusal.
     /// </summary>
     /// <param name="own">The result of this call.</param>
@@ -200,24 +197,19 @@ internal sealed class TransactionRun(
     private void GiveUp(TransactionResult own, TransactionReply? cause = null)
     {
         ReleaseLocks();
-        if (Session is not { } session)
+        if (request.Key is null)
         {
             Answer(own);
             return;
         }
 
         var outcome = cause ?? new TransactionReply(ReplyStatus.Unavailable);
-        host.Send(Home.Region, new RecordOutcome(Home.Id, outcome) { Attempt = _attempt, Fingerprint = _fingerprint }, session, result =>
+        Channel.Send(new RecordOutcome(Home.Id, outcome) { Attempt = _attempt }, result =>
         {
-            _number++;
             if (result.Value is not TransactionReply recorded)
                 Answer(result.Outcome == SmrOutcome.Rejected && !outcome.IsFinal ? own : TransactionResults.Of(result));
-            else if (recorded.Attempt == _attempt)
-                Answer(own);
-            else if (recorded.IsFinal)
-                Answer(ResultOf(recorded));
             else
-                GiveUp(own, cause);
+                Answer(recorded.Attempt == _attempt && recorded.Verdict == KeyVerdict.None ? own : ResultOf(recorded));
         });
     }
 
@@ -231,12 +223,10 @@ internal sealed class TransactionRun(
 
     private TransactionResult ResultOf(TransactionReply reply)
     {
-        if (reply is { IsFinal: true, Fingerprint: not 0 } && reply.Fingerprint != _fingerprint)
-        {
-            return TransactionResults.Rejected(
-                SmrRejection.InvalidSession,
-                "The session and sequence number belong to a transaction with other steps. Use a new number for each transaction.");
-        }
+        if (reply.Verdict == KeyVerdict.Mismatch)
+            return TransactionResults.Mismatch(reply, request, host.Serialization);
+        if (reply.Verdict == KeyVerdict.Stale)
+            return TransactionResults.Stale(request);
 
         var result = TransactionResults.Of(reply, request.Steps.Count, host.Serialization);
         return reply.Status != ReplyStatus.Locked ? result : result with

@@ -27,6 +27,18 @@ internal sealed class StepRunner(
         ? new AggregateVersion(metadata.CreatedAtIndex + metadata.Fork, record.Sequence)
         : AggregateVersion.None;
 
+    public static TransactionReply Failure(ReplyStatus status, int step, string reason) =>
+        new(status) { Step = step, Detail = reason.Length > 1024 ? reason[..1024] : reason };
+
+    /// <summary>Returns the bytes for <see cref="StepResult.Reply"/>.</summary>
+    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, object? reply) => reply switch
+    {
+        null => [],
+        Task => throw new InvalidOperationException(
+            "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect."),
+        _ => UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply),
+    };
+
     /// <summary>Returns the aggregate's only command if its handler is asynchronous; otherwise null.</summary>
     public AggregateCommand? AsyncCommandOf(Participant participant)
     {
@@ -58,8 +70,7 @@ internal sealed class StepRunner(
 
             if (refusal is null)
                 continue;
-            outcome.Failure =
-                new TransactionReply(status) { Step = step.Index, Detail = refusal.Length > 1024 ? refusal[..1024] : refusal };
+            outcome.Failure = Failure(status, step.Index, refusal);
             break;
         }
 
@@ -117,10 +128,7 @@ internal sealed class StepRunner(
             refusal = Conflict(outcome.Part.Id, VersionOf(before), step.Expected);
         if (refusal is not null)
             return refusal;
-        if (reply is Task)
-            return "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect.";
-        var bytes = reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
-        outcome.Results.Add(new StepResult(step.Index, bytes, VersionOf(outcome.After)));
+        outcome.Results.Add(new StepResult(step.Index, EncodeReply(serialization, reply), VersionOf(outcome.After)));
         return null;
     }
 

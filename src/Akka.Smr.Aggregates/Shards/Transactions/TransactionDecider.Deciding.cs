@@ -78,9 +78,11 @@ internal sealed partial class TransactionDecider
         }
 
         var outcome = steps.Run(message.Participants[0], prepared.After?.WithoutTransactions(), started);
-        if (outcome.Failure is { } failure)
-            return Unchanged(message, prepared, failure);
         var change = NewChange(message);
+
+        // A home in another region keeps the reason of a refusal. The dependency tells a purge about that region.
+        if (outcome.Failure is { } failure)
+            return message.Dependencies.Count > 0 ? Draft(message, prepared, change, [], failure) : Unchanged(message, prepared, failure);
         outcome.Part.Lock = new AggregateLock(message.Attempt, message.Transaction, message.Home, change.Stamp, outcome.Results);
         outcome.Part.ResolveAfter = message.ResolveAfter;
         var reply = new TransactionReply(ReplyStatus.Done) { Results = outcome.Results, HasChanges = outcome.Changes.Count > 0 };

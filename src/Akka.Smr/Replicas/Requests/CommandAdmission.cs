@@ -152,6 +152,8 @@ internal sealed class CommandAdmission
             }
 
             objection = signature.Objection;
+            if (messages[i].NeedsEveryMember && !signature.IsConfirmedByAll(_incarnation.Core))
+                objection ??= "A member has not confirmed that it can run it.";
             signature.IsSettled = objection is null;
         }
 

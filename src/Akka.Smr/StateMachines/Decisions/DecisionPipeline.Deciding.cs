@@ -128,6 +128,7 @@ internal sealed partial class DecisionPipeline
     {
         try
         {
+            _preparedSession = command.Origin.Session;
             return Runner.Decider.Prepare(message, queue.Speculation, this);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))

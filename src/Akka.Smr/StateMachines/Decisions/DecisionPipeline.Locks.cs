@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Sessions;
+
 namespace Akka.Smr.StateMachines.Decisions;
 
 /// <content>
@@ -15,6 +17,11 @@ internal sealed partial class DecisionPipeline : ISpeculations
     // No parked command stops waiting before this time.
     private TimeSpan _unparkAt = TimeSpan.MaxValue;
     private int _parkedTimers;
+
+    // The session header of the command that was prepared last.
+    private ReadOnlyMemory<byte> _preparedSession;
+
+    ReadOnlyMemory<byte> ISpeculations.SessionName => SessionCommand.TryDecode(_preparedSession, out var session) ? session.Name : default;
 
     (object? Speculation, bool HasWaiting) ISpeculations.Of(string entity) =>
         _queues.TryGetValue(entity, out var queue) ? (queue.Speculation, queue.Waiting.Count > 0) : (null, false);

@@ -63,6 +63,9 @@ internal interface ICommandDecider
 [ExtensionApi]
 internal interface ISpeculations
 {
+    /// <summary>The name of the session of the command that is being decided; empty for none.</summary>
+    ReadOnlyMemory<byte> SessionName { get; }
+
     /// <summary>
     /// Returns an entity's speculation, and whether it has undecided commands. Those rely on its state not being changed.
     /// </summary>
@@ -115,4 +118,8 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 /// <param name="Type">The type of the user's message.</param>
 /// <param name="Payload">The message as a <see cref="Protocol.Serialization.UserPayload"/>.</param>
 [ExtensionApi]
-internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> Payload);
+internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>True if a member that has not answered counts as an objection.</summary>
+    public bool NeedsEveryMember { get; init; }
+}

@@ -1,0 +1,113 @@
+using System.Buffers.Binary;
+using System.Text;
+using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Protocol.Keys;
+
+/// <summary>
+/// The idempotency key of a command or transaction, as a shard receives it. A session's sequence number is a key too.
+/// <code>
+/// message RequestKey {
+///   bytes id = 1; bytes fingerprint = 2; string owner = 3; string session = 4; uint64 number = 5; fixed64 claimed_at = 6;
+///   bool was_claimed = 7; repeated fixed64 subjects = 8;
+/// }
+/// </code>
+/// </summary>
+/// <param name="Id">The hash of the key and its scope.</param>
+/// <param name="Fingerprint">Identifies the request's content.</param>
+internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
+{
+    public const int IdBytes = KeyText.HashBytes;
+    public const char NumberSeparator = '\u001f';
+
+    // A history keeps this many characters of a long persistence id.
+    private const int SubjectCharacters = 100;
+
+    /// <summary>The aggregate at which this message claims the key; empty if it was claimed by a <see cref="ClaimKey"/>.</summary>
+    public string Owner { get; init; } = "";
+
+    /// <summary>The caller's session; empty for an idempotency key.</summary>
+    public string Session { get; init; } = "";
+
+    /// <summary>The sequence number in that session; otherwise zero.</summary>
+    public long Number { get; init; }
+
+    /// <summary>The time of the first claim of a sequence number, in UTC ticks.</summary>
+    public long ClaimedAt { get; init; }
+
+    /// <summary>True if an earlier call has made that claim.</summary>
+    public bool WasClaimed { get; init; }
+
+    /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
+    public IReadOnlyList<ulong> Subjects { get; init; } = [];
+
+    public static UInt128 IdOf(string region, string owner, string key) =>
+        KeyText.Hash(FormattableString.Invariant($"k{region} {owner.Length} {owner}{key}"));
+
+    public static UInt128 IdOfSession(string session) => Hash($"s{session}");
+
+    /// <summary>Returns the id for a name from <see cref="NameOf"/>.</summary>
+    public static UInt128 IdOfNumber(string name) => Hash($"n{name}");
+
+    /// <summary>Returns the name of the client session in which version 1.1.0 records a transaction.</summary>
+    public static string NameOf(string session, long number) => FormattableString.Invariant($"{session}{NumberSeparator}{number:x}");
+
+    public static ulong SubjectOf(string region, string id) => SubjectOf($"{region}|{id}");
+
+    /// <summary>Returns the hash by which a purge recognizes an aggregate. A collision only removes another reply.</summary>
+    public static ulong SubjectOf(string persistenceId)
+    {
+        // 64-bit FNV-1a, never zero.
+        var hash = 14695981039346656037UL;
+        foreach (var character in persistenceId.AsSpan(0, Math.Min(persistenceId.Length, SubjectCharacters)))
+            hash = (hash ^ character) * 1099511628211UL;
+        return Math.Max(hash, 1);
+    }
+
+    public static UInt128 ReadId(ReadOnlyMemory<byte> bytes) => bytes.Length == IdBytes
+        ? BinaryPrimitives.ReadUInt128BigEndian(bytes.Span)
+        : throw ProtoReader.Malformed($"the id of a key has {bytes.Length} bytes");
+
+    public static RequestKey Read(ProtoReader reader)
+    {
+        var subjects = new List<ulong>(1);
+        var key = new RequestKey(0, default) { Subjects = subjects };
+        while (reader.Next())
+        {
+            if (reader.Field == 8)
+                subjects.Add(reader.Fixed64());
+            key = reader.Field switch
+            {
+                1 => key with { Id = ReadId(reader.Bytes()) },
+                2 => key with { Fingerprint = RequestFingerprint.Read(reader.Bytes().Span) },
+                3 => key with { Owner = reader.String() },
+                4 => key with { Session = reader.String() },
+                5 => key with { Number = reader.Count() },
+                6 => key with { ClaimedAt = (long)reader.Fixed64() },
+                7 => key with { WasClaimed = reader.Bool() },
+                _ => key,
+            };
+        }
+
+        return key.Id != 0 ? key : throw ProtoReader.Malformed("a key has no id");
+    }
+
+    public void Write(ref ProtoWriter writer, int field)
+    {
+        var start = writer.Begin(field);
+        BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(1, IdBytes), Id);
+        Fingerprint.Write(writer.Bytes(2, RequestFingerprint.Bytes));
+        writer.String(3, Owner);
+        writer.String(4, Session);
+        writer.Int64(5, Number);
+        writer.Fixed64(6, ClaimedAt);
+        writer.Bool(7, WasClaimed);
+        foreach (var subject in Subjects)
+            writer.Fixed64(8, subject);
+        writer.End(start);
+    }
+
+    // A session's name reaches the shard as UTF-8, and both sides must get the same hash.
+    private static UInt128 Hash(string name) => KeyText.Hash(Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name)));
+}

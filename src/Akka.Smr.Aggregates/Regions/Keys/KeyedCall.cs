@@ -1,0 +1,119 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
+using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Keys;
+
+namespace Akka.Smr.Aggregates.Regions.Keys;
+
+/// <summary>A command with an idempotency key, or the lookup of a key. It turns the shard's reply into the caller's result.</summary>
+internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, RequestCompletion caller) : RequestCompletion
+{
+    // True once the home of the transaction that has the key was asked.
+    private bool _hasAskedHome;
+
+    /// <summary>Prepares an extracted message that has a key, and leaves any other as it is. Returns null, or else its rejection.</summary>
+    public static SmrResult<object?>? Prepare(ActorSystem system, string region, ref object message, ref RequestCompletion? caller)
+    {
+        var (text, target) = message switch
+        {
+            SmrKeyedCommand { Message: AggregateMessage command } keyed => (keyed.Key, command),
+            AggregateMessage { Message: SmrKeyLookup lookup } query => (lookup.Key, query),
+            _ => ("", (AggregateMessage?)null),
+        };
+        if (target is null)
+            return null;
+        if (KeyText.Problem(text) is { } problem)
+            return Results.Rejected(SmrRejection.InvalidKey, problem);
+
+        var (id, isLookup) = (RequestKey.IdOf(region, target.Id, text), message is AggregateMessage);
+        try
+        {
+            message = isLookup ? Find(target.Id, id) : target with
+            {
+                Key = new RequestKey(id, RequestFingerprint.Of(system.Serialization, target.Message))
+                {
+                    Owner = target.Id,
+                    Subjects = [RequestKey.SubjectOf(region, target.Id)],
+                },
+            };
+        }
+        catch (Exception thrown)
+        {
+            return Results.Rejected(SmrRejection.NotSerializable, $"{target.Message.GetType()} can't be serialized: {thrown.Message}");
+        }
+
+        caller = caller is null ? null : new KeyedCall(system, id, isLookup, caller);
+        return null;
+    }
+
+    /// <summary>Looks up a key of an aggregate, and answers with its <see cref="SmrKeyOutcome"/>.</summary>
+    public static void LookUp(ActorSystem system, AggregateAddress owner, string key, RequestCompletion caller)
+    {
+        if (KeyText.Problem(key) is { } problem)
+            caller.Answer(Results.Rejected(SmrRejection.InvalidKey, problem));
+        else
+            new KeyedCall(system, RequestKey.IdOf(owner.Region, owner.Id, key), isLookup: true, caller).Ask(owner);
+    }
+
+    public override void Answer(in SmrResult<object?> result)
+    {
+        var reply = result.Value as TransactionReply;
+        if (reply is { Verdict: KeyVerdict.Elsewhere, Tickets: [var home] } && !_hasAskedHome)
+        {
+            _hasAskedHome = true;
+            Ask(home.Aggregate);
+        }
+        else if (isLookup)
+        {
+            caller.Answer(OutcomeIn(result) is { } outcome ? new SmrResult<object?> { Value = outcome } : Explain(result));
+        }
+        else if (_hasAskedHome || reply?.Verdict == KeyVerdict.Mismatch)
+        {
+            caller.Answer(TransactionResults.KeyReused(OutcomeIn(result) ?? SmrKeyOutcome.NotFound, "The idempotency key"));
+        }
+        else
+        {
+            caller.Answer(reply is null ? Explain(result) : ResultOf(reply) with { Index = result.Index, Term = result.Term });
+        }
+    }
+
+    private static SmrQuery Find(string aggregate, UInt128 key) => new(new FindKey(aggregate, key), ReadConsistency.Linearizable);
+
+    private SmrResult<object?> Explain(in SmrResult<object?> result) => result switch
+    {
+        // A handler's refusal is a reply. This failure is not stored under the key, so a retry may still succeed.
+        { Outcome: SmrOutcome.Failed } => Results.Rejected(SmrRejection.Unavailable, result.Detail ?? ""),
+        { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled } when isLookup => Results.Rejected(
+            SmrRejection.NotYetHandled, "A member of the shard runs a version without idempotency keys. Upgrade all nodes first."),
+        _ => TransactionResults.WithoutAssumedOutcome(result, hasKey: true),
+    };
+
+    private void Ask(AggregateAddress aggregate)
+    {
+        if (RegionExtension.Of(system).Find(aggregate.Region) is { } running)
+            running.Region.Tell(new RouteUnordered(Slices.Of(aggregate.Id), Find(aggregate.Id, key), this), ActorRefs.NoSender);
+        else
+            Answer(Results.Rejected(SmrRejection.Unavailable, RegionExtension.NotStarted(aggregate.Region)));
+    }
+
+    private SmrKeyOutcome? OutcomeIn(in SmrResult<object?> result) => result switch
+    {
+        { Value: TransactionReply reply } => reply.IsFinal ? SmrKeyOutcome.Of(ResultOf(reply)) : SmrKeyOutcome.NotFound,
+
+        // Only an outcome that is done can be too large for a reply.
+        { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply } => SmrKeyOutcome.Of(result),
+        _ => null,
+    };
+
+    /// <summary>Converts a reply. That of a transaction has a stamp, and its value is the <see cref="TransactionResult"/>.</summary>
+    private SmrResult<object?> ResultOf(TransactionReply reply)
+    {
+        var steps = TransactionResults.Of(reply, reply.Results.Count, system.Serialization);
+        return steps.IsDone
+            ? new() { Value = reply.Stamp == 0 ? steps.Replies[0] : steps with { Id = TransactionRequest.IdOf(key) } }
+            : new() { Outcome = steps.Outcome, Rejection = steps.Rejection, Unknown = steps.Unknown, Detail = steps.Detail };
+    }
+}

@@ -1,0 +1,19 @@
+using Akka.Smr.Aggregates.Protocol.Keys;
+
+namespace Akka.Smr.Aggregates.Shards.Keys;
+
+/// <summary>The rows of a shard's keys, indexed by id and by position. A slice has at most one row with an id.</summary>
+internal interface IKeyRows
+{
+    KeyRow? Find(int slice, UInt128 id);
+
+    /// <summary>Adds a row, or replaces the slice's row with its id.</summary>
+    void Put(KeyRow row);
+
+    void Remove(KeyRow row);
+
+    /// <summary>Returns the first rows of a slice at or after a position. Large rows may make the list shorter, but never empty.</summary>
+    List<KeyRow> Scan(KeyRow from, int limit);
+
+    void Drop(int slice);
+}

@@ -1,0 +1,175 @@
+using System.Text;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+using Prepared = Akka.Smr.Aggregates.Shards.ShardDecider.Prepared;
+
+namespace Akka.Smr.Aggregates.Shards.Keys;
+
+/// <summary>
+/// Adds idempotency keys to a shard's decider. A request whose key has an outcome runs no handler. Any other is passed on, and its outcome
+/// is stored by the entry that applies its change. The reply to a command with a key is a <see cref="TransactionReply"/> with one step.
+/// </summary>
+internal sealed class KeyDecider(
+    ICommandDecider inner, KeyContext shard, ApplyContext apply, Akka.Serialization.Serialization serialization) : ICommandDecider
+{
+    private int _sweptSlice;
+
+    // The message with which the other members are asked whether they can store keys.
+    private byte[] Sample => field ??= UserPayload.EncodeByName(
+        serialization, new ClaimKey("sample", new AggregateAddress("sample", "sample")) { Key = new RequestKey(1, default) });
+
+    public bool MustDecide(ReadOnlyMemory<byte> command) => inner.MustDecide(command);
+
+    public CommandTarget? TargetOf(object command) => inner.TargetOf(command);
+
+    public object Prepare(object command, object? speculation) => inner.Prepare(command, speculation);
+
+    public object Prepare(object command, object? speculation, ISpeculations others)
+    {
+        var prepared = (Prepared)inner.Prepare(command, speculation, others);
+        return KeyOf(command) is not null || IsInClientSession(command) ? prepared with { Others = others } : prepared;
+    }
+
+    public TimeSpan? WaitOf(object command, object prepared) => inner.WaitOf(command, prepared);
+
+    public bool IsAsync(object command) => inner.IsAsync(command);
+
+    public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>
+        KeyOf(command) is { } key && CheckOf(command, key, prepared, context.ClusterTime.Ticks).Check() is not null
+            ? new SkippedHandler(context.ClusterTime.Ticks)
+            : inner.Start(command, prepared, context, cancellationToken);
+
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    {
+        refusal = "";
+        if (KeyOf(command) is not { } key)
+        {
+            return IsInClientSession(command)
+                ? DecideInClientSession((TransactionMessage)command, (Prepared)prepared, started)
+                : inner.Decide(command, prepared, started, out refusal);
+        }
+
+        var (time, utc) = ((started as SkippedHandler)?.Time ?? apply.ClusterTime.Ticks, apply.UtcNow.UtcTicks);
+        var check = CheckOf(command, key, prepared, time);
+        if ((command is ClaimKey ? check.Claim(utc) : check.Check()) is { } reply)
+            return WithRows(new DecisionDraft([], reply, prepared), check.Rows, key, time);
+
+        var draft = command is AggregateCommand ? Run(command, prepared, started) : inner.Decide(command, prepared, started, out refusal)!;
+
+        // A conflict leaves an idempotency key unused, so that its caller can read again and still use the key.
+        if (draft.Reply is TransactionReply { IsFinal: true } outcome && (outcome.Status != ReplyStatus.Conflict || key.Number > 0))
+            check.Record(outcome, utc);
+        return WithRows(draft, check.Rows, key, time);
+    }
+
+    public byte[] ChangeOfFailure(object command) => inner.ChangeOfFailure(command);
+
+    public object Stage(ReadOnlyMemory<byte> change, bool verifies)
+    {
+        if (!KeyChange.IsOne(change.Span))
+            return inner.Stage(change, verifies);
+        var keyed = KeyChange.Decode(change);
+        keyed.Staged = inner.Stage(keyed.Change, verifies);
+        return keyed;
+    }
+
+    public void Commit(object staged)
+    {
+        if (staged is not KeyChange keyed)
+        {
+            inner.Commit(staged);
+            return;
+        }
+
+        if (keyed.Staged is { } change)
+            inner.Commit(change);
+        foreach (var row in keyed.Rows)
+            shard.Keys.Apply(row, keyed.Time + shard.Slices.OffsetsOf(row.Slice).Ticks);
+        if (shard.Slices.Serves(keyed.SweptSlice))
+            shard.Keys.Expire(keyed.SweptSlice, keyed.Time + shard.Slices.OffsetsOf(keyed.SweptSlice).Ticks);
+    }
+
+    private static RequestKey? KeyOf(object command) => command switch
+    {
+        AggregateCommand single => single.Key,
+        ClaimKey claim => claim.Key! with { Owner = claim.Id },
+        TransactionMessage message => message.Key,
+        _ => null,
+    };
+
+    private static bool IsInClientSession(object command) => command is TransactionMessage { Key: null, Fingerprint: not 0 };
+
+    private KeyCheck CheckOf(object command, RequestKey key, object prepared, long time)
+    {
+        var id = (command as TransactionMessage)?.Id ?? ((AggregateCommand)command).Id;
+        var home = (command as ClaimKey)?.Home ?? new AggregateAddress(shard.Options.Region, id);
+        return new KeyCheck(shard, key, home, ((Prepared)prepared).Others, time);
+    }
+
+    /// <summary>
+    /// Decides a transaction that is sent as version 1.1.0 does. During an upgrade, its other calls may use a key, so each way must see the
+    /// other.
+    /// </summary>
+    private DecisionDraft DecideInClientSession(TransactionMessage message, Prepared prepared, IAsyncDecision? started)
+    {
+        var name = Encoding.UTF8.GetString((prepared.Others?.SessionName ?? default).Span);
+        var id = RequestKey.IdOfNumber(name[Math.Min(name.Length, SessionNames.Of(message.Id, "").Length)..]);
+        if (CheckOf(message, new RequestKey(id, default), prepared, apply.ClusterTime.Ticks).Outcome() is { } outcome)
+            return new DecisionDraft([], outcome, prepared);
+        var draft = inner.Decide(message, prepared, started, out _)!;
+        return draft with { Others = [.. draft.Others ?? [], (KeyCheck.SessionTargetOf(Slices.Of(message.Id), id), message)] };
+    }
+
+    /// <summary>Decides a single command. Its refusal becomes a reply, because a failed decision could not store the key.</summary>
+    private DecisionDraft Run(object command, object prepared, IAsyncDecision? started)
+    {
+        string refusal;
+        try
+        {
+            if (inner.Decide(command, prepared, started, out refusal) is { } draft)
+            {
+                var result = new StepResult(0, StepRunner.EncodeReply(serialization, draft.Reply), default);
+                return draft with { Reply = new TransactionReply(ReplyStatus.Done) { Results = [result] } };
+            }
+        }
+        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        {
+            refusal = (string?)thrown.Message ?? thrown.GetType().Name;
+        }
+
+        return new DecisionDraft([], StepRunner.Failure(ReplyStatus.Refused, 0, refusal), prepared);
+    }
+
+    private DecisionDraft WithRows(DecisionDraft draft, List<KeyRow> rows, RequestKey key, long time)
+    {
+        if (rows.Count == 0)
+            return draft;
+        List<(CommandTarget, object)> others = [.. draft.Others ?? []];
+        foreach (var row in rows)
+        {
+            if (row.Kind == KeyRowKind.Key)
+                others.Add((KeyCheck.TargetOf(row.Slice, row.Id), row));
+        }
+
+        // A transaction in a session can do without keys, so it must not stop an old member that is down at the moment.
+        var required = key.Number > 0 && !shard.Keys.IsInUse
+            ? new RequiredMessage(typeof(RequestKey), Sample) { NeedsEveryMember = true }
+            : new RequiredMessage(typeof(KeyChange), Sample);
+        var change = new KeyChange(rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change) { Staged = draft.Staged };
+        return draft with { Change = change.Encode(), Staged = change, Others = others, Required = [.. draft.Required, required] };
+    }
+
+    /// <summary>Stands for the asynchronous handler of a request whose key did not let it run at the given time.</summary>
+    private sealed record SkippedHandler(long Time) : IAsyncDecision
+    {
+        public Task Completion => Task.CompletedTask;
+
+        public bool IsCurrent => false;
+    }
+}

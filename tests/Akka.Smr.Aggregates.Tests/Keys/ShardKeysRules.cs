@@ -1,0 +1,69 @@
+using System.Runtime.Serialization;
+using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Shards.Keys;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Keys;
+
+/// <summary>The expiry and the stored form of a shard's keys.</summary>
+public sealed class ShardKeysRules
+{
+    private readonly ShardKeys _keys = new(disk: new MemoryKeyRows());
+
+    [Fact]
+    public void Each_new_key_removes_a_bounded_number_of_expired_keys()
+    {
+        for (var id = 1U; id <= 1000; id++)
+            _keys.Apply(new KeyRow(7, KeyRowKind.Key, expiresAt: id, id, []), now: 0);
+        _keys.MoveToDisk();
+
+        _keys.Apply(new KeyRow(7, KeyRowKind.Key, expiresAt: 5000, id: 5000, []), now: 6);
+        Assert.Equal(1001 - ShardKeys.ExpiredAtOnce, Count(KeyRowKind.Key));
+        _keys.Expire(7, now: 6);
+        Assert.Equal(1001 - 6, Count(KeyRowKind.Key));
+    }
+
+    [Fact]
+    public void Only_idle_sessions_beyond_the_limit_are_forgotten()
+    {
+        void Use(uint session, long now) => _keys.Apply(new KeyRow(7, KeyRowKind.Session, now + 10, session, []), now);
+        for (var session = 1U; session <= ShardKeys.IdleSessionsPerSlice + 2; session++)
+            Use(session, now: 0);
+        Assert.Equal(ShardKeys.IdleSessionsPerSlice + 2, Count(KeyRowKind.Session));
+
+        Use(1, now: 9);
+        Use(5000, now: 10);
+
+        Assert.Equal(ShardKeys.IdleSessionsPerSlice, Count(KeyRowKind.Session));
+        Assert.NotNull(_keys.Find(7, 1));
+    }
+
+    [Fact]
+    public void Expired_numbers_have_a_bounded_size_and_never_lose_one()
+    {
+        var random = new Random(1);
+        long[] numbers = [long.MaxValue, .. Enumerable.Range(0, 500).Select(_ => random.NextInt64(1, 2000))];
+
+        var body = numbers.Aggregate(Array.Empty<byte>(), static (before, number) => ExpiredNumbers.Add(before, number));
+
+        Assert.All(numbers, number => Assert.True(ExpiredNumbers.Contains(body, number)));
+        Assert.False(ExpiredNumbers.Contains(body, 2000));
+        Assert.InRange(body.Length, 1, 16 * ExpiredNumbers.MaxRanges);
+    }
+
+    [Fact]
+    public void Change_with_keys_keeps_its_format_and_stops_a_version_without_keys()
+    {
+        var row = new KeyRow(7, KeyRowKind.Key, expiresAt: 8, id: 9, new KeyEntry { Home = new("r", "a"), Number = 5 }.Write());
+
+        var bytes = new KeyChange([row], Time: 2, SweptSlice: 3, Change: default).Encode();
+
+        Assert.Equal(
+            "607E0A25" + "0007" + "00" + "0000000000000008" + "00000000000000000000000000000009" + "0A060A01721201611805" + "10021803",
+            Convert.ToHexString(bytes));
+        Assert.Throws<SerializationException>(() => AggregateChange.Decode(bytes));
+    }
+
+    private int Count(KeyRowKind kind) => _keys.Scan([7], KeyRow.StartOf(0)).Count(row => row.Kind == kind);
+}
