@@ -55,9 +55,9 @@ public class SiteLeaseTests
     {
         var (settings, own) = (new SiteSettings { Name = "east", OtherName = "west" }, SiteRecord.Initial("east"));
 
-        Assert.Null(LeaseFence.Conflict(settings, own, Claim(HeldByEast, Switched)));
-        Assert.NotNull(LeaseFence.Conflict(settings, own, Claim(HeldByEast, Switched with { Primary = "north" })));
-        Assert.NotNull(LeaseFence.Conflict(settings, SiteRecord.Initial("west"), HeldByEast));
+        Assert.Null(LeaseFence.Conflict(settings, "lease", own, Claim(HeldByEast, Switched)));
+        Assert.NotNull(LeaseFence.Conflict(settings, "lease", own, Claim(HeldByEast, Switched with { Primary = "north" })));
+        Assert.NotNull(LeaseFence.Conflict(settings, "lease", SiteRecord.Initial("west"), HeldByEast));
     }
 
     private static LeaseState Claim(LeaseState state, SiteRecord record) =>

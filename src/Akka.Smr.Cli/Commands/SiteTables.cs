@@ -50,14 +50,21 @@ internal static class SiteTables
     {
         printer.Line($"Site {report.Text("site")} is the primary. {LossOf(report)}");
         PrintPositions(printer, report);
-        printer.Line("Pending timers and effects are suspended until: smr site resume");
+        if (!KeepsEverything(report))
+            printer.Line("Pending timers and effects are suspended until: smr site resume");
     }
 
     /// <summary>States which commands a promotion may lose, from its plan or its report.</summary>
     public static string LossOf(JsonNode promotion) =>
-        (promotion.Is("has_consistent_cut") || promotion.Is("is_consistent")) && CutOf(promotion) is { } time
-            ? $"Commands that were acknowledged after {time} may be lost."
-            : "There is no consistent cut. Each group loses the commands after its last kept index.";
+        KeepsEverything(promotion) ? "This site keeps all its commands."
+        : IsConsistent(promotion) && CutOf(promotion) is { } time ? $"Commands that were acknowledged after {time} may be lost."
+        : "There is no consistent cut. Each group loses the commands after its last kept index.";
+
+    /// <summary>Returns true for a primary that only gives up its standby and its lease.</summary>
+    private static bool KeepsEverything(JsonNode promotion) =>
+        IsConsistent(promotion) && CutOf(promotion) is null && promotion.Items("groups").Count == 0;
+
+    private static bool IsConsistent(JsonNode promotion) => promotion.Is("has_consistent_cut") || promotion.Is("is_consistent");
 
     private static void PrintGroups(Printer printer, List<JsonNode> groups)
     {

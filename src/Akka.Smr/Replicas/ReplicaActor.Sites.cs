@@ -35,7 +35,8 @@ internal sealed partial class ReplicaActor
         EndIncarnation(
             ReplicaFault.Superseded,
             $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
-            + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin.",
+            + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin. "
+            + SiteInventory.DescribeRestore(_host.SiteSettings),
             isPermanent: true);
         (_lastLog, _awaitsSite) = (_lastLog ?? log, true);
         if (stored is not null)

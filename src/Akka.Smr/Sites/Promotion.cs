@@ -15,15 +15,17 @@ namespace Akka.Smr.Sites;
 internal sealed class Promotion(SiteCalls calls)
 {
     private readonly Takeover _takeover = new(calls);
-    private readonly LeaseFence? _lease = calls.Site.Lease is { } lease ? new LeaseFence(calls, lease) : null;
+    private readonly LeaseFence _lease = new(calls, calls.Site.Lease!);
 
     private SiteSettings Settings => calls.Settings;
 
     public async Task<PromotionPlan> Inspect()
     {
         var picture = await calls.Inspect().ConfigureAwait(false);
+        if (SolePrimaryRules.PlanOf(picture, Settings) is { } alone)
+            return alone;
         var plan = PlanOf(new PromotionRules(picture, Settings));
-        if (_lease is null || picture.Role == SiteRole.Primary)
+        if (picture.Role == SiteRole.Primary)
             return plan;
         var (wait, obstacle) = await _lease.Inspect(picture).ConfigureAwait(false);
         return plan with { LeaseWait = wait, Warnings = obstacle is null ? plan.Warnings : [.. plan.Warnings, obstacle] };
@@ -32,6 +34,8 @@ internal sealed class Promotion(SiteCalls calls)
     public async Task<PromotionReport> Run(PromotionOptions options)
     {
         var picture = await calls.Inspect().ConfigureAwait(false);
+        if (SolePrimaryRules.PlanOf(picture, Settings) is { } alone)
+            return await ContinueAlone(picture, alone, options).ConfigureAwait(false);
         var rules = Checked(picture, options);
         var plan = PlanOf(rules);
         if (!rules.IsDone)
@@ -44,13 +48,27 @@ internal sealed class Promotion(SiteCalls calls)
             plan = PlanOf(rules);
             picture = await _takeover.Decide(picture, decision).ConfigureAwait(false);
             if (!options.OtherSiteIsStopped)
-                await _lease!.WaitOut(picture.Record).ConfigureAwait(false);
+                await _lease.WaitOut(picture).ConfigureAwait(false);
             calls.Report($"founding {groups.Count} groups.");
             await Task.WhenAll(groups.Select(group => Found(group.Name, decision, picture))).ConfigureAwait(false);
         }
 
         await _takeover.Finish(picture, options).ConfigureAwait(false);
         return new PromotionReport { Site = Settings.Name, IsConsistent = plan.HasConsistentCut, CutAt = plan.CutAt, Groups = plan.Groups };
+    }
+
+    private async Task<PromotionReport> ContinueAlone(SitePicture picture, PromotionPlan plan, PromotionOptions options)
+    {
+        if (!options.OtherSiteIsStopped || !(plan.HasConsistentCut || options.AcceptInconsistentCut))
+        {
+            throw SiteCalls.Refused(
+                $"{plan.Warnings[0]} Stop all nodes of {Settings.OtherName}, and confirm with PromotionOptions.OtherSiteIsStopped"
+                + (plan.HasConsistentCut ? "." : " and PromotionOptions.AcceptInconsistentCut."));
+        }
+
+        calls.Report($"continuing without {Settings.OtherName}.");
+        await _takeover.Begin(picture, SiteChange.Promotion, isOnlyStep: true).ConfigureAwait(false);
+        return new PromotionReport { Site = Settings.Name, IsConsistent = plan.HasConsistentCut };
     }
 
     private PromotionPlan PlanOf(PromotionRules rules) => rules.ToPlan(rules.Obstacle ?? _takeover.MissingRegion(rules.Groups));
@@ -70,7 +88,7 @@ internal sealed class Promotion(SiteCalls calls)
     {
         if (options.OtherSiteIsStopped)
             return;
-        var (wait, obstacle) = _lease is null ? default : await _lease.Inspect(picture).ConfigureAwait(false);
+        var (wait, obstacle) = await _lease.Inspect(picture).ConfigureAwait(false);
         if (wait is null)
         {
             throw SiteCalls.Refused(

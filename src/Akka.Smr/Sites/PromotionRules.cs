@@ -90,7 +90,7 @@ internal sealed class PromotionRules
                 return $"Replicas of {SitePicture.List(loading)} are still reading their storage. Inspect again in a moment.";
             return Groups.Any() ? null
                 : $"The site {_settings.Name} has no data. Start its groups and regions if they are not running. If they have copied "
-                    + "nothing yet, bring the primary back or restore a backup.";
+                    + $"nothing yet, bring the primary back or restore a backup. {SiteInventory.DescribeRestore(_settings)}";
         }
     }
 

@@ -24,6 +24,9 @@ internal sealed class Rejoin(SiteCalls calls)
                 + "confirm with discardLostCommands.");
         }
 
+        if (picture.Others.Count == 0)
+            throw SiteCalls.Unavailable($"No node of {other} has answered. {SiteInventory.DescribeRestore(calls.Settings)}");
+
         // The cut also shows that all groups of the primary work, before the only other copy is given up.
         var cut = (await calls.AskPrimary(SiteCalls.CutRequest(picture.Record, null, []), picture).ConfigureAwait(false)).Taken!;
         if (Unrelated(picture, cut) is [_, ..] unrelated)

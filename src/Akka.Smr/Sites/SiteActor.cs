@@ -6,6 +6,7 @@ using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Leases;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 
@@ -27,6 +28,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     private readonly CutService _cuts;
     private readonly CutDriver _driver;
     private readonly InventoryKeeper _inventory;
+    private readonly AgreementKeeper _agreement;
     private readonly TimeSpan _startedAt = Now;
 
     // The state that is stored or is being stored; null until the store has been read.
@@ -46,6 +48,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         _cuts = new CutService(Context, _site, _peers);
         _driver = new CutDriver(Context, _timers, _site, _peers);
         _inventory = new InventoryKeeper(Context, _site, _peers);
+        _agreement = new AgreementKeeper(Context, _site, _peers, _store);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -123,6 +126,9 @@ internal sealed class SiteActor : UntypedActor, IDisposable
                 _inventory.OnReport(report);
                 Update(_state with { Record = _state.Record.Merge(report.State.Record) });
                 break;
+            case ActorIdentity answer when _state is not null:
+                Update(_agreement.OnProbed(_state, answer));
+                break;
             case SiteSurveyRequest survey:
                 Context.ActorOnSameDispatcher(SiteSurvey.Props(survey, Settings));
                 break;
@@ -166,6 +172,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         Update(_state);
         if (_isRoleKnown)
             _inventory.AskIfNeeded(_state);
+        _agreement.ProbeSilentNodes(_state);
         SendHellos();
     }
 
@@ -181,6 +188,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         }
 
         (_isNew, _fault) = (stored is null, null);
+        _site.Lease!.Obey(stored?.Lease);
         _state = stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary))
         {
             Site = Settings.Name,
@@ -209,11 +217,11 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         var (record, isSettled) = (_state!.Record.Merge(hello.Record), !hello.IsStarting || _peers.HaveAllAnswered);
         if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
             record = record with { IsAgreed = true };
-        Update(_state with { Record = record });
-        if (isSettled)
+        Update(_agreement.OnHello(_state with { Record = record }, address, hello));
+        if (isSettled && !AgreementKeeper.IsBehind(_state, hello))
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
-            Sender.Tell(CreateHello() with { IsReply = true }, Self);
+            Sender.Tell(_agreement.Complete(CreateHello() with { IsReply = true }, address), Self);
     }
 
     private void OnRequest(SiteRequest request)
@@ -243,8 +251,10 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         {
             var report = new SiteReport(request.Id, _node, _peers.OwnAddress, stored)
             {
-                LeaseDuration = _site.Lease is null ? TimeSpan.Zero : Settings.Lease.Duration,
-                LeaseProblem = _site.Lease?.Problem,
+                LeaseDuration = Settings.Lease.IsEnabled ? Settings.Lease.Duration : TimeSpan.Zero,
+                LeaseProblem = _site.Lease!.Problem,
+                LacksLease = !_site.Lease.IsHeld,
+                Settings = request.WantsSettings ? SettingsComparison.ValuesOf(Settings) : null,
             };
             if (request.Step == SiteStep.Update)
                 requester.Tell(WithProgress(report), self);
@@ -267,6 +277,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         var keepsDecision = state.Record.Primary == Settings.Name && state.Decision?.Term >= state.Record.FirstTerm;
         var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver;
         _state = _inventory.Refresh(state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null });
+        _state = _agreement.Advance(_state);
         if (!_isRoleKnown)
             return;
 
@@ -286,6 +297,12 @@ internal sealed class SiteActor : UntypedActor, IDisposable
 
     private void OnStored(SiteState state)
     {
+        // A hello promises that the node obeys what it has stored, so the lease follows first.
+        var hasNewTerms = state.Lease?.Agreement != _site.Lease!.Stored?.Agreement;
+        _site.Lease.Obey(state.Lease);
+        if (hasNewTerms)
+            SendHellos();
+
         var (before, role) = (_site.View, state.Record.RoleOf(Settings.Name));
         if (state.Record.Merge(before.Record) != state.Record && before.Role != SiteRole.Starting)
             return;
@@ -338,7 +355,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
     {
         var hello = CreateHello();
         foreach (var address in _peers.Listed)
-            SitePeers.At(Context.System, address).Tell(hello, Self);
+            SitePeers.At(Context.System, address).Tell(_agreement.Complete(hello, address), Self);
     }
 
     private SiteHello CreateHello()

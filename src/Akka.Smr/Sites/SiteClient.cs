@@ -39,6 +39,10 @@ public sealed class SiteClient
     /// Makes this site the primary after the other site was lost. <b>Commands after the standby's last consistent cut are lost.</b> The
     /// other site halts when it learns of the promotion. Timers and effects stay suspended until <see cref="Resume"/>.
     /// </summary>
+    /// <remarks>
+    /// With the operator's confirmation, it also lets an empty site with <c>bootstrap-alone</c> start from backups, and lets a primary
+    /// continue without a lease after it has lost both other sites.
+    /// </remarks>
     /// <param name="options">The operator's confirmations.</param>
     /// <param name="progress">Receives a sentence for each step.</param>
     /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>

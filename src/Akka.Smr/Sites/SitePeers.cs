@@ -23,10 +23,15 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
 
     public bool HaveAllAnswered => Listed.All(_heard.ContainsKey);
 
+    /// <summary>The addresses of the other nodes that are up, whether or not they are listed.</summary>
+    public IEnumerable<string> Up => _heard.Keys.Where(IsUp);
+
     /// <summary>Returns the site actor of a node.</summary>
     public static IActorRef At(ActorSystem system, string address) => AddressCache.TryParse(address, out var node)
         ? ((ExtendedActorSystem)system).Provider.ResolveActorRef(AddressCache.SystemAt(node) / GroupPaths.Site)
         : ActorRefs.Nobody;
+
+    public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;
 
     public void Record(string address, SiteHello hello)
     {

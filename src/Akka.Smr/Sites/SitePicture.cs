@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Sites.Leases;
 
 namespace Akka.Smr.Sites;
 
@@ -17,6 +18,7 @@ internal sealed class SitePicture
         Others = [.. reports.Where(report => report.State.Site == settings.OtherName)];
         Record = reports.Select(static report => report.State.Record).Aggregate(known, static (all, one) => all.Merge(one));
         Replicas = ReplicasOf(Own);
+        Lease = new AgreementPicture([.. Own, .. Others]);
     }
 
     /// <summary>The reports of this site's nodes.</summary>
@@ -46,11 +48,7 @@ internal sealed class SitePicture
 
     public string? OtherMinority => MinorityOf(_settings.OtherName, _settings.OtherNodes, Others);
 
-    /// <summary>Names the nodes that lack the lease which others have; null if all agree.</summary>
-    public string? LeaseMismatch => Own.Concat(Others).ToLookup(static report => report.LeaseDuration > TimeSpan.Zero) is { Count: 2 } has
-        ? $"akka.smr.site.lease.members is not set on {List(has[false].Select(static report => report.Node))}, but on other nodes. A "
-            + "node without it keeps serving during a promotion. Set it on all nodes."
-        : null;
+    public AgreementPicture Lease { get; }
 
     /// <summary>The explanation from a node of the primary that has lost a group or region; null if none has.</summary>
     public string? LossAtPrimary => Own.Concat(Others).FirstOrDefault(static report => report.HasLostData)?.Problem;
@@ -143,12 +141,17 @@ internal sealed class SitePicture
             yield return $"No node of the standby, {other}, has answered.";
         }
 
+        if (Role == SiteRole.Halted && Others.Count == 0)
+            yield return SiteInventory.DescribeRestore(_settings);
         foreach (var problem in Own.Concat(Others).Select(static report => report.Problem).OfType<string>())
             yield return problem;
         foreach (var same in Own.Concat(Others).Where(static one => one.LeaseProblem is not null).GroupBy(static one => one.LeaseProblem))
             yield return $"On {List(same.Select(static report => report.Node))}: {same.Key}";
-        if (LeaseMismatch is { } mismatch)
-            yield return mismatch;
+        foreach (var difference in SettingsComparison.Differences(Own.Concat(Others), Lease.Agreement.Current))
+            yield return difference;
+        if (Lease.IsLeaseExpected && standby.Count > 0 && Record.RoleOf(other) == SiteRole.Standby
+            && Lease.Obstacle(other, primary) is { } obstacle)
+            yield return $"A promotion would need the operator's confirmation. {obstacle}";
         foreach (var node in isFollowing ? standby : [])
         {
             foreach (var same in node.Replicas.Where(static replica => replica.Problem is not null).GroupBy(static one => one.Problem))

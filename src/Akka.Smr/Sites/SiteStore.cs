@@ -30,6 +30,9 @@ internal sealed class SiteStore(
     /// <summary>True if the last write has failed.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>The last durable state; null if there is none.</summary>
+    public SiteState? Stored => _stored;
+
     public void OnAnswered(SnapshotStoreCall.Answered answer) => _store.OnAnswered(answer);
 
     /// <summary>

@@ -26,7 +26,10 @@ internal sealed class Takeover(SiteCalls calls)
     /// <summary>
     /// Makes a majority of this site, and the nodes of the other that answer, store that this site is becoming the primary.
     /// </summary>
-    public async Task<SitePicture> Begin(SitePicture before, SiteChange change)
+    /// <param name="before">The picture before the change.</param>
+    /// <param name="change">The kind of the change.</param>
+    /// <param name="isOnlyStep">True if no group has to change, so that this step also finishes the change.</param>
+    public async Task<SitePicture> Begin(SitePicture before, SiteChange change, bool isOnlyStep = false)
     {
         var (record, own) = (before.Record, ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString());
 
@@ -37,6 +40,8 @@ internal sealed class Takeover(SiteCalls calls)
         var next = new SiteRecord(term, Settings.Name, change)
         {
             FirstTerm = record.Primary == Settings.Name && !record.IsComplete ? record.FirstTerm : term,
+            IsComplete = isOnlyStep,
+            IsFinished = isOnlyStep,
             DiscardEpoch = record.DiscardEpochOf(Settings.OtherName),
             PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
         };

@@ -39,4 +39,34 @@ public sealed class WipedSiteRegionTests
         sites.Operate(West, static site => site.Rejoin(discardLostCommands: true));
         AssertLocalReads(sites, West, [1, 2]);
     });
+
+    [Fact]
+    public void Halted_site_without_data_restores_a_region_after_its_promotion() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new TwoSites(world, size: 1, more: "replicas = 1").StartAll();
+        sites.CrashSite(East);
+        sites.Promote(West);
+        BookAll(sites, "w1", 1);
+        using var backup = new MemoryStream();
+        world.RunUntil(sites.On("w1").Region(Orders).Backup(backup), Long);
+        var file = Path.GetTempFileName().Replace('\\', '/');
+        try
+        {
+            File.WriteAllBytes(file, backup.ToArray());
+            world["e1"].Reconfigure($"akka.smr {{ site.bootstrap-alone = on, region.restore-from = \"{file}\" }}");
+            sites.Start("e1", wiped: true);
+            sites.Until("east halts", () => "", () => sites.On("e1").Site.Role == SiteRole.Halted);
+            sites.CrashSite(West);
+
+            sites.Operate(East, static site => site.Promote(Confirmed with { AcceptInconsistentCut = true }));
+
+            BookAll(sites, "e1", 2);
+            sites.Operate(East, static site => site.Resume());
+            AssertLocalReads(sites, East, [1, 2]);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    });
 }

@@ -23,6 +23,8 @@ internal static class SiteSamples
             DiscardEpoch = 4000,
         };
         var state = new SiteState(record) { Site = "west", Cut = cut, Decision = new SiteDecision(7, null, KeepsWholeLogs: true) };
+        var nodes = new Dictionary<string, string[]> { ["east"] = ["here"] };
+        var terms = new SiteTerms([new("t1", "third")], "lease", nodes, TimeSpan.FromTicks(2), TimeSpan.FromTicks(1)) { Version = 3 };
         return
         [
             new FetchEntries(0, default, false),
@@ -58,6 +60,15 @@ internal static class SiteSamples
             new SettleLease(group.Id),
             new LeaseRequest(1, 2, "east", 3),
             new LeaseGrant(1, 2, TimeSpan.FromTicks(3)),
+            new LeaseGrant(1, -1, TimeSpan.FromTicks(3)) { Version = 3 },
+            new RetireLeaseTerms(3),
+            new LeaseState { RetiredVersion = 3 },
+            new SiteState(record) { Lease = new StoredAgreement(new(terms, null), "there") { Term = 7, ObeyedBy = ["here"] } },
+            new SiteHello("east", record, [], [])
+            {
+                Vote = new LeaseVote("AB", terms.Duration, terms.MaxDrift, ["notes"], "here") { LatestVersion = 3, LeasedTerm = 7 },
+                Agreement = new LeaseAgreement(null, terms),
+            },
             new RecoveryRequest("bank", RecoveryStep.Move) { UpTo = snapshot.Id },
             new SurvivorReport(member, SurvivorStage.Running) { IsLeader = true },
         ];

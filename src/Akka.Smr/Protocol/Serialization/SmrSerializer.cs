@@ -96,6 +96,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<GetLeaseState>("LQ1", SiteCodec.Write, b => SiteCodec.Read<GetLeaseState>(b)),
         Row<ClaimLease>("LC1", SiteCodec.Write, b => SiteCodec.Read<ClaimLease>(b)),
         Row<SettleLease>("LT1", SiteCodec.Write, b => SiteCodec.Read<SettleLease>(b)),
+        Row<RetireLeaseTerms>("LV1", SiteCodec.Write, b => SiteCodec.Read<RetireLeaseTerms>(b)),
         Row<LeaseRequest>("LR1", SiteCodec.Write, b => SiteCodec.Read<LeaseRequest>(b)),
         Row<LeaseGrant>("LG1", SiteCodec.Write, b => SiteCodec.Read<LeaseGrant>(b)),
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Event;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -22,6 +23,10 @@ internal sealed record LeaseState : ISmrMessage
 
     /// <summary>True once the previous holder's leases have ended. From then on, reading this state renews the holder's lease.</summary>
     public bool IsSettled { get; init; }
+
+    /// <summary>No promotion may rely on terms of this or an earlier version.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long RetiredVersion { get; init; }
 }
 
 /// <summary>The query for the <see cref="LeaseState"/>.</summary>
@@ -32,6 +37,9 @@ internal sealed record ClaimLease(SiteRecord Record, TimeSpan Duration) : ISmrMe
 
 /// <summary>States that a node has waited out the previous holder's leases since it first saw this claim. It is idempotent.</summary>
 internal sealed record SettleLease(Guid Claim) : ISmrMessage;
+
+/// <summary>Raises <see cref="LeaseState.RetiredVersion"/>. It is idempotent.</summary>
+internal sealed record RetireLeaseTerms(long Version) : ISmrMessage;
 
 /// <summary>Asks a node of the standby for a lease, or a node of the sender's site for the rest of its own.</summary>
 /// <param name="Round">Identifies the time at which it was sent.</param>
@@ -44,4 +52,9 @@ internal sealed record LeaseRequest(long Round, int Target, string Site, long Te
 /// <param name="Round">The request's round.</param>
 /// <param name="Target">The request's target.</param>
 /// <param name="Length">The length of the lease, counted from the time at which the request was sent.</param>
-internal sealed record LeaseGrant(long Round, int Target, TimeSpan Length) : ISmrMessage, IDeadLetterSuppression;
+internal sealed record LeaseGrant(long Round, int Target, TimeSpan Length) : ISmrMessage, IDeadLetterSuppression
+{
+    /// <summary>From a node of the requester's own site: the version of the terms under which it got the lease.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Version { get; init; }
+}

@@ -42,14 +42,14 @@ internal sealed class SiteContext : IExtension
         _system = system;
         Settings = SiteSettingsParser.Read(ByteOrderMark.Over(system.Settings.Config, SmrSettings.Reference));
         _view = Settings.IsEnabled ? new SiteView(SiteRole.Starting, SiteRecord.Initial(Settings.InitialPrimary)) : SiteView.None;
-        Lease = Settings is { IsEnabled: true, Lease.IsEnabled: true } ? new SiteLease(this, system) : null;
+        Lease = Settings.IsEnabled ? new SiteLease(this, system) : null;
     }
 
     public SiteSettings Settings { get; }
 
     public SiteView View => _view;
 
-    /// <summary>This node's lease; null if the site has none.</summary>
+    /// <summary>This node's lease; null without sites. It is always held while the terms require none.</summary>
     public SiteLease? Lease { get; }
 
     /// <summary>The regions that were started on this node, by name.</summary>
@@ -71,7 +71,7 @@ internal sealed class SiteContext : IExtension
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
     public bool Covers(string owner) =>
-        Settings.IsEnabled && !Settings.LocalGroups.Contains(owner) && (Lease is null || owner != Settings.Lease.Group);
+        Settings.IsEnabled && !Settings.LocalGroups.Contains(owner) && (!Settings.Lease.IsEnabled || owner != Settings.Lease.Group);
 
     /// <summary>Returns the lease under which a group or region serves; null if it needs none.</summary>
     public SiteLease? LeaseFor(string owner) => Covers(owner) ? Lease : null;

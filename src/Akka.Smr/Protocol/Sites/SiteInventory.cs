@@ -43,6 +43,11 @@ internal sealed record SiteInventory
         + $"site may have the data, or be the primary by now. Start {site.OtherName}, or repair the link. For a first start without "
         + $"{site.OtherName}, start the nodes of {site.Name} with akka.smr.site.bootstrap-alone = on.";
 
+    /// <summary>Names the step by which a site that is not the primary starts from backups.</summary>
+    public static string DescribeRestore(SiteSettings site) =>
+        $"If the data of both sites is lost, start {site.Name} with empty storage, restore-from and akka.smr.site.bootstrap-alone = on, "
+        + "and call SiteClient.Promote there with PromotionOptions.OtherSiteIsStopped and PromotionOptions.AcceptInconsistentCut.";
+
     public bool Equals(SiteInventory? other) =>
         IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere)
         && AtSite.SequenceEqual(other.AtSite);

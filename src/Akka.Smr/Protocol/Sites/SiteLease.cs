@@ -31,19 +31,33 @@ internal sealed class SiteLease(SiteContext site, ActorSystem system)
         + "standby's nodes has renewed it, so the standby may have been promoted. This site serves again when one of them grants it.";
 
     private readonly IScheduler _scheduler = DedicatedThreadScheduler.Of(system);
+    private readonly Lock _lock = new();
+    private volatile SiteTerms _terms = SiteTerms.Of(site.Settings);
+    private volatile StoredAgreement? _stored;
+    private volatile ThirdSiteProxy? _thirdSite;
     private volatile LeaseEnd? _end;
     private volatile string? _problem;
+    private long _retiredVersion;
 
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
     /// <summary>True if no promotion of the other site that waits for the lease can have completed by now.</summary>
-    public bool IsHeld => site.View is { Role: not SiteRole.Halted } view
-        && (LeaseEnd.Left(_end, Now) > TimeSpan.Zero || view.Record.ServesWithoutLease(site.Settings.Name));
+    public bool IsHeld => !_terms.HasLease || (site.View is { Role: not SiteRole.Halted } view
+        && (LeaseEnd.Left(_end, Now) > TimeSpan.Zero || view.Record.ServesWithoutLease(site.Settings.Name)));
 
-    public LeaseEnd? End
+    public LeaseEnd? End => _end;
+
+    /// <summary>The terms that this node obeys: the agreed ones, or those in its settings if it knows of no agreement.</summary>
+    public SiteTerms Terms => _terms;
+
+    /// <inheritdoc cref="SiteState.Lease" />
+    public StoredAgreement? Stored => _stored;
+
+    /// <summary>The version of the terms that their third site has retired while this site was the holder; zero if none.</summary>
+    public long RetiredVersion
     {
-        get => _end;
-        set => _end = value;
+        get => Volatile.Read(ref _retiredVersion);
+        set => Volatile.Write(ref _retiredVersion, value);
     }
 
     /// <summary>The text for the site's status; null if the lease and the third site are in order.</summary>
@@ -53,6 +67,46 @@ internal sealed class SiteLease(SiteContext site, ActorSystem system)
         set => _problem = value;
     }
 
-    /// <summary>The proxy of the third site's group.</summary>
-    public IActorRef Proxy { get; set; } = ActorRefs.Nobody;
+    /// <summary>The proxy of the third site's group; null if the node uses none.</summary>
+    public ThirdSiteProxy? ThirdSite
+    {
+        get => _thirdSite;
+        set => _thirdSite = value;
+    }
+
+    /// <summary>
+    /// Follows the stored agreement, and publishes new terms on the event stream. A node that is serving continues for at most the new
+    /// length of a lease. That is safe, because no promotion relies on the new terms before this node has announced that it obeys them.
+    /// </summary>
+    public void Obey(StoredAgreement? stored)
+    {
+        _stored = stored;
+        if (stored?.Agreement.Current is not { } terms || terms.Version <= _terms.Version)
+            return;
+        lock (_lock)
+        {
+            var now = Now;
+            var left = _terms.HasLease || site.View.Role != SiteRole.Primary ? LeaseEnd.Left(_end, now) : terms.Length;
+            _end = LeaseEnd.After(now, left < terms.Length ? left : terms.Length);
+            _terms = terms;
+        }
+
+        system.EventStream.Publish(new LeaseTermsChanged());
+    }
+
+    /// <summary>Extends the lease, unless the terms under which it was granted have been replaced.</summary>
+    public void Extend(SiteTerms terms, LeaseEnd end)
+    {
+        lock (_lock)
+        {
+            if (terms.Version == _terms.Version)
+                _end = LeaseEnd.Later(_end, end, Now);
+        }
+    }
 }
+
+/// <summary>The proxy of the group that some terms name.</summary>
+internal sealed record ThirdSiteProxy(SiteTerms Terms, IActorRef Proxy);
+
+/// <summary>Published when <see cref="SiteLease.Terms"/> has changed.</summary>
+internal sealed record LeaseTermsChanged : ILocalMessage;

@@ -21,6 +21,13 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     /// <summary>The groups and regions that the node knows to exist; null in a state of version 1.1.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public SiteInventory? Inventory { get; init; }
+
+    /// <summary>The agreement on the lease's terms; null if the node knows of none, and in a state of version 1.1.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public StoredAgreement? Lease { get; init; }
+
+    [JsonIgnore]
+    public LeaseAgreement Agreement => Lease?.Agreement ?? LeaseAgreement.None;
 }
 
 /// <summary>Fixes the state from which a site continues as the primary, so that a repeated call uses the same.</summary>
@@ -46,6 +53,14 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
     /// <summary>From a node of the primary: its <see cref="SiteInventory.Held"/>. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<string>? Held { get; init; }
+
+    /// <summary>The sender's vote on the lease's terms; null from version 1.1.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public LeaseVote? Vote { get; init; }
+
+    /// <summary>The agreement that the sender has stored; null if it has none, or if the receiver has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public LeaseAgreement? Agreement { get; init; }
 }
 
 /// <summary>The things that a node does besides merging the record of a <see cref="SiteRequest"/>.</summary>
@@ -74,6 +89,10 @@ internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : 
 
     /// <summary>True if <see cref="NextCut"/> applies, even if it is null.</summary>
     public bool IsFromDriver { get; init; }
+
+    /// <summary>True to request <see cref="SiteReport.Settings"/>. Version 1.1.0 ignores it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WantsSettings { get; init; }
 
     /// <summary>A decision, which the node stores unless it knows of a later term.</summary>
     public SiteDecision? Decision { get; init; }
@@ -105,6 +124,14 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     /// <inheritdoc cref="SiteLease.Problem" />
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? LeaseProblem { get; init; }
+
+    /// <summary>True if the node would need a lease to serve, and has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksLease { get; init; }
+
+    /// <summary>The node's values of the settings that all must share, by key; null unless they were requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
     /// <summary>True at a primary that has lost a group or region, and does not bootstrap it. <see cref="Problem"/> names it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -9,11 +9,15 @@ namespace Akka.Smr.Sites.Leases;
 /// <summary>
 /// Renews a node's <see cref="SiteLease"/>, and grants leases to other nodes. A lease comes from the third site or from a majority of the
 /// other site's nodes, and counts from the time at which it was requested. A promotion ends both before it waits; see
-/// <see cref="LeaseFence"/>. A node that reaches neither gets the rest of the lease of another node of its site.
+/// <see cref="LeaseFence"/>. A node that reaches neither gets the rest of the lease of another node of its site. The third site and
+/// the nodes are those of the agreed terms, whatever the settings say.
 /// </summary>
-internal sealed partial class LeaseKeeper : UntypedActor
+internal sealed class LeaseKeeper : UntypedActor
 {
     private const int RenewalsPerDuration = 5;
+
+    private const string Missing =
+        $"{SiteLease.Missing} If both are lost, call SiteClient.Promote at this site with PromotionOptions.OtherSiteIsStopped.";
 
     // The target number of all nodes of this site. Those of the other site have their position in its list.
     private const int OwnSite = -1;
@@ -26,22 +30,25 @@ internal sealed partial class LeaseKeeper : UntypedActor
 
     // The lease without what nodes of this site have passed on. Only it is passed on, so that no cycle can extend a lease.
     private LeaseEnd? _granted;
+    private SiteTerms _terms = SiteContext.Of(Context.System).Lease!.Terms;
+    private ThirdSiteLink? _thirdSite;
     private SiteRecord? _record;
+    private long _lastRound;
     private TimeSpan _renewAt;
     private TimeSpan _warnAt;
     private bool _isMissing;
 
-    private SiteLeaseSettings Settings => _site.Settings.Lease;
+    private string[] OtherNodes => _terms.NodesOf(_site.Settings.OtherName);
 
-    private TimeSpan Interval => Settings.Duration / RenewalsPerDuration;
+    private TimeSpan Interval => _terms.Duration / RenewalsPerDuration;
 
-    private TimeSpan Length => Settings.Duration - Settings.MaxDrift;
+    private TimeSpan Length => _terms.Length;
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(SiteView));
+        Context.System.EventStream.Subscribe(Self, typeof(LeaseTermsChanged));
         OnView();
-        OnTick();
     }
 
     protected override void PostStop()
@@ -60,7 +67,7 @@ internal sealed partial class LeaseKeeper : UntypedActor
             case Tick:
                 OnTick();
                 break;
-            case SiteView:
+            case SiteView or LeaseTermsChanged:
                 OnView();
                 break;
             case LeaseRequest request:
@@ -69,10 +76,12 @@ internal sealed partial class LeaseKeeper : UntypedActor
             case LeaseGrant grant:
                 OnGrant(grant);
                 break;
-            case Answered answered:
-                OnThirdSite(answered);
+            case ThirdSiteLink.Answered answered when answered.Link == _thirdSite:
+                if (answered.Link.OnAnswered(answered) is { } length)
+                    Extend(answered.SentAt, length, isGranted: true);
+                Report();
                 break;
-            case SiteReport:
+            case SiteReport or ThirdSiteLink.Answered:
                 break;
             default:
                 Unhandled(message);
@@ -85,23 +94,38 @@ internal sealed partial class LeaseKeeper : UntypedActor
 
     private void OnView()
     {
-        var view = _site.View;
-        if (view.Role == SiteRole.Starting || view.Record == _record)
+        var (view, terms) = (_site.View, _lease.Terms);
+        if (view.Role == SiteRole.Starting || (view.Record == _record && terms == _terms))
             return;
+        if (_record is null || terms != _terms)
+            Adopt(terms);
         if (_record is null || !Serves(_record.RoleOf(_site.Settings.Name)))
             _warnAt = _lease.Now.Monotonic + _site.Settings.Timeout;
-        _record = view.Record;
-        Renew();
+        (_record, _renewAt) = (view.Record, TimeSpan.MinValue);
+        OnTick();
+    }
+
+    /// <summary>Forgets all requests and grants under the previous terms.</summary>
+    private void Adopt(SiteTerms terms)
+    {
+        (_terms, _granted) = (terms, null);
+        _rounds.Clear();
+        var proxy = LeaseGroup.Connect((ExtendedActorSystem)Context.System, terms);
+        _thirdSite = proxy is null ? null : new ThirdSiteLink(Context, _site, terms, proxy);
+        if (terms.Version > 0)
+            _log.Info("The sites have agreed on {0}.", terms.HasLease ? $"a lease at {terms.ThirdSiteAddresses}" : "having no lease");
     }
 
     private void OnTick()
     {
+        Report();
+        if (!_terms.HasLease)
+            return;
         var heartbeat = _site.Settings.HeartbeatInterval;
         _timers.StartSingleTimer(Tick.Instance, Tick.Instance, heartbeat < Interval ? heartbeat : Interval);
         var now = _lease.Now;
-        if (_record is not null && (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2)))
+        if (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2))
             Renew();
-        Report();
     }
 
     private void Renew()
@@ -110,25 +134,25 @@ internal sealed partial class LeaseKeeper : UntypedActor
         _renewAt = now.Monotonic + Interval;
 
         // The standby reads too, so that its status shows whether a promotion could use the lease.
-        Ask(new GetLeaseState());
+        _thirdSite?.Read();
         _rounds.RemoveAll(round => round.SentAt.Monotonic + Length <= now.Monotonic);
         if (!Serves(view.Role))
             return;
 
         // The clock numbers the rounds, so that a restarted actor does not take an old grant for a new one.
-        var number = Math.Max(now.Monotonic.Ticks, _rounds.Count > 0 ? _rounds[^1].Number + 1 : 0);
+        var number = _lastRound = Math.Max(now.Monotonic.Ticks, _lastRound + 1);
         _rounds.Add(new Round(number, now) { Length = Length });
         var request = new LeaseRequest(number, OwnSite, _site.Settings.Name, view.Record.Term);
-        for (var i = 0; i < _site.Settings.OtherNodes.Count; i++)
-            KeeperAt(_site.Settings.OtherNodes[i]).Tell(request with { Target = i }, Self);
+        for (var i = 0; i < OtherNodes.Length; i++)
+            KeeperAt(OtherNodes[i]).Tell(request with { Target = i }, Self);
         if (LeaseEnd.Left(_granted, now) >= Length / 2)
             return;
         foreach (var node in _site.Settings.Nodes)
-            KeeperAt(node).Tell(request, Self);
+            KeeperAt(node.Address).Tell(request, Self);
     }
 
-    private static ActorSelection KeeperAt(MemberAddress node) =>
-        Context.ActorSelection(new RootActorPath(Address.Parse(node.Address)) / "system" / GroupPaths.SiteLease);
+    private static ActorSelection KeeperAt(string address) =>
+        Context.ActorSelection(new RootActorPath(Address.Parse(address)) / "system" / GroupPaths.SiteLease);
 
     /// <summary>The view is durable, so a node that has stored a promotion grants the old primary nothing, even after a restart.</summary>
     private void OnRequest(LeaseRequest request)
@@ -136,11 +160,12 @@ internal sealed partial class LeaseKeeper : UntypedActor
         var view = _site.View;
         if (view.Role == SiteRole.Starting || view.Record.Term > request.Term || !Serves(view.Record.RoleOf(request.Site)))
             return;
-        var length = request.Site == _site.Settings.Name ? LeaseEnd.Left(_granted, _lease.Now)
-            : request.Site == _site.Settings.OtherName ? Length
+        var isOwnSite = request.Site == _site.Settings.Name;
+        var length = isOwnSite ? LeaseEnd.Left(_granted, _lease.Now)
+            : request.Site == _site.Settings.OtherName && _terms.HasLease ? Length
             : TimeSpan.Zero;
         if (length > TimeSpan.Zero)
-            Sender.Tell(new LeaseGrant(request.Round, request.Target, length), Self);
+            Sender.Tell(new LeaseGrant(request.Round, request.Target, length) { Version = isOwnSite ? _terms.Version : 0 }, Self);
     }
 
     private void OnGrant(LeaseGrant grant)
@@ -149,12 +174,13 @@ internal sealed partial class LeaseKeeper : UntypedActor
             return;
         if (grant.Target == OwnSite)
         {
-            Extend(round.SentAt, grant.Length, isGranted: false);
+            if (grant.Version == _terms.Version)
+                Extend(round.SentAt, grant.Length, isGranted: false);
             return;
         }
 
         round.Length = grant.Length < round.Length ? grant.Length : round.Length;
-        if (round.Granters.Add(grant.Target) && round.Granters.Count > _site.Settings.OtherNodes.Count / 2)
+        if (round.Granters.Add(grant.Target) && round.Granters.Count > OtherNodes.Length / 2)
             Extend(round.SentAt, round.Length, isGranted: true);
     }
 
@@ -165,7 +191,7 @@ internal sealed partial class LeaseKeeper : UntypedActor
         var (end, now) = (LeaseEnd.After(sentAt, length < Length ? length : Length), _lease.Now);
         if (isGranted)
             _granted = LeaseEnd.Later(_granted, end, now);
-        _lease.End = LeaseEnd.Later(_lease.End, end, now);
+        _lease.Extend(_terms, end);
         Report();
     }
 
@@ -173,12 +199,12 @@ internal sealed partial class LeaseKeeper : UntypedActor
     {
         var serves = Serves(_site.View.Role);
         var isMissing = serves && !_lease.IsHeld;
-        _lease.Problem = isMissing ? $"{SiteLease.Missing} {_thirdSiteProblem}".TrimEnd() : _thirdSiteProblem;
+        _lease.Problem = isMissing ? $"{Missing} {_thirdSite?.Problem}".TrimEnd() : _thirdSite?.Problem;
         if (isMissing == _isMissing || (isMissing && _lease.Now.Monotonic < _warnAt))
             return;
         _isMissing = isMissing;
         if (isMissing)
-            _log.Warning("This node acknowledges no commands, answers no linearizable reads and starts no effects. {0}", SiteLease.Missing);
+            _log.Warning("This node acknowledges no commands, answers no linearizable reads and starts no effects. {0}", Missing);
         else if (serves)
             _log.Info("This node holds the site's lease, and serves again.");
     }

@@ -15,6 +15,8 @@ internal sealed class SiteLeaseMachine : StateMachineActor<LeaseState>
     {
         Command<ClaimLease>((state, claim) => Replying(Claim(state, claim, Apply.NewGuid())));
         Command<SettleLease>(static (state, settle) => Replying(settle.Claim == state.Claim ? state with { IsSettled = true } : state));
+        Command<RetireLeaseTerms>(static (state, retire) =>
+            Replying(state with { RetiredVersion = Math.Max(state.RetiredVersion, retire.Version) }));
         Query<GetLeaseState>(static (state, _) => state);
         Snapshot(static state => state, static saved => saved);
     }
@@ -28,6 +30,7 @@ internal sealed class SiteLeaseMachine : StateMachineActor<LeaseState>
         {
             Record = record,
             Claim = id,
+            RetiredVersion = state.RetiredVersion,
             Duration = claim.Duration,
             PreviousDuration = state.Duration,
             WasPreviousLeased = held?.ServesWithoutLease(held.Primary) == false,

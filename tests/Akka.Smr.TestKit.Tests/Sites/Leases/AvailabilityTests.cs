@@ -97,7 +97,7 @@ public sealed class AvailabilityTests
 
         var refused = Assert.Throws<SmrRejectedException>(() => sites.Await(sites.Site("w1").Promote(new PromotionOptions())));
 
-        Assert.Contains("lacks akka.smr.site.lease", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("have not agreed on a lease", refused.Message, StringComparison.Ordinal);
         Assert.Equal(SiteRole.Standby, sites.Site("w1").Role);
     });
 

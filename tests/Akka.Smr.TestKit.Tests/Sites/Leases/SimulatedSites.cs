@@ -97,7 +97,7 @@ internal sealed class SimulatedSites
 
     public void Await(Task task) => World.RunUntil(task, WaitTimeout);
 
-    private static string List(string[] nodes) =>
+    public static string List(params string[] nodes) =>
         $"[{string.Join(", ", nodes.Select(static node => $"\"{node}=akka.tcp://sim@{node}:2552\""))}]";
 
     private sealed class Listener(string node, List<(string, string)> warnings) : UntypedActor

@@ -1,0 +1,53 @@
+using Akka.Smr.Protocol.Sites;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Compares the keys of <c>akka.smr.site</c> that all nodes of both sites must share.</summary>
+internal static class SettingsComparison
+{
+    private const string LeaseMembers = "lease.members";
+
+    /// <summary>Returns a node's values by key. The order within a list does not count.</summary>
+    public static Dictionary<string, string> ValuesOf(SiteSettings settings)
+    {
+        var values = ValuesOf(SiteTerms.Of(settings));
+        values["initial-primary"] = settings.InitialPrimary;
+        values["local-groups"] = string.Join(", ", settings.LocalGroups.Order(StringComparer.Ordinal));
+        return values;
+    }
+
+    /// <summary>Returns a sentence for each key on which nodes differ from each other, or from the lease's terms.</summary>
+    /// <param name="reports">The reports of the nodes.</param>
+    /// <param name="terms">The terms in force; null if there are none.</param>
+    public static IEnumerable<string> Differences(IEnumerable<SiteReport> reports, SiteTerms? terms)
+    {
+        var agreed = terms is { HasLease: true } ? ValuesOf(terms) : [];
+        var keys = reports.SelectMany(static report => ValuesOf(report).Select(one => (one.Key, one.Value, report.Node)))
+            .GroupBy(static one => one.Key).OrderBy(static key => key.Key, StringComparer.Ordinal);
+        foreach (var key in keys)
+        {
+            var (nodes, inForce) = (key.ToLookup(static one => one.Value, static one => one.Node), agreed.GetValueOrDefault(key.Key));
+            if (nodes.Count == 1 && (inForce is null || nodes.Contains(inForce)))
+                continue;
+            var values = nodes.Select(static one => $"{(one.Key.Length > 0 ? $"\"{one.Key}\"" : "not set")} on {SitePicture.List(one)}");
+            yield return $"akka.smr.site.{key.Key} is {string.Join(", and is ", values)}. Give all nodes of both sites the same value."
+                + (inForce is null ? "" : $" The lease keeps the agreed \"{inForce}\" until they have it, and a majority of each is up.");
+        }
+    }
+
+    // A node of version 1.1.0 reports only whether it has a lease.
+    private static IReadOnlyDictionary<string, string> ValuesOf(SiteReport report) =>
+        report.Settings ?? (report.LeaseDuration > TimeSpan.Zero ? [] : new Dictionary<string, string> { [LeaseMembers] = "" });
+
+    private static Dictionary<string, string> ValuesOf(SiteTerms terms)
+    {
+        var values = terms.Nodes.ToDictionary(static site => $"nodes.{site.Key}", static site => string.Join(", ", site.Value));
+        values[LeaseMembers] = terms.ThirdSiteAddresses;
+        if (!terms.HasLease)
+            return values;
+        values["lease.group"] = terms.Group;
+        values["lease.duration"] = $"{(long)terms.Duration.TotalMilliseconds} ms";
+        values["lease.max-drift"] = $"{(long)terms.MaxDrift.TotalMilliseconds} ms";
+        return values;
+    }
+}
