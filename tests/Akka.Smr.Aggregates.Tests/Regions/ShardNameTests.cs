@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Backups;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Sites;
@@ -48,6 +49,7 @@ public sealed class ShardNameTests : IDisposable
         StartGroup(world, "orders.3");
         AssertNamesBoth("orders.3", Assert.Throws<SmrRejectedException>(() => BalanceIn(region)).Message);
         AssertNamesBoth("orders.3", region.StatusOf(3, "n1").Fault);
+        AssertNamesBoth("orders.3", ConflictIn(world));
 
         region.Start("n1");
         Assert.Equal(5, BalanceIn(region));
@@ -76,6 +78,7 @@ public sealed class ShardNameTests : IDisposable
         Assert.NotNull(region.RunAdmin(static client => client.Split(1)).Find(3));
         world.RunFor(TimeSpan.FromSeconds(10));
 
+        AssertNamesBoth("orders.3", ConflictIn(world));
         Assert.Equal(5, region.Ask<int>(AccountRegions.Abe, new Deposit(5)));
         Assert.Equal(7, world.RunUntil(On(world).Client("orders.3").Execute<int>(new Deposit(7)), Minute).Value);
     });
@@ -135,6 +138,8 @@ public sealed class ShardNameTests : IDisposable
         region.RunAdmin(static client => client.Split(1));
         return [.. region.Until(static plan => plan.Handovers.Count == 0, Minute).Groups.Select(static group => group.Number)];
     }
+
+    private static string? ConflictIn(SimulatedWorld world) => RegionExtension.Find(world["n1"].System, "orders")!.NameConflict;
 
     private static int BalanceIn(SimulatedRegion region) => region.Ask<int>(AccountRegions.Abe, new GetBalance());
 
