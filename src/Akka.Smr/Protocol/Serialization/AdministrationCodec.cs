@@ -115,7 +115,7 @@ internal static class AdministrationCodec
             ReplicatesDecisions = message.ReplicatesDecisions,
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
-        UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,
+            UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,
             IsScheduledWorkSuspended = message.IsScheduledWorkSuspended,
             Origin = message.Origin <= (uint)GroupOriginKind.Recovery ? (GroupOriginKind)message.Origin : GroupOriginKind.Unknown,
             OriginIndex = message.OriginIndex,
