@@ -8,7 +8,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Persistence.Transfer;
 
 /// <summary>A replicated journal as the target of an import or the source of an export.</summary>
-internal sealed class JournalEnd(JournalClient client, bool isTarget, CancellationToken cancellation) : ITransferEnd
+internal sealed class JournalEnd(JournalClient client, bool isTarget, bool dropsManifests, CancellationToken cancellation) : ITransferEnd
 {
     // The number of commands in flight. If one fails while a later one succeeds, Finish copies the events in between.
     private const int Window = 8;
@@ -33,7 +33,7 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, Cancellati
         {
             var page = await client.Query<Page>(range, 0, cancellation).ConfigureAwait(false);
             await foreach (var batch in _events.Events(page, cancellation).ConfigureAwait(false))
-                return batch.ConvertAll(static stored => EventOf(stored.Offset, stored.Row));
+                return batch.ConvertAll(stored => EventOf(stored.Offset, dropsManifests ? stored.Row : Exportable(stored.Row)));
             if (page.Value.AtEnd)
                 return [];
             range = EventReader.Following(range, page.Value);
@@ -106,6 +106,13 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, Cancellati
             throw new JournalTransferException($"A row cannot be imported. {invalid.Message}");
         }
     }
+
+    // Akka.Persistence.Sql gives an event adapter the serializer's manifest.
+    private static EventRow Exportable(EventRow row) => row.AdapterManifest.Length == 0 || row.AdapterManifest == row.Payload.Manifest
+        ? row
+        : throw new JournalTransferException(
+            $"Event {row.SequenceNr} of \"{row.PersistenceId}\" has the event adapter's manifest \"{row.AdapterManifest}\", which the SQL "
+            + "tables cannot store. Make the adapter independent of it, and then set SqlTables.DropAdapterManifests.");
 
     private static Payload PayloadOf(int serializer, string manifest, ReadOnlyMemory<byte> bytes) =>
         new() { Serializer = serializer, Manifest = Name(manifest, "manifest"), Data = UnsafeByteOperations.UnsafeWrap(bytes) };

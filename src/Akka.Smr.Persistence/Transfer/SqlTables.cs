@@ -65,6 +65,11 @@ public sealed record SqlTables
     /// <summary>The connection to the database with the snapshots; null if they are in the journal's database.</summary>
     public DbConnection? SnapshotConnection { get; init; }
 
+    /// <summary>
+    /// If true, an export omits the manifests of event adapters, for which the tables have no column. Otherwise it fails at the first one.
+    /// </summary>
+    public bool DropAdapterManifests { get; init; }
+
     internal Config JournalPlugin { get; }
 
     internal Config Journal { get; }

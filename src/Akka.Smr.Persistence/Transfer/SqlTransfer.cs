@@ -36,7 +36,7 @@ internal sealed class SqlTransfer
         {
             ITransferEnd sql = await SqlEnd.Open(Client.System, _connection, _tables, Client.Group.Group, cancellation)
                 .ConfigureAwait(false);
-            ITransferEnd journal = new JournalEnd(Client, isTarget: _isImport, cancellation);
+            ITransferEnd journal = new JournalEnd(Client, isTarget: _isImport, _tables.DropAdapterManifests, cancellation);
             var transfer = new JournalTransfer(
                 _isImport ? sql : journal, _isImport ? journal : sql, hasSnapshots: _tables.Snapshots is not null, Reporter(progress));
             return await (finishes ? transfer.Finish() : transfer.Copy()).ConfigureAwait(false);

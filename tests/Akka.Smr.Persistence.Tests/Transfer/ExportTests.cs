@@ -1,3 +1,5 @@
+using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Protos;
 using Xunit;
 using static Akka.Smr.Persistence.Tests.Transfer.Diary;
 using static Akka.Smr.Persistence.Tests.Transfer.TwoJournals;
@@ -48,6 +50,19 @@ public class ExportTests
 
         Assert.Contains("Another writer", failure.Message);
         Assert.Equal("1: e1", await journals.Show(Sql, "early"));
+    }
+
+    [Fact]
+    public async Task Export_drops_the_manifest_of_an_event_adapter_only_on_request()
+    {
+        await using var journals = await Start();
+        var row = new EventRow { SequenceNr = 1, AdapterManifest = "v2", Payload = new Payload { Serializer = 4 } };
+        await JournalGroups.Of(journals.System).Client("journal")
+            .Execute(new Append { PersistenceId = "a", Fence = new Fence { Writer = "w" }, Events = { row } });
+
+        Assert.Contains("\"v2\"", (await Assert.ThrowsAsync<JournalTransferException>(() => journals.Export.Copy())).Message);
+        var dropping = JournalExport.ToSql(journals.System, journals.Connection, journals.Tables with { DropAdapterManifests = true });
+        Assert.Equal(1, (await dropping.Finish()).CopiedEvents);
     }
 
     [Fact]
