@@ -7,6 +7,9 @@ namespace Akka.Smr.Persistence.Store;
 /// <summary>Stores and deletes events with their index rows. A deletion hides events at once, and removes their rows in steps.</summary>
 internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTable blobs, SweepTimer sweep)
 {
+    // From version 2 on, this many tags count as one more event towards the limit of a command.
+    private const int TagsPerEvent = 8;
+
     /// <summary>
     /// Stores an event with its index rows at a free offset, and lists its id. The caller claims the event's blob, updates the highest
     /// number and the last offset, and stores the stream's row.
@@ -32,7 +35,8 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
     }
 
     /// <summary>Removes an existing event with its index rows and its blob. The caller updates the stream's row.</summary>
-    public void Remove(long offset)
+    /// <returns>The number of its tags.</returns>
+    public int Remove(long offset)
     {
         var row = EventRow.Parser.ParseFrom(tables.Events[offset]);
         tables.Events.Remove(offset);
@@ -40,6 +44,7 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
         foreach (var tag in row.Tags)
             tables.Tags.Remove((tag, offset));
         blobs.Delete(row.Payload.Blob);
+        return row.Tags.Count;
     }
 
     /// <summary>Deletes the events of a persistence id up to a number. Returns the reply, which is null.</summary>
@@ -54,7 +59,7 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
             stream.LastOffset = marks.LastOffsetOf(persistenceId, stream);
         UnlistIfEmpty(persistenceId, stream);
         tables.SetStream(persistenceId, stream);
-        if (RemoveUpTo(persistenceId, mark, SweepTimer.Rows) == SweepTimer.Rows)
+        if (RemoveUpTo(persistenceId, mark, SweepTimer.Rows) >= SweepTimer.Rows)
         {
             tables.Deletions[persistenceId] = Numbers.ToRow(mark);
             sweep.StartUnlessActive();
@@ -88,12 +93,18 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
         stream.ListedAt = 0;
     }
 
-    /// <summary>Removes the first events of an id up to a number, and returns how many there were.</summary>
+    /// <summary>Removes the first events of an id up to a number. Returns the work done. Below the limit, none remain.</summary>
     private int RemoveUpTo(string persistenceId, long mark, int limit)
     {
-        var rows = tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit);
-        foreach (var (_, offset) in rows)
-            Remove(Numbers.FromRow(offset));
-        return rows.Count;
+        var work = 0;
+        foreach (var (_, offset) in tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit))
+        {
+            var tags = Remove(Numbers.FromRow(offset));
+            work += 1 + (marks.AreStored ? tags / TagsPerEvent : 0);
+            if (work >= limit)
+                break;
+        }
+
+        return work;
     }
 }
