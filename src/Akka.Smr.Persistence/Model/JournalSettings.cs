@@ -23,6 +23,8 @@ internal sealed record JournalSettings
 
     public required TimeSpan RefreshInterval { get; init; }
 
+    public required IReadOnlyList<string> TrustedSnapshots { get; init; }
+
     /// <summary>Reads the settings from a root configuration. Throws a <see cref="ConfigurationException"/> that names the key.</summary>
     public static JournalSettings Create(Config config)
     {
@@ -35,6 +37,7 @@ internal sealed record JournalSettings
             MaxWriteBytes = section.Bytes("max-write-bytes"),
             PageEvents = section.Count("page-events"),
             RefreshInterval = section.Time("refresh-interval"),
+            TrustedSnapshots = [.. section.Texts("trusted-snapshots")],
         };
         foreach (var name in settings.Journals)
             GroupSettingsValidator.CheckName(name);

@@ -1,38 +1,57 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using Akka.Shared;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Persistence.Plugins;
 
 /// <summary>One write request of a persistent actor, from the serialization of its events to the replies.</summary>
-internal sealed class JournalWrite
+internal sealed class JournalWrite : ILocalMessage
 {
+    private const int EventsPerStep = 1000;
+
     private readonly JournalClient _client;
     private readonly WriteMessages _request;
     private readonly DefaultSerializer? _serializer;
-    private readonly List<Serialized> _writes = [];
+    private readonly Func<IPersistentRepresentation, IPersistentRepresentation> _adapt;
+    private readonly List<Serialized> _writes;
+    private readonly TaskCompletionSource _serialized = new();
 
-    /// <summary>Serializes the events at once, before the actor can change them. A write that cannot be stored is rejected.</summary>
+    // The position of the first write that is not completely serialized.
+    private int _next;
+
     public JournalWrite(
         JournalClient client,
         WriteMessages request,
         Func<IPersistentRepresentation, IPersistentRepresentation> adapt,
         DefaultSerializer? serializer)
     {
-        (_client, _request, _serializer) = (client, request, serializer);
-        foreach (var message in request.Messages)
-        {
-            if (message is AtomicWrite write)
-                _writes.Add(Serialize(write, adapt));
-        }
+        (_client, _request, _adapt, _serializer) = (client, request, adapt, serializer);
+        _writes = [.. request.Messages.OfType<AtomicWrite>().Select(static write => new Serialized(write))];
     }
 
     /// <summary>The actor's persistence id; null if the request has no events.</summary>
     public string? PersistenceId => _writes.Count > 0 ? _writes[0].PersistenceId : null;
+
+    /// <summary>Serializes the next events, and returns true after the last. A write that cannot be stored is rejected.</summary>
+    public bool SerializeNext()
+    {
+        for (var left = EventsPerStep; _next < _writes.Count; left--)
+        {
+            if (left == 0)
+                return false;
+            if (SerializeEvent(_writes[_next]))
+                _next++;
+        }
+
+        _serialized.SetResult();
+        return true;
+    }
 
     /// <summary>Stores the events and replies to the actor. Any failure fails the whole request, which stops the actor.</summary>
     /// <param name="journal">The sender of the replies.</param>
@@ -40,6 +59,7 @@ internal sealed class JournalWrite
     /// <returns>The failure of this request or the earlier one; null if there is none.</returns>
     public async Task<Exception?> Run(IActorRef journal, Exception? failure)
     {
+        await _serialized.Task.ConfigureAwait(false);
         try
         {
             for (var next = 0; failure is null && next < _writes.Count;)
@@ -54,27 +74,29 @@ internal sealed class JournalWrite
         return failure;
     }
 
-    private Serialized Serialize(AtomicWrite write, Func<IPersistentRepresentation, IPersistentRepresentation> adapt)
+    /// <summary>Serializes the next event of a write. Returns true if the write is then complete or rejected.</summary>
+    private bool SerializeEvent(Serialized write)
     {
-        var (rows, writer, bytes, maxBytes) = (new List<EventRow>(), "", 0L, _client.Settings.MaxWriteBytes);
+        var (rows, maxBytes) = (write.Rows, _client.Settings.MaxWriteBytes);
         try
         {
-            Payloads.Storable(write.PersistenceId, "persistence id");
-            foreach (var message in (IEnumerable<IPersistentRepresentation>)write.Payload)
-            {
-                writer = Payloads.Storable(message.WriterGuid, "writer id");
-                rows.Add(RowOf(adapt(message), maxBytes));
-                bytes += rows[^1].CalculateSize();
-            }
-
-            return bytes <= maxBytes
-                ? new Serialized(write.PersistenceId, writer, rows, bytes, null)
-                : throw Payloads.TooLarge($"The atomic write of {rows.Count} events", bytes, maxBytes);
+            if (rows.Count == 0)
+                Payloads.Storable(write.PersistenceId, "persistence id");
+            var message = write.Events[rows.Count];
+            write.Writer = Payloads.Storable(message.WriterGuid, "writer id");
+            rows.Add(RowOf(_adapt(message), maxBytes));
+            write.Bytes += rows[^1].CalculateSize();
+            if (rows.Count < write.Events.Count)
+                return false;
+            if (write.Bytes > maxBytes)
+                write.Rejection = Payloads.TooLarge($"The atomic write of {rows.Count} events", write.Bytes, maxBytes);
         }
         catch (Exception rejection)
         {
-            return new Serialized(write.PersistenceId, writer, [], 0, rejection);
+            write.Rejection = rejection;
         }
+
+        return true;
     }
 
     private EventRow RowOf(IPersistentRepresentation message, int maxBytes)
@@ -142,8 +164,20 @@ internal sealed class JournalWrite
         }
     }
 
-    private readonly record struct Serialized(string PersistenceId, string Writer, List<EventRow> Rows, long Bytes, Exception? Rejection)
+    private sealed class Serialized(AtomicWrite write)
     {
+        public string PersistenceId => write.PersistenceId;
+
+        public IReadOnlyList<IPersistentRepresentation> Events => (IReadOnlyList<IPersistentRepresentation>)write.Payload;
+
+        public List<EventRow> Rows { get; } = [];
+
+        public string Writer { get; set; } = "";
+
+        public long Bytes { get; set; }
+
+        public Exception? Rejection { get; set; }
+
         public bool Continues(Serialized first) => Rejection is null && PersistenceId == first.PersistenceId && Writer == first.Writer;
     }
 }

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using Akka.Shared;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
@@ -18,6 +18,7 @@ internal sealed class SmrJournal : WriteJournalBase
 {
     private readonly JournalClient _client;
     private readonly EventReader _reader;
+    private readonly ForeignSnapshotCheck _foreignSnapshots;
     private readonly OrderedCalls _calls = new();
     private readonly DefaultSerializer? _serializer;
 
@@ -33,6 +34,7 @@ internal sealed class SmrJournal : WriteJournalBase
     {
         _client = JournalGroups.Of(Context.System).Client(section.GetString("name", JournalPluginIds.DefaultName));
         _reader = new EventReader(_client);
+        _foreignSnapshots = new ForeignSnapshotCheck(_client);
         _replayFilter = ReplayFilterOf(section.GetConfig("replay-filter"));
         _serializer = PluginSettings.Read(Context, section);
     }
@@ -43,8 +45,12 @@ internal sealed class SmrJournal : WriteJournalBase
         {
             case WriteMessages request:
                 var write = new JournalWrite(_client, request, AdaptToJournal, _serializer);
+                Serialize(write);
                 _calls.Run(
                     write.PersistenceId is { } id ? [request.PersistentActor, id] : [request.PersistentActor], () => Write(request, write));
+                return true;
+            case JournalWrite unfinished:
+                Serialize(unfinished);
                 return true;
             case ReplayMessages request:
                 StartRecovery(request);
@@ -79,6 +85,13 @@ internal sealed class SmrJournal : WriteJournalBase
         };
         var (window, writers, debug) = (filter.GetInt("window-size"), filter.GetInt("max-old-writers"), filter.GetBoolean("debug"));
         return mode == ReplayFilterMode.Disabled ? null : actor => ReplayFilter.Props(actor, mode, window, writers, debug);
+    }
+
+    /// <summary>A long write continues after the requests that other actors have sent meanwhile.</summary>
+    private void Serialize(JournalWrite write)
+    {
+        if (!write.SerializeNext())
+            _self.Tell(write);
     }
 
     /// <summary>
@@ -134,14 +147,8 @@ internal sealed class SmrJournal : WriteJournalBase
             throw WriterFencedException.Of(lost, "recover from snapshot", loaded!.SequenceNr, id);
         }
 
-        // A snapshot may also cover the numbers of rejected events, so this is no proof of a loss.
-        if (loaded is null && request.FromSequenceNr - 1 > stream.Value.Highest)
-        {
-            _client.System.Log.Warning(
-                "\"{0}\" recovers from snapshot {1} of another store, but its events in the journal \"{2}\" end at {3}. If the journal has "
-                + "lost events, that snapshot reflects them and hides later ones. Delete it then, and start the actor again.",
-                id, request.FromSequenceNr - 1, _client.Group.Group, stream.Value.Highest);
-        }
+        if (loaded is null)
+            _foreignSnapshots.Check(id, request.FromSequenceNr - 1, stream.Value);
 
         // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load a later snapshot.
         if (loaded is not null && stream.Value.DeletedTo > loaded.SequenceNr

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Akka.Shared;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Shared;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Serialization;

@@ -57,7 +57,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     {
         var stream = tables.StreamOf(query.PersistenceId);
         (stream.Mark, stream.IsLost) = (Of(query.PersistenceId, stream), query.Known is { } known && IsLost(stream, known));
-        (stream.GroupOrigin, stream.TakesParts) = (groupOrigin(), AreStored);
+        (stream.GroupOrigin, stream.TakesParts, stream.HasForked) = (groupOrigin(), AreStored, tables.Meta.Contains(SkippedKey));
         return stream;
     }
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Serialization;
-using Akka.Smr.Persistence.Serialization;
+using Akka.Shared;
 using Akka.Smr.Persistence.Tests.Support;
 using Xunit;
 
@@ -32,6 +32,24 @@ public sealed class SerializerSettingTests
         Assert.Equal(700, ((Paid)(await node.Start("a")).Snapshot!).Cents());
         var unknown = Assert.Throws<ConfigurationException>(() => new DefaultSerializer((ExtendedActorSystem)node.System, "absent", "key"));
         Assert.Contains("key = \"absent\"", unknown.Message);
+    }
+
+    [Fact]
+    public async Task Serializer_applies_in_the_embedded_plugins_but_not_to_the_records_of_groups()
+    {
+        await using var node = new SingleNode(static _ => $$"""
+            {{Settings}}
+            akka.persistence.journal { plugin = akka.persistence.journal.log, log.serializer = cents }
+            akka.persistence.snapshot-store { plugin = akka.persistence.snapshot-store.files, files.serializer = cents }
+            """);
+        var actor = await node.Start("a");
+        await actor.Persist("bound").WaitAsync(SingleNode.Timeout);
+        await actor.SaveSnapshot(Paid.Of(700)).WaitAsync(SingleNode.Timeout);
+        await actor.Persist(Paid.Of(500)).WaitAsync(SingleNode.Timeout);
+
+        var next = await node.Start("a");
+        Assert.Equal((700, 500), (((Paid)next.Snapshot!).Cents(), ((Paid)Assert.Single(next.Events)).Cents()));
+        Assert.Empty(await node.All(node.Queries.CurrentPersistenceIds()));
     }
 }
 

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Persistence.Tests.Support;
+using Akka.Smr.Raft.Tests;
 using Google.Protobuf;
 using Xunit;
 
@@ -40,6 +41,34 @@ public sealed class ForeignDataTests
         var warnings = received.OfType<Warning>().Select(static warning => $"{warning.Message}");
         Assert.Contains("snapshot 5", Assert.Single(warnings, static text => text.Contains("another store", StringComparison.Ordinal)));
     }, "akka.loglevel = WARNING");
+
+    [Theory]
+    [Hazard(99)]
+    [InlineData(Fork.Restore)]
+    [InlineData(Fork.Recovery)]
+    [InlineData(Fork.Bootstrap)]
+    public void Recovery_from_a_snapshot_of_lost_events_fails_unless_its_id_is_trusted(Fork fork) => JournalForks.Run(
+        (journal, forks) =>
+        {
+            var actor = journal.Start("p1", "a");
+            journal.Await(actor.Persist("kept"));
+            Assert.Null(Recover("a", 1));
+            forks.Lose(fork, () => journal.Await(actor.Persist("lost")));
+
+            Assert.Contains("trusted-snapshots", Recover("a", 2)?.Message);
+            Assert.Null(Recover("a", journal.Highest("a")));
+            Assert.Null(Recover("imported-1", 5));
+            Assert.Null(Recover("b", 5));
+            Assert.NotNull(Recover("b2", 5));
+
+            Exception? Recover(string id, long snapshot)
+            {
+                var recovery = new SteppedRecovery(journal, "p2", id);
+                recovery.AssumeSnapshot(snapshot);
+                return recovery.Replay();
+            }
+        },
+        """akka.smr.persistence.trusted-snapshots = ["imported-*", b]""");
 
     private sealed class Collector(List<object> received) : UntypedActor
     {

@@ -31,6 +31,9 @@ internal sealed class SteppedRecovery
         _snapshot = ((LoadSnapshotResult)_received[0]).Snapshot?.Metadata.SequenceNr ?? 0;
     }
 
+    /// <summary>Continues as if another store had offered a snapshot.</summary>
+    public void AssumeSnapshot(long sequenceNr) => _snapshot = sequenceNr;
+
     public void StartReplay() =>
         _plugins.JournalFor("").Tell(new ReplayMessages(_snapshot + 1, long.MaxValue, long.MaxValue, _id, Actor), Actor);
 

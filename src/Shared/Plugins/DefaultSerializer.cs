@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 
-namespace Akka.Smr.Persistence.Serialization;
+namespace Akka.Shared;
 
 /// <summary>
 /// A plugin's serializer for the types that have no binding. Akka.NET caches the first serializer that it has found for a type, whichever
@@ -10,6 +10,9 @@ namespace Akka.Smr.Persistence.Serialization;
 /// </summary>
 internal sealed class DefaultSerializer
 {
+    private const string Key = "serializer";
+    private const string Fallback = "json";
+
     private static readonly Dictionary<string, Type> UnboundTypes = new(StringComparer.Ordinal);
 
     private readonly Akka.Serialization.Serialization _serialization;
@@ -32,6 +35,16 @@ internal sealed class DefaultSerializer
             .. config.GetConfig("akka.actor.serialization-bindings").AsEnumerable().Select(static binding => Type.GetType(binding.Key))
                 .OfType<Type>().Where(static type => type != typeof(object)),
         ];
+    }
+
+    /// <summary>Returns the serializer that a plugin's section chooses; null if it chooses none.</summary>
+    public static DefaultSerializer? Of(IActorContext plugin, Config section)
+    {
+        // Akka.Persistence names a plugin's actor after its section, and adds its fallback values to the section that it passes.
+        var (system, key, name) = ((ExtendedActorSystem)plugin.System, $"{plugin.Self.Path.Name}.{Key}", section.GetString(Key, ""));
+        return string.IsNullOrEmpty(name) || (name == Fallback && !system.Settings.Config.HasPath(key))
+            ? null
+            : new DefaultSerializer(system, name, key);
     }
 
     /// <summary>Returns the serializer of an event or snapshot.</summary>
