@@ -4,6 +4,7 @@ using Akka.Dispatch;
 using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Snapshot;
+using Akka.Shared;
 
 namespace Akka.Persistence.Log;
 
@@ -16,6 +17,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly string _path;
     private readonly MessageDispatcher _readers;
+    private readonly DefaultSerializer? _serializer;
     private LogFolder? _folder;
 
     /// <summary>Called by Akka.Persistence with the plugin's section.</summary>
@@ -23,6 +25,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
     {
         _path = LogFolders.PathOf(_system, section);
         _readers = _system.Dispatchers.Lookup(section.GetString("replay-dispatcher"));
+        _serializer = StoredPayload.SerializerOf(Context, section);
     }
 
     private SnapshotFolder Snapshots => _folder!.Snapshots;
@@ -69,7 +72,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
             StoredPayload.Storable(metadata.PersistenceId),
             metadata.SequenceNr,
             metadata.Timestamp.Ticks,
-            StoredPayload.Of(_system, snapshot)));
+            StoredPayload.Of(_system, snapshot, _serializer)));
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
         Snapshots.Delete(metadata.PersistenceId, metadata.SequenceNr, metadata.Timestamp);

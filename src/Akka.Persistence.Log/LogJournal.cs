@@ -6,6 +6,7 @@ using Akka.Pattern;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Storage;
+using Akka.Shared;
 
 namespace Akka.Persistence.Log;
 
@@ -18,6 +19,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly string _path;
     private readonly MessageDispatcher _readers;
+    private readonly DefaultSerializer? _serializer;
     private readonly CircuitBreaker _breaker;
     private readonly object _replyLock = new();
     private LogFolder? _folder;
@@ -27,6 +29,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     {
         _path = LogFolders.PathOf(_system, section);
         _readers = _system.Dispatchers.Lookup(section.GetString("replay-dispatcher"));
+        _serializer = StoredPayload.SerializerOf(Context, section);
         _breaker = new CircuitBreaker(
             _system.Scheduler,
             section.GetInt("circuit-breaker.max-failures"),
@@ -139,7 +142,7 @@ internal sealed class LogJournal : AsyncWriteJournal
 
     private StoredEvent Store(IPersistentRepresentation message, long now) => new(
         message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest),
-        StoredPayload.Of(_system, message.Payload));
+        StoredPayload.Of(_system, message.Payload, _serializer));
 
     private async Task WriteAndReply(WriteMessages write, IActorRef self, Task start)
     {

@@ -1,6 +1,8 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Persistence.Journal;
+using Akka.Shared;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Log.Storage;
@@ -8,17 +10,26 @@ namespace Akka.Persistence.Log.Storage;
 /// <summary>An event or snapshot as serialized by Akka: the serializer id, the manifest and the bytes.</summary>
 internal readonly record struct StoredPayload(int Serializer, string Manifest, byte[] Bytes)
 {
+    private const string GroupPluginPrefix = "akka.persistence.smr.";
+
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
+
+    /// <summary>
+    /// Returns a plugin's serializer for unbound types, or null. The instances of Akka.Smr's groups inherit the application's section, but
+    /// their records have a fixed format.
+    /// </summary>
+    public static DefaultSerializer? SerializerOf(IActorContext plugin, Config section) =>
+        plugin.Self.Path.Name.StartsWith(GroupPluginPrefix, StringComparison.Ordinal) ? null : DefaultSerializer.Of(plugin, section);
 
     /// <summary>
     /// Serializes an object, and propagates the serializer's exceptions. Tags are dropped, because this plugin has no queries.
     /// </summary>
-    public static StoredPayload Of(ExtendedActorSystem system, object payload) =>
-        AkkaSerialization.WithTransport(system, (system, payload), static state =>
+    public static StoredPayload Of(ExtendedActorSystem system, object payload, DefaultSerializer? chosen = null) =>
+        AkkaSerialization.WithTransport(system, (system, payload, chosen), static state =>
     {
-        var (system, payload) = state;
+        var (system, payload, chosen) = state;
         var untagged = payload is Tagged tagged ? tagged.Payload : payload;
-        var serializer = system.Serialization.FindSerializerFor(untagged);
+        var serializer = chosen?.For(untagged) ?? system.Serialization.FindSerializerFor(untagged);
         var manifest = AkkaSerialization.ManifestFor(serializer, untagged);
         return new StoredPayload(serializer.Identifier, Storable(manifest), serializer.ToBinary(untagged));
     });
