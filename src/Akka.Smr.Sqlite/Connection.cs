@@ -109,7 +109,10 @@ internal sealed class Connection : ITableWriter, IDisposable
         // The log tells which pages to scrub, so it is kept until that is done. The count is negative if the file has no log.
         if (frames > 0)
             PageScrubber.Run(_database, _path);
-        IsLogEmpty = TryCheckpoint(raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
+        if (!TryCheckpoint(raw.SQLITE_CHECKPOINT_TRUNCATE, out _))
+            return;
+        PageScrubber.FlushLog(_database, _path);
+        IsLogEmpty = true;
     }
 
     /// <summary>Like <see cref="EmptyLog"/>, but waits for no view.</summary>

@@ -51,6 +51,13 @@ internal static unsafe class PageScrubber
         database.Flush();
     }
 
+    /// <summary>Makes the truncation of the log durable. SQLite does not, so a power cut could bring back removed values.</summary>
+    public static void FlushLog(sqlite3 connection, string path)
+    {
+        if (raw.GetNativeLibraryName() == Library && new OpenFile(connection, LogHandle, path) is { IsOpen: true } log)
+            log.Flush();
+    }
+
     /// <summary>Reads a page as a B-tree page, and finds the space between its cell pointers and its cells.</summary>
     private static bool HasResidue(ReadOnlySpan<byte> page, out int start, out int length)
     {
@@ -103,13 +110,15 @@ internal static unsafe class PageScrubber
             _file = file;
         }
 
+        public bool IsOpen => _file is not null && *_file is not null;
+
         /// <summary>The length of the file; zero if it is not open.</summary>
         public long Length
         {
             get
             {
                 var length = 0L;
-                if (_file is not null && *_file is not null)
+                if (IsOpen)
                     Check(((delegate* unmanaged[Cdecl]<void*, long*, int>)(*_file)[6])(_file, &length));
                 return length;
             }

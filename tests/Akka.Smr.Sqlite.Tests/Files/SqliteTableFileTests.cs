@@ -131,6 +131,18 @@ public sealed class SqliteTableFileTests : TableFileContract, IDisposable
         Assert.Equal(2, outcomes.Count);
     }
 
+    [Fact]
+    public void Power_cut_does_not_bring_back_an_emptied_write_ahead_log()
+    {
+        var disk = new SimulatedDisk();
+        using var file = Open(disk);
+        Write(file, 1, Layer([Row(1, "secret")]));
+        Write(file, 2, Layer([Removal(1)]));
+
+        Assert.False(file.HasRemovedValues);
+        Assert.True(disk.AfterPowerCut(null).IsEmpty($"{disk.Folder}/store.db-wal"));
+    }
+
     /// <summary>A copy in progress holds no transaction open, so each checkpoint can empty the write-ahead log.</summary>
     private protected override void AfterCheckpoints() =>
         Assert.All(_folder.Files.Where(static file => file.Name.EndsWith("-wal", StringComparison.Ordinal)), IsEmpty);
