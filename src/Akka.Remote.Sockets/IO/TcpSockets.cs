@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Remote.Sockets.Settings;
+using Akka.Shared;
 
 namespace Akka.Remote.Sockets.IO;
 
@@ -40,7 +41,9 @@ internal sealed class TcpSockets(TransportSettings settings)
 
             // The receive buffer's size determines the window scale, which is negotiated before a connection is accepted.
             Configure(socket);
-            socket.Bind(new IPEndPoint(address, settings.Port));
+            var endpoint = new IPEndPoint(address, settings.Port);
+            SharedPorts.ThrowIfInUse(endpoint);
+            socket.Bind(endpoint);
             socket.Listen(settings.Backlog);
             return socket;
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Shared;
 
 namespace Akka.Smr.Hosting.Startup;
 
@@ -21,7 +22,9 @@ internal static class PortCheck
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(address, port));
+            var endpoint = new IPEndPoint(address, port);
+            SharedPorts.ThrowIfInUse(endpoint);
+            socket.Bind(endpoint);
             socket.Listen();
         }
         catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AddressAlreadyInUse)
