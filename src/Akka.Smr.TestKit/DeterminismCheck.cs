@@ -18,7 +18,7 @@ namespace Akka.Smr.TestKit;
 /// <remarks>
 /// Replies must be equal byte for byte, because replicas compare them that way. In states, the order within collections is ignored, because
 /// it may be that of a set. The check detects clocks with a resolution of one second or finer, and time zones, but not values that change
-/// once a day. On Windows the time zone is not varied.
+/// once a day.
 /// </remarks>
 public static class DeterminismCheck
 {

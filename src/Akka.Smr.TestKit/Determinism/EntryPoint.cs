@@ -11,8 +11,11 @@ internal static class EntryPoint
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    public static void Main()
+    public static void Main(string[] args)
     {
+        if (args is [var zone])
+            OtherZone.Adopt(zone);
+
         // Console output of the state machine must not mix with the results written here.
         var output = new BinaryWriter(Console.OpenStandardOutput(), Encoding.UTF8);
         Console.SetOut(Console.Error);

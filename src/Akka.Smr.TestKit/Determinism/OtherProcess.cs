@@ -11,8 +11,6 @@ namespace Akka.Smr.TestKit.Determinism;
 /// </summary>
 internal sealed class OtherProcess : IDisposable
 {
-    private static readonly TimeSpan FarEast = TimeSpan.FromHours(8);
-
     private readonly Process _process;
     private readonly StringBuilder _standardError = new();
 
@@ -36,7 +34,7 @@ internal sealed class OtherProcess : IDisposable
             RedirectStandardError = true,
         };
         if (inOtherZone)
-            start.Environment["TZ"] = TimeZoneInfo.Local.BaseUtcOffset < FarEast ? "Pacific/Kiritimati" : "Pacific/Pago_Pago";
+            OtherZone.Request(start);
 
         // The test runner's startup hooks must not run in the child process.
         start.Environment.Remove("DOTNET_STARTUP_HOOKS");
