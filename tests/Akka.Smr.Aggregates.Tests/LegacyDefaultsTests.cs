@@ -22,6 +22,17 @@ public class LegacyDefaultsTests
         Assert.Equal((shards, awake), (settings.Shards, settings.AwakeAggregates));
     }
 
+    [Theory]
+    [InlineData("", 0, 0)]
+    [InlineData(Legacy, 7, 1 << 30)]
+    [InlineData(Legacy + "\nakka.smr.regions.carts.group.feed.max-age = 0 s", 0, 1 << 30)]
+    public void Region_trims_its_feed_only_with_the_setting_and_keeps_its_own_limits(string settings, int days, long bytes)
+    {
+        var feed = RegionSettings.Create("carts", ConfigurationFactory.ParseString(settings)).Group.Feed;
+
+        Assert.Equal((TimeSpan.FromDays(days), bytes), (feed.MaxAge, feed.MaxBytes));
+    }
+
     [Fact]
     public void Short_retention_without_a_unit_is_accepted_only_with_the_setting()
     {

@@ -70,6 +70,7 @@ internal static class RegionSettingsParser
         HasLegacyShards = true,
         AwakeAggregates = settings.AwakeAggregates == 0 ? LegacyAwakeAggregates : settings.AwakeAggregates,
         BootstrapsWithCommands = true,
+        Group = RegionRetention.WithGroupDefaults(settings.Group),
     };
 
     private static GrowthSettings Growth(SettingsReader reader) => new()

@@ -11,13 +11,13 @@ public sealed record FeedOptions
     internal static readonly TimeSpan DefaultMaxAge = TimeSpan.FromDays(7);
 
     /// <summary>The maximum size of the events in each member's storage, in bytes; zero for no limit.</summary>
-    public long MaxBytes { get => ExplicitMaxBytes ?? DefaultMaxBytes; init => ExplicitMaxBytes = value; }
+    public long MaxBytes { get => ExplicitMaxBytes ?? (IsUnlimitedByDefault ? 0 : DefaultMaxBytes); init => ExplicitMaxBytes = value; }
 
     /// <summary>The maximum number of events; zero for no limit.</summary>
     public long MaxEvents { get; init; }
 
     /// <summary>The maximum age of an event, in cluster time; zero for no limit.</summary>
-    public TimeSpan MaxAge { get => ExplicitMaxAge ?? DefaultMaxAge; init => ExplicitMaxAge = value; }
+    public TimeSpan MaxAge { get => ExplicitMaxAge ?? (IsUnlimitedByDefault ? default : DefaultMaxAge); init => ExplicitMaxAge = value; }
 
     /// <summary>If true, and there are named subscriptions, events are deleted as soon as all of them have passed the events.</summary>
     public bool TrimPassed { get; init; }
@@ -27,6 +27,9 @@ public sealed record FeedOptions
 
     /// <summary><see cref="MaxAge"/> if it was set, and null if it has its default.</summary>
     internal TimeSpan? ExplicitMaxAge { get; init; }
+
+    /// <summary>True if a limit that was not set is zero, as in a region.</summary>
+    internal bool IsUnlimitedByDefault { get; init; }
 
     /// <summary>True if the events are copied to a history. No limit then trims an event that the history lacks.</summary>
     internal bool IsArchived { get; init; }
