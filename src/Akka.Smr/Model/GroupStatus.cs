@@ -125,6 +125,12 @@ public sealed record GroupStatus
     public string? SerializationLoss { get; init; }
 
     /// <summary>
+    /// The culture under which this replica runs handlers, with a number and a date in its formats: "en-US (-1,234.5; 12/31/2000)". Empty
+    /// for a version before 1.2.0. A member whose culture differs from the leader's makes the group's health degraded.
+    /// </summary>
+    public string Culture { get; init; } = "";
+
+    /// <summary>
     /// The number of published events that this replica must still fetch from other members, for example after installing a snapshot.
     /// Preserve the other members' storage until this is zero.
     /// </summary>

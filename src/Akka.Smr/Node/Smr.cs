@@ -35,6 +35,9 @@ public sealed class Smr : IExtension
     internal Smr(ExtendedActorSystem system)
     {
         _system = system;
+
+        // The calling thread determines the culture.
+        _ = HandlerCulture.Of(system);
         system.Settings.InjectTopLevelFallback(SmrSettings.Reference);
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Observability;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
@@ -19,6 +20,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 
     /// <summary>The reason why this replica's last snapshot failed; null once there is a newer snapshot.</summary>
     public string? SnapshotFault { get; set; }
+
+    /// <summary>See <see cref="GroupStatus.Culture"/>.</summary>
+    public string Culture => HandlerCulture.Of(host.Context.System).Description;
 
     /// <summary>See <see cref="GroupStatus.CopyWarning"/>.</summary>
     public string? CopyWarning => host.Copies.Warning;

@@ -78,6 +78,7 @@ internal static class StatusReports
             ScheduledWorkFault = health.BlockedWork,
             IsScheduledWorkSuspended = health.IsWorkSuspended,
             SerializationLoss = health.SerializationLoss,
+            Culture = health.Culture,
             MissingEvents = health.MissingEvents,
         });
 

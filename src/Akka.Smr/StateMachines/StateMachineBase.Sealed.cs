@@ -80,7 +80,11 @@ public abstract partial class StateMachineBase
     }
 
     /// <summary>Sealed: messages come through the log.</summary>
-    protected sealed override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive, message);
+    protected sealed override bool AroundReceive(Receive receive, object message)
+    {
+        using (_culture.Enter())
+            return base.AroundReceive(receive, message);
+    }
 
     /// <summary>Sealed: initialize the state in the constructor.</summary>
     protected sealed override void PreStart()

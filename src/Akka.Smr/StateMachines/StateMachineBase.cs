@@ -1,6 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;
@@ -20,6 +21,7 @@ public abstract partial class StateMachineBase : ActorBase
     private const long LogEvery = 1000;
 
     private readonly IActorContext _actor;
+    private readonly HandlerCulture _culture;
     private MachineHost? _host;
     private long _refused;
 
@@ -34,6 +36,7 @@ public abstract partial class StateMachineBase : ActorBase
     {
         Definition = definition;
         _actor = ActorBase.Context;
+        _culture = HandlerCulture.Of(_actor.System);
         Timers = new ReplicatedTimers(definition);
         Effects = new ReplicatedEffects(definition);
         Log = _actor.GetLogger();

@@ -43,6 +43,8 @@ public sealed class VerdictRules
     [InlineData("voter voter voter:unknown-fault", "degraded 0 n3=fault")]
     [InlineData("voter voter voter:recovering", "degraded 0 n3=starting")]
     [InlineData("voter voter voter:warning", "degraded 1 n3=warning")]
+    [InlineData("voter:en voter:en voter:de", "degraded 1 n3=warning")]
+    [InlineData("voter:en voter witness:de", "healthy 1")]
     [InlineData("voter voter voter:restore-ignored", "degraded 1 n3=warning")]
     [InlineData("voter voter:apart voter:apart", "degraded 0 n3=broken_link")]
     [InlineData("voter voter:apart witness:apart", "degraded 0 n3=broken_link")]
@@ -203,6 +205,7 @@ public sealed class VerdictRules
         "unknown-fault" => status with { IsHealthy = false, FaultKind = (ReplicaFault)200, Fault = "New." },
         "recovering" => status with { Role = "Recovering", Leader = null, IsHealthy = false },
         "warning" => status with { SnapshotFault = "Full." },
+        "en" or "de" => status with { Culture = condition },
         "restore-ignored" => status with { RestoreWarning = "Ignored." },
         "fetching" => status with { MissingEvents = 7 },
         _ => status,

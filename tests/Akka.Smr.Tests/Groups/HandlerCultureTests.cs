@@ -11,7 +11,7 @@ namespace Akka.Smr.Tests.Groups;
 public sealed class HandlerCultureTests
 {
     [Fact]
-    public async Task Handler_has_the_culture_of_the_creator_of_the_actor_system_on_both_transports()
+    public async Task Handler_has_the_culture_of_the_creator_of_the_actor_system_on_both_transports_and_after_a_handler_has_changed_it()
     {
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         culture.NumberFormat.NumberDecimalSeparator = ",";
@@ -38,6 +38,8 @@ public sealed class HandlerCultureTests
         {
             system.Settings.InjectTopLevelFallback($"akka.smr.groups.texts.members = [\"n1={system.Provider.DefaultAddress}\"]");
             Smr.Get(system).Start("texts", Props.Create(() => new Formatter()));
+            await Smr.Get(system).Client("texts").Execute<string>(new ChangeCulture());
+            Assert.Equal("invariant (-1,234,5; 12/31/2000)", (await Smr.Get(system).Client("texts").Status()).Culture);
             return (await Smr.Get(system).Client("texts").Execute<string>(new Format(1.5))).Value;
         }
         finally
@@ -48,6 +50,8 @@ public sealed class HandlerCultureTests
 
     public sealed record Format(double Number);
 
+    public sealed record ChangeCulture;
+
     private sealed class Formatter : StateMachineActor
     {
         private string _last = "";
@@ -55,6 +59,7 @@ public sealed class HandlerCultureTests
         public Formatter()
         {
             Command<Format>(command => _last = command.Number.ToString(CultureInfo.CurrentCulture));
+            Command<ChangeCulture>(static _ => (CultureInfo.CurrentCulture = CultureInfo.InvariantCulture).Name);
             Snapshot(() => _last, saved => _last = saved);
         }
     }

@@ -68,7 +68,7 @@ internal sealed class MemberProblems
 
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
         ? OfReplica(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member) ?? OfChange(member)
-            ?? InService(status)
+            ?? InService(status) ?? OfCulture(member, status)
         : Silent(member);
 
     private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status
@@ -113,6 +113,16 @@ internal sealed class MemberProblems
                 $"It is still receiving older entries or a snapshot from the leader, {Leader}, and helps to commit nothing until then.")
             : null;
     }
+
+    /// <summary>A witness runs no handlers, and versions before 1.2.0 report no culture.</summary>
+    private HealthProblem? OfCulture(GroupMember member, GroupStatus status) =>
+        !member.IsWitness() && status.Culture.Length > 0 && _leader is { Culture: { Length: > 0 } culture } && culture != status.Culture
+            ? new HealthProblem(
+                member.Name, ProblemKind.Warning, "has another culture than the leader",
+                $"Its handlers run under the culture {status.Culture}, and those of {Leader} under {culture}. A handler that formats, "
+                + "parses or sorts text without naming a culture gives different results there. Give all nodes the same culture, with "
+                + "the LANG variable or CultureInfo.DefaultThreadCurrentCulture.")
+            : null;
 
     private HealthProblem? OfChange(GroupMember member)
     {
