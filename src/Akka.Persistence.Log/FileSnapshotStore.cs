@@ -59,7 +59,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         // Serializers are application code, and must not run on the thread that serves all snapshots.
-        var found = await _readers.ContinueOn(Snapshots.Load(persistenceId, criteria)).ConfigureAwait(false);
+        var found = await _readers.ContinueOn(Snapshots.Load(StoredPayload.Storable(persistenceId), criteria)).ConfigureAwait(false);
         return found is null
             ? null!
             : new SelectedSnapshot(
@@ -75,8 +75,8 @@ internal sealed class FileSnapshotStore : SnapshotStore
             StoredPayload.Of(_system, snapshot, _serializer)));
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
-        Snapshots.Delete(metadata.PersistenceId, metadata.SequenceNr, metadata.Timestamp);
+        Snapshots.Delete(StoredPayload.Storable(metadata.PersistenceId), metadata.SequenceNr, metadata.Timestamp);
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        Snapshots.Delete(persistenceId, criteria);
+        Snapshots.Delete(StoredPayload.Storable(persistenceId), criteria);
 }

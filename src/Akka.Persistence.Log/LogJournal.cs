@@ -55,6 +55,7 @@ internal sealed class LogJournal : AsyncWriteJournal
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
+        StoredPayload.Storable(persistenceId);
         for (var (from, left) = (fromSequenceNr, max); left > 0 && from <= toSequenceNr;)
         {
             // Serializers and event adapters are application code, and must not run on the log's thread.
@@ -138,7 +139,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        Log.Delete(persistenceId, toSequenceNr);
+        Log.Delete(StoredPayload.Storable(persistenceId), toSequenceNr);
 
     private StoredEvent Store(IPersistentRepresentation message, long now) => new(
         message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest),

@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.History;
 
@@ -36,6 +37,7 @@ public sealed class AggregateHistory
     public string PersistenceIdOf(string id)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         return _archive.PersistenceIdOf(id);
     }
 
@@ -72,6 +74,7 @@ public sealed class AggregateHistory
     public async Task Erase(string id, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         await CheckNotPersistenceId(id, cancellationToken).ConfigureAwait(false);
         var region = RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null);
         await region.Ask<bool>(new ShardingEnvelope(id, new EraseAggregate()), Timeout.InfiniteTimeSpan, cancellationToken)

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
+using Akka.Smr.Runtime;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates;
@@ -102,6 +103,7 @@ public static class SmrAggregateEvents
         IReadOnlyDictionary<int, long>? timestamps = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(tag);
+        Identifiers.ThrowIfMalformed(tag, "tag");
         return new RegionReader(smr, region, after, options, timestamps).Read(read => read.Happened.Tags.Contains(tag));
     }
 
@@ -132,6 +134,7 @@ public static class SmrAggregateEvents
         IReadOnlyDictionary<int, long>? timestamps = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         return new RegionReader(smr, region, after, options, timestamps).Read(read => read.Happened.AggregateId == id);
     }
 }

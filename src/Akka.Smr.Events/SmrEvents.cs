@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Runtime;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Events;
@@ -65,6 +66,7 @@ public static class SmrEvents
     {
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(subscription);
+        Identifiers.ThrowIfMalformed(subscription, "subscription name");
         ArgumentNullException.ThrowIfNull(options);
         return From(smr.Client(group), new FeedPosition(After: null) { Subscription = subscription }, options);
     }

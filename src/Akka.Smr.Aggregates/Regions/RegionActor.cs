@@ -219,7 +219,9 @@ internal sealed partial class RegionActor : UntypedActor
         }
 
         var caller = SenderCompletion;
-        if (KeyedCall.Prepare(Context.System, _settings.Name, ref payload, ref caller) is { } rejected)
+        if (Identifiers.Problem(id, "aggregate id") is { } problem)
+            Reject(caller, SmrRejection.NotSerializable, problem);
+        else if (KeyedCall.Prepare(Context.System, _settings.Name, ref payload, ref caller) is { } rejected)
             Reject(caller, rejected.Rejection, rejected.Detail!);
         else
             Route(Slices.Of(id), payload, caller, isUnordered: false);

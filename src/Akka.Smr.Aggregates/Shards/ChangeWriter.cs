@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -33,12 +34,15 @@ internal sealed class ChangeWriter(
 
     public void Publish(long sequence, (byte[] Body, object Event) read, DateTimeOffset at, bool isLast)
     {
+        var tags = definition.TagsOf(read.Event);
+        for (var i = 0; i < tags.Count; i++)
+            Identifiers.ThrowIfMalformed(tags[i], "tag", parameter: null);
         var published = StateMachineApi.CheckEventSize(EventCodec.WritePayload(
             read.Body,
             new AggregateEvent(change.Id, sequence, read.Event)
             {
                 At = at,
-                Tags = definition.TagsOf(read.Event),
+                Tags = tags,
                 IsLast = isLast,
                 Follows = offsets.PreviousFeedOffsets,
             }));
@@ -54,6 +58,7 @@ internal sealed class ChangeWriter(
     {
         foreach (var (key, message, delay, interval) in CollectionsMarshal.AsSpan(turn.Timers))
         {
+            Identifiers.ThrowIfMalformed(key, "timer key");
             byte[] command = [];
             if (message is not null)
             {

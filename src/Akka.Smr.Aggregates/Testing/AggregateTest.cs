@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -56,6 +57,7 @@ public sealed partial class AggregateTest
     {
         ArgumentNullException.ThrowIfNull(aggregate);
         ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         return new AggregateTest(system ?? Shared.Value, aggregate, id);
     }
 

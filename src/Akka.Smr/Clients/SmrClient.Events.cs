@@ -4,6 +4,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -51,6 +52,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<long>> Subscribe(string subscription, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
+        Identifiers.ThrowIfMalformed(subscription, "subscription name");
         return SubscribeAndWarn(subscription, cancellationToken);
     }
 
@@ -162,6 +164,7 @@ public sealed partial class SmrClient
         FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
+        Identifiers.ThrowIfMalformed(subscription, "subscription name");
         return Ask<long>(new FeedCommand(action, subscription, sequence), MessageKind.Command, cancellationToken);
     }
 }

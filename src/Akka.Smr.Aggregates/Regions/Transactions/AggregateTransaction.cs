@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Text;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates;
 
@@ -96,17 +96,11 @@ public sealed class AggregateTransaction
     /// <summary>Adds a step that reads only the version.</summary>
     internal AggregateTransaction Version(string region, string id) => With(region, id, StepKind.Version, message: null);
 
-    // Ids travel as UTF-8, where two malformed ones can become equal. Their aggregate would then take part twice.
-    private static bool IsWellFormed(string id) =>
-        !id.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF') || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(id)) == id;
-
     private AggregateTransaction With(string region, string id, StepKind kind, object? message, AggregateVersion expected = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentException.ThrowIfNullOrEmpty(id);
-        if (!IsWellFormed(id))
-            throw new ArgumentException(
-                "The id has an unpaired surrogate, perhaps because a string was cut inside a character. Pass valid Unicode.", nameof(id));
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         var step = (new AggregateAddress(region, id), new Step(_request.Steps.Count, kind, message, expected));
         return new AggregateTransaction(_request with { Steps = _request.Steps.ToImmutableList().Add(step) }, _commit);
     }

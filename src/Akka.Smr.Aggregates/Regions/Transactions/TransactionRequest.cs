@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
@@ -87,6 +88,7 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
             ? TransactionResults.Rejected(
                 SmrRejection.TooLarge, $"The transaction has {Steps.Count} steps, but the limit is {MaxSteps}. Split it into several.")
         : Session is "" ? TransactionResults.Rejected(SmrRejection.InvalidSession, "The session name must not be empty.")
+        : Identifiers.Problem(Session, "session name") is { } problem ? TransactionResults.Rejected(SmrRejection.InvalidSession, problem)
         : Session?.Length > MaxSessionLength
             ? TransactionResults.Rejected(
                 SmrRejection.InvalidSession, $"The session's name has {Session.Length} characters, but the limit is {MaxSessionLength}.")
