@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Regions.Keys;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates;
 
@@ -97,6 +98,7 @@ public static class SmrTransactionExtensions
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
         if (RegionExtension.Of(smr.System).Find(region) is null)
             throw new InvalidOperationException(RegionExtension.NotStarted(region));
         var (_, caller, result) = smr.Client(RegionGroups.NameOf(region, 0)).NewCall<SmrKeyOutcome>(cancellationToken);

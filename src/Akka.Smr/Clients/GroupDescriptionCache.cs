@@ -47,15 +47,23 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
         routing.Broadcast(new DescribeGroup(settings.Name));
     }
 
-    /// <summary>Applies a description. Returns false if it has no handled types, as when the state machine has not started.</summary>
+    /// <summary>
+    /// Applies a description. Returns false if requests must wait for another, because the replica's state machine has not started, or the
+    /// replica does not know the members and therefore their payload format.
+    /// </summary>
     public bool Update(GroupDescription description)
     {
         if (description.MaxPayloadBytes > 0)
             MaxPayloadBytes = Math.Min(settings.MaxCommandBytes, description.MaxPayloadBytes);
         if (description.WindowCommands > 0)
+        {
+            // Only members that read the second format can agree on a window. Versions before 1.2.0 report that format later.
             SessionWindow = description.WindowCommands;
+            UpdateFormatVersion(PayloadFormatVersion.Second);
+        }
+
         UpdateFormatVersion(description.PayloadFormat);
-        if (description.Handled.Count == 0)
+        if (description.Handled.Count == 0 || (FormatVersion == PayloadFormatVersion.First && description.Addresses.Count == 0))
             return false;
 
         IsRefreshing = false;

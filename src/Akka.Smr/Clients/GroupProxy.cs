@@ -45,7 +45,7 @@ internal sealed partial class GroupProxy : UntypedActor
     // Requests that arrived before the state machine's handled types were known, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
-    private readonly RequestLossCheck _losses;
+    private readonly RequestEncoder _encoder;
     private readonly SiteGate _siteGate;
     private IActorRef? _longPollClient;
     private long _lastArrival;
@@ -58,7 +58,7 @@ internal sealed partial class GroupProxy : UntypedActor
         _settings = settings;
         _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
-        _losses = new RequestLossCheck(settings.Name, Context);
+        _encoder = new RequestEncoder(settings.Name, Context);
         _siteGate = new SiteGate(Context.System, settings.Owner);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
@@ -163,8 +163,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 break;
             case HistoricalQueryRequest request:
                 Context.ActorOnSameDispatcher(
-                    HistoricalQueryCall.Props(
-                        request, _settings, _routing.NearestFirst(Now), _routing.Replicas, _description.FormatVersion));
+                    HistoricalQueryCall.Props(request, _settings, _routing.NearestFirst(Now), _routing.Replicas, _encoder));
                 break;
             case LongPollRequest request:
                 _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
@@ -214,7 +213,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 caller, SmrRejection.Overloaded,
                 $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
                 + $"Retry later or raise max-pending-requests.", _settings.RetryInterval);
-        else if (ValidateSession(request) is { } fault)
+        else if ((Identifiers.Problem((message as SmrCommand)?.Session, "session name") ?? ValidateSession(request)) is { } fault)
             Refuse(caller, SmrRejection.InvalidSession, fault);
         else
             Add(request);
@@ -315,7 +314,6 @@ internal sealed partial class GroupProxy : UntypedActor
             request.Kind = RequestKind.Query;
         if (!TryEncode(request, entityMessage?.For(kind) ?? message, type))
             return;
-        _losses.Check(entityMessage?.Message ?? message);
         if (request.Kind == RequestKind.CallersSession)
             WrapInCallersSession(request);
         QueueOf(request).Enqueue(request);
@@ -325,15 +323,9 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         // Every version that supports entity messages reads format version 2, whether or not the log says so.
         var formatVersion = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.FormatVersion;
-        byte[] bytes;
-        try
+        if (!_encoder.TryEncode(message, type, request.SessionHeaderBytes, formatVersion, out var bytes, out var error))
         {
-            bytes = UserPayload.EncodeAfter(
-                request.SessionHeaderBytes, Context.System.Serialization, message, PayloadUse.Request, formatVersion);
-        }
-        catch (Exception exception)
-        {
-            Reject(request, SmrRejection.NotSerializable, $"{type} can't be serialized: {exception.Message}");
+            Reject(request, SmrRejection.NotSerializable, error);
             return false;
         }
 

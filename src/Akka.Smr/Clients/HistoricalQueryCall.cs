@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 
@@ -21,9 +20,9 @@ internal sealed class HistoricalQueryCall : ReplicaCall
 {
     private readonly HistoricalQueryRequest _request;
     private readonly ReplicaRefs _replicas;
-    private readonly PayloadFormatVersion _formatVersion;
+    private readonly RequestEncoder _encoder;
     private readonly PendingRequest _pending;
-    private ReadOnlyMemory<byte> _query;
+    private byte[] _query = [];
     private long _attempt;
     private bool _isWorthAnotherRound;
     private long? _oldestIndex;
@@ -38,10 +37,10 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         GroupSettings settings,
         IReadOnlyList<string> addresses,
         ReplicaRefs replicas,
-        PayloadFormatVersion formatVersion)
+        RequestEncoder encoder)
         : base(request.Caller, settings, addresses)
     {
-        (_request, _replicas, _formatVersion) = (request, replicas, formatVersion);
+        (_request, _replicas, _encoder) = (request, replicas, encoder);
         _pending = new PendingRequest(0, TimeSpan.MaxValue, null, MessageKind.Query, request.Caller) { Kind = RequestKind.Query };
     }
 
@@ -51,8 +50,8 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         GroupSettings settings,
         IReadOnlyList<string> addresses,
         ReplicaRefs replicas,
-        PayloadFormatVersion formatVersion) =>
-        Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, formatVersion));
+        RequestEncoder encoder) =>
+        Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, encoder));
 
     protected override void PreStart()
     {
@@ -65,14 +64,11 @@ internal sealed class HistoricalQueryCall : ReplicaCall
             return;
         }
 
-        try
+        // Every version that answers historical queries reads the second format.
+        var query = _request.Message;
+        if (!_encoder.TryEncode(query, query.GetType(), reservedBytes: 0, PayloadFormatVersion.Second, out _query, out var error))
         {
-            _query = UserPayload.EncodeAfter(0, Context.System.Serialization, _request.Message, PayloadUse.Request, _formatVersion);
-        }
-        catch (Exception exception)
-        {
-            Finish(
-                Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {exception.Message}"));
+            Finish(Results.Rejected(SmrRejection.NotSerializable, error));
             return;
         }
 

@@ -18,7 +18,7 @@ public enum SmrRejection : byte
     /// </summary>
     NotHandled = 3,
 
-    /// <summary>The message could not be serialized on this node.</summary>
+    /// <summary>The message could not be serialized on this node, or would arrive changed.</summary>
     NotSerializable = 4,
 
     /// <summary>The sequence number or the session name is invalid. Numbers start at 1 and must lie within the session's window.</summary>

@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.StateMachines;
@@ -156,7 +157,8 @@ internal sealed partial class ReplicaIncarnation
         return new GroupDescription(
             Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
         {
-            PayloadFormat = Host.Replies.FormatVersion,
+            // Standby sites and replicated session limits both require members that read the second format.
+            PayloadFormat = IsCopy || Core.Configuration?.Sessions is not null ? PayloadFormatVersion.Second : Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
             Zone = ReportZone(),
         };

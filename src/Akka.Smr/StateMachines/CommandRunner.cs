@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -137,6 +138,7 @@ internal sealed class CommandRunner(
         {
             var answer = handler.Run(query);
             definition.Rows?.ThrowIfFaulted();
+            using var check = new PayloadCheckScope(LossGuard.Outputs);
             return answer switch
             {
                 CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),

@@ -66,8 +66,8 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
     }
 
     /// <summary>Deserializes an object like <see cref="Decode"/>, and returns what it lacks of the original, or null.</summary>
-    public StateLoss? FindLoss(object? original, ReadOnlyMemory<byte> bytes) =>
-        Decode(bytes) is var readBack && IsCompared && StateComparison.Find(original, readBack) is { } loss
+    public StateLoss? FindLoss(object? original, ReadOnlyMemory<byte> bytes, ComparisonRule rule = ComparisonRule.State) =>
+        Decode(bytes) is var readBack && IsCompared && StateComparison.Find(original, readBack, rule) is { } loss
             ? loss with
             {
                 IsOfBoundSerializer = original is not null && serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer,

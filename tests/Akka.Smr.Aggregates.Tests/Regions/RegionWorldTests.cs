@@ -147,10 +147,7 @@ public sealed class RegionWorldTests
         Assert.Contains($"smr:orders.1:{source}", world[source].Disk.PersistenceIds);
     });
 
-    /// <summary>
-    /// In this situation other groups use Akka's own JSON serializer, which turns this reply into a string and cannot read some replies at
-    /// all.
-    /// </summary>
+    /// <summary>Akka's own JSON serializer would turn this reply into a string.</summary>
     [Fact]
     public void A_reply_keeps_its_type_while_the_log_has_no_command() => SimulatedWorld.Run(12, world =>
     {

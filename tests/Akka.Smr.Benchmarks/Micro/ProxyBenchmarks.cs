@@ -91,7 +91,7 @@ public class ProxyBenchmarks
         protected override void OnReceive(object message)
         {
             if (message is DescribeGroup)
-                Sender.Tell(new GroupDescription("g", Handled, [_address], _address, 0));
+                Sender.Tell(new GroupDescription("g", Handled, [_address], _address, 0) { PayloadFormat = PayloadFormatVersion.Second });
             else if (message is CommandBatch batch)
                 Sender.Tell(new ReplyBatch([.. batch.Requests.Select(Done)], _address, "n1", TimeSpan.Zero));
         }

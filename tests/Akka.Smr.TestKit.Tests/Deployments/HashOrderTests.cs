@@ -23,7 +23,6 @@ public sealed class HashOrderTests
         foreach (var node in group.Group.Members)
             group.Group.Start(node, Props.Create<Shelf>(++seed));
 
-        // A proxy's first request has the first payload format.
         Assert.True(group.Group.Ask<ImmutableHashSet<string>>("n1", new TopUp(1), Deployment.Soon).SetEquals(Keys));
         var stock = group.Group.Ask<Stock>("n1", new DrawVoucher(), Deployment.Soon);
         world.RunFor(TimeSpan.FromSeconds(2));

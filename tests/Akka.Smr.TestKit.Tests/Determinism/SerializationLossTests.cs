@@ -51,7 +51,7 @@ public sealed class SerializationLossTests
         });
 
     [Fact]
-    public void Sender_logs_one_warning_for_a_lossy_command() => SimulatedWorld.Run(
+    public void Sender_logs_one_warning_for_a_private_field_that_no_public_member_shows() => SimulatedWorld.Run(
         1,
         world =>
         {
@@ -69,7 +69,7 @@ public sealed class SerializationLossTests
     {
         private readonly List<string> _words = [];
 
-        public int Count() => _words.Count;
+        internal int Count() => _words.Count;
 
         public Notes With(string word)
         {

@@ -70,6 +70,7 @@ public sealed class DescriptionTests : ProxyTest
     [Hazard(60)]
     public void Newer_payload_format_is_used_once_a_replica_reports_that_all_members_support_it()
     {
+        (_n1.Form, _n1.Addresses) = (PayloadFormatVersion.First, [_n1.Address]);
         var proxy = Proxy(Group, _n1);
         Assert.Equal(PayloadFormatVersion.First, FormOfNext());
 

@@ -58,7 +58,7 @@ internal sealed class FakeReplica
     public string? Leader { get; set; }
 
     /// <summary>The payload format that the replica reports as supported by all members.</summary>
-    public PayloadFormatVersion Form { get; set; } = PayloadFormatVersion.First;
+    public PayloadFormatVersion Form { get; set; } = PayloadFormatVersion.Second;
 
     /// <summary>The session window that the replica reports as agreed by the group, or zero for none.</summary>
     public int Window { get; set; }

@@ -15,6 +15,7 @@ public sealed record Stranger(int Number);
 /// <summary>A command that throws when it is serialized.</summary>
 public sealed class Unserializable : IChange
 {
+    [Newtonsoft.Json.JsonProperty]
     public int Value => throw new InvalidOperationException("not for the wire");
 }
 

@@ -93,7 +93,9 @@ internal sealed class UnreliableReplica(UnreliableGroup group, int replicaIndex)
         {
             case DescribeGroup:
                 Sender.Tell(
-                    new GroupDescription("g", [new HandledType(HandledType.NameOf(typeof(Add)), IsQuery: false)], [], null, 0), Self);
+                    new GroupDescription("g", [new HandledType(HandledType.NameOf(typeof(Add)), IsQuery: false)], [], null, 0)
+                    { PayloadFormat = PayloadFormatVersion.Second },
+                    Self);
                 break;
             case CommandBatch batch when group.Answer(replicaIndex, batch, Context.System.Serialization) is { } answer:
                 Sender.Tell(answer, Self);

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -27,6 +28,7 @@ internal static class ImportEventsCodec
 
     public static byte[] Write(ImportEvents import, Akka.Serialization.Serialization serialization)
     {
+        using var check = new PayloadCheckScope(LossGuard.Imports);
         var writer = new ProtoWriter(ExpectedBytes);
         writer.Int64(1, import.After);
         foreach (var imported in import.Events)

@@ -77,6 +77,7 @@ public sealed class AggregateTransaction
     {
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentException.ThrowIfNullOrEmpty(owner);
+        Identifiers.ThrowIfMalformed(owner, "aggregate id");
         return _request.Session is null
             ? new AggregateTransaction(_request with { IdempotencyKey = (new AggregateAddress(region, owner), key) }, _commit)
             : throw new InvalidOperationException("The transaction has a session. Begin it with Transaction() to use a key instead.");

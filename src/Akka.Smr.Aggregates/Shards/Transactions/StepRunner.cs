@@ -31,13 +31,14 @@ internal sealed class StepRunner(
         new(status) { Step = step, Detail = reason.Length > 1024 ? reason[..1024] : reason };
 
     /// <summary>Returns the bytes for <see cref="StepResult.Reply"/>.</summary>
-    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, object? reply) => reply switch
+    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, object? reply)
     {
-        null => [],
-        Task => throw new InvalidOperationException(
-            "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect."),
-        _ => UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply),
-    };
+        if (reply is Task)
+            throw new InvalidOperationException(
+                "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect.");
+        using var check = new PayloadCheckScope(LossGuard.Outputs);
+        return reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
+    }
 
     /// <summary>Returns the aggregate's only command if its handler is asynchronous; otherwise null.</summary>
     public AggregateCommand? AsyncCommandOf(Participant participant)

@@ -258,7 +258,9 @@ internal static class UserPayload
         EnumConverter.WritesNames = _isByName || use == PayloadUse.State || format == PayloadFormatVersion.Third;
         try
         {
-            return Serialize(reservedBytes, serialization, message, use, format, limitDepth);
+            var bytes = Serialize(reservedBytes, serialization, message, use, format, limitDepth);
+            PayloadCheckScope.Current?.Verify(serialization, message, bytes.AsMemory(reservedBytes));
+            return bytes;
         }
         finally
         {

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Effects;
@@ -174,6 +175,7 @@ internal sealed class EffectExecutor : UntypedActor
         byte[] command;
         try
         {
+            using var check = new PayloadCheckScope(LossGuard.Outputs);
             command = Encode(answer);
         }
         catch (Exception exception)

@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Decisions;
 
@@ -37,6 +38,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
             if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
             {
                 definition.Rows?.ThrowIfFaulted();
+                using var check = new PayloadCheckScope(LossGuard.Outputs);
                 var reply = UserPayload.EncodeByName(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
                 return (head with { Reply = reply, Change = draft.Change }, draft);
             }

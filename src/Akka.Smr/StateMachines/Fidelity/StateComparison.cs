@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Smr.Runtime;
@@ -18,16 +19,18 @@ internal static class StateComparison
     public static string? FirstLoss(object? original, object? readBack) => Find(original, readBack)?.Description;
 
     /// <summary>Returns the first difference, or null. A difference in public members takes precedence.</summary>
-    public static StateLoss? Find(object? original, object? readBack)
+    public static StateLoss? Find(object? original, object? readBack, ComparisonRule rule = ComparisonRule.State)
     {
         if (original is not null && readBack is not null
             && AreEvidentlyEqual(original, readBack, TypeModel.Of(original.GetType()), depth: 0))
             return null;
         var root = new Step(null, null, 0, (original ?? readBack)?.GetType(), IsPrivate: false);
-        var loss = new Walk(null, fillsCaches: false).Run(original, readBack, root);
+        var loss = new Walk(null, rule, fillsCaches: false).Run(original, readBack, root);
 
         // A private field that a getter computes on first use is a cache, even if it is not marked as one.
-        return loss is { IsPrivate: true } ? new Walk(null, fillsCaches: true).Run(original, readBack, root) : loss;
+        return loss is { IsPrivate: true } && rule != ComparisonRule.WithoutCaches
+            ? new Walk(null, rule, fillsCaches: true).Run(original, readBack, root)
+            : loss;
     }
 
     // Saves allocating a path for the most frequent case.
@@ -110,7 +113,7 @@ internal static class StateComparison
     }
 
     /// <summary>One comparison. A nested walk tests whether two items of unordered collections match.</summary>
-    private sealed class Walk(Walk? outer, bool fillsCaches)
+    private sealed class Walk(Walk? outer, ComparisonRule rule, bool fillsCaches)
     {
         private readonly Queue<(object Original, object ReadBack, TypeModel Model, Step Path)> _pending = new();
         private readonly HashSet<Pair> _seen = [];
@@ -118,6 +121,8 @@ internal static class StateComparison
         private StateLoss? _loss;
 
         private bool IsDecided => _loss is not null && (!_loss.IsPrivate || _outer is not null);
+
+        private bool IsMessage => rule is ComparisonRule.Output or ComparisonRule.Request;
 
         public StateLoss? Run(object? original, object? readBack, Step path)
         {
@@ -160,6 +165,10 @@ internal static class StateComparison
                 return;
             }
 
+            // Serializing has run the iterator, and a second run may give other items or repeat its side effects.
+            if (IsMessage && original is IEnumerator
+                && model is { Kind: TypeKind.Collection, Collection.Item.PlainData.IsAlwaysCovered: true })
+                return;
             var other = model.For(readBack);
             if (model.Kind != other.Kind || (model.Kind == TypeKind.Composite && model != other))
                 Report(path.Loss($"it is a {KnownTypes.NameOf(model.Type)}, but is read back as a {KnownTypes.NameOf(other.Type)}"));
@@ -167,6 +176,8 @@ internal static class StateComparison
                 Enqueue(original, readBack, model, path);
             else if (!LibraryValues.AreEqual(original, readBack, model.Kind))
                 Report(path.Loss("it is read back with another value"));
+            else if (rule == ComparisonRule.Request && original is string text && !text.Equals(readBack))
+                Report(path.Loss("does not survive serialization", Identifiers.Problem(text, "text") ?? ""));
         }
 
         private void Enqueue(object original, object readBack, TypeModel model, Step path)
@@ -194,10 +205,19 @@ internal static class StateComparison
             foreach (var member in model.Content)
             {
                 var (before, after) = (member.Get(original), member.Get(readBack));
-                if (!AreSame(before, after, member.Model))
-                    Compare(before, after, member.Model, path.To(member, model.Type));
+                if (AreSame(before, after, member.Model) || (!member.IsPublic && IsCache(member.Private, original, readBack)))
+                    continue;
+                var step = path.To(member, model.Type);
+                if (fillsCaches && IsMessage && !member.IsPublic && member.Private.ChangedView(original, readBack) is { } view)
+                    Report(step.Loss($"{view} is read back with another value") with { IsPrivate = path.IsPrivate });
+                else
+                    Compare(before, after, member.Model, step);
             }
         }
+
+        private bool IsCache(PrivateField field, object original, object readBack) => rule == ComparisonRule.WithoutCaches
+            ? field.IsFilledOnUse
+            : fillsCaches && rule != ComparisonRule.Row && field.IsCacheIn(original, readBack);
 
         private void CompareCollections(object original, object readBack, TypeModel model, Step path)
         {
@@ -252,7 +272,7 @@ internal static class StateComparison
             {
                 var match = items.First;
                 while (searches && items.Count > 1 && match is not null
-                    && new Walk(this, fillsCaches).Run(wanted, match.Value, path) is not null)
+                    && new Walk(this, rule, fillsCaches).Run(wanted, match.Value, path) is not null)
                     match = match.Next;
 
                 // One item without a counterpart proves a loss. Searching for the others would take quadratic time.

@@ -66,6 +66,9 @@ internal sealed class StateMember
     /// <summary>The field; not available for a protobuf member.</summary>
     public FieldInfo Field => _field!;
 
+    /// <summary>How the type uses the field; only for a member that is not public.</summary>
+    public PrivateField Private => field ??= new PrivateField(this);
+
     /// <summary>Returns all instance fields, including inherited ones.</summary>
     public static IEnumerable<FieldInfo> FieldsOf(Type type)
     {
@@ -96,7 +99,7 @@ internal sealed class StateMember
     public void Set(object owner, object? value) => (_set ??= Compile<Action<object, object?>>(isSetter: true))(owner, value);
 
     // System.Text.Json's attribute with a condition other than Always (1) omits only default values.
-    private static bool IsMarked(MemberInfo member) => member.CustomAttributes.Any(static mark =>
+    public static bool IsMarked(MemberInfo member) => member.CustomAttributes.Any(static mark =>
         mark.AttributeType == typeof(TransientAttribute)
         || (IgnoreAttributes.Contains(mark.AttributeType.Name)
             && mark.NamedArguments.All(static argument => argument.MemberName != "Condition" || argument.TypedValue.Value is 1)));

@@ -58,6 +58,8 @@ internal sealed class TypeModel
 
     public CopyPlan CopyPlan => field ??= new CopyPlan(this);
 
+    public PlainData PlainData => field ??= new PlainData(this);
+
     public FingerprintPlan FingerprintPlan => field ??= new FingerprintPlan(this);
 
     /// <summary>The members that hold content, ordered by name. Those of a collection exclude its items.</summary>

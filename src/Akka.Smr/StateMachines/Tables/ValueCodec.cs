@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Tables;
 
@@ -29,7 +30,7 @@ internal sealed class ValueCodec(Akka.Serialization.Serialization serialization,
                 return number;
             default:
                 var bytes = _codec.Encode(value, PayloadFormatVersion.Second);
-                return _codec.FindLoss(value, bytes) is { } loss
+                return _codec.FindLoss(value, bytes, ComparisonRule.Row) is { } loss
                     ? throw new InvalidOperationException($"The value cannot be stored in a table. {loss.Message}")
                     : bytes;
         }

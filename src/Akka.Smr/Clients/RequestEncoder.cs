@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>
+/// Serializes commands and queries, unless they would arrive changed. Only the sender can notice that, because replicas never see the
+/// original. It warns once about each private field that differs. It is thread-safe.
+/// </summary>
+internal sealed class RequestEncoder
+{
+    private readonly Akka.Serialization.Serialization _serialization;
+    private readonly LossGuard _guard;
+
+    public RequestEncoder(string group, IActorContext proxy)
+    {
+        var (log, reported) = (proxy.GetLogger(), new ConcurrentDictionary<string, bool>(StringComparer.Ordinal));
+        _serialization = proxy.System.Serialization;
+        _guard = new LossGuard(ComparisonRule.Request, loss =>
+        {
+            if (reported.TryAdd(loss.Member, true))
+                log.Warning("Group {0}: {1} The request arrives without this content. {2}", group, loss.Description, loss.Remedy);
+        });
+    }
+
+    /// <summary>
+    /// Serializes a request after <paramref name="reservedBytes"/> unused bytes, or gives the reason to reject it. The
+    /// <paramref name="type"/> is that of the user's message, without its envelope.
+    /// </summary>
+    public bool TryEncode(
+        object message, Type type, int reservedBytes, PayloadFormatVersion format, out byte[] bytes, [NotNullWhen(false)] out string? error)
+    {
+        (bytes, error) = ([], null);
+        try
+        {
+            using (new PayloadCheckScope(_guard))
+                bytes = UserPayload.EncodeAfter(reservedBytes, _serialization, message, PayloadUse.Request, format);
+        }
+        catch (LossyStateException lossy)
+        {
+            error = lossy.Message;
+        }
+        catch (Exception thrown)
+        {
+            error = $"{(KnownTypes.IsOwn(type) ? "The request" : type.ToString())} can't be serialized: {thrown.Message}";
+        }
+
+        return error is null;
+    }
+}

@@ -1,0 +1,76 @@
+using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+using Newtonsoft.Json.Converters;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>
+/// Throws a <see cref="LossyStateException"/> when a message is serialized whose public members would change. In a
+/// <see cref="PayloadCheckScope"/> it also covers the payloads in envelopes, such as the steps of a transaction. A bound serializer is not
+/// checked: a client may have one that only writes, and it may omit members on purpose.
+/// </summary>
+/// <param name="rule">The differences that count.</param>
+/// <param name="onPrivateLoss">Receives a difference that no public member shows, and that may therefore be a cache.</param>
+[ExtensionApi]
+internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivateLoss = null) : IPayloadCheck
+{
+    /// <summary>The guard for what handlers and effects produce. Its verdict is the same on every replica.</summary>
+    public static LossGuard Outputs { get; } = new(ComparisonRule.Output);
+
+    /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
+    public static LossGuard Imports { get; } = new(ComparisonRule.State, static loss => throw new LossyStateException(loss));
+
+    /// <inheritdoc />
+    public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
+    {
+        var model = TypeModel.Of(message.GetType());
+        if (model.PlainData.IsOwn || serialization.FindSerializerFor(message) is not NewtonSoftJsonSerializer json
+            || json.GetType() != typeof(NewtonSoftJsonSerializer) || (IsOrdinary(json, payload.Span) && model.PlainData.Covers(message))
+            || FindLoss(serialization, message, model, payload) is not { } loss)
+        {
+            return;
+        }
+
+        if (!loss.IsPrivate)
+            throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
+        onPrivateLoss?.Invoke(loss);
+    }
+
+    private static StateLoss WithUpgradeAdvice(StateLoss loss) => loss with
+    {
+        Remedy = $"A node of an older version requires Akka.NET's own JSON, which stores less, so upgrade all nodes first. {loss.Remedy}",
+    };
+
+    /// <summary>Returns false if even <see cref="PlainData"/> may have changed. UTF-8 replaces an unpaired surrogate with U+FFFD.</summary>
+    private static bool IsOrdinary(NewtonSoftJsonSerializer json, ReadOnlySpan<byte> payload)
+    {
+        var converters = json.Settings.Converters;
+        for (var i = 0; i < converters.Count; i++)
+        {
+            var source = converters[i].GetType().Assembly;
+            if (source != typeof(NewtonSoftJsonSerializer).Assembly && converters[i] is not DiscriminatedUnionConverter)
+                return false;
+        }
+
+        return !UserPayload.IsAkkaJson(payload) && payload.IndexOf("\uFFFD"u8) < 0;
+    }
+
+    private StateLoss? FindLoss(
+        Akka.Serialization.Serialization serialization, object message, TypeModel model, ReadOnlyMemory<byte> payload)
+    {
+        try
+        {
+            // A binder may replace a type on purpose.
+            var read = UserPayload.Decode(serialization, payload);
+            return read is null || read.GetType() == model.Type || model.Kind == TypeKind.Collection
+                ? StateComparison.Find(message, read, rule)
+                : null;
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
+        {
+            // The recipient reports a message that it cannot read.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Tests;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Tables;
+using Xunit;
+
+namespace Akka.Smr.Tests.StateMachines.Fidelity;
+
+/// <summary>Tests which unmarked private fields count as caches.</summary>
+[Hazard(91)]
+public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
+{
+    [Fact]
+    public void Fields_that_methods_compute_again_are_no_loss()
+    {
+        var prices = new Prices<string> { Items = [3, 4] };
+        Assert.Equal((7, 4, true), (prices.Sum(), prices.Max(), prices.Has(3)));
+
+        Assert.Null(LossOf(prices));
+        Assert.Null(LossOf(new Dictionary<string, Prices<string>> { ["used"] = prices, ["unused"] = new() }));
+    }
+
+    [Fact]
+    public void Cache_that_no_longer_matches_the_content_is_a_loss()
+    {
+        var prices = new Prices<string> { Items = [3] };
+        prices.Sum();
+        prices.Items.Add(4);
+
+        Assert.Equal("Prices<String>._sum", LossOf(prices)?.Member);
+        Assert.Equal(3, prices.Sum());
+    }
+
+    [Fact]
+    public void Table_row_with_a_cache_is_refused_as_in_existing_logs()
+    {
+        var prices = new Prices<string> { Items = [3] };
+        prices.Sum();
+
+        Assert.Throws<InvalidOperationException>(() => new ValueCodec(Sys.Serialization, prices.GetType()).Encode(prices));
+    }
+
+    [Fact]
+    public void Private_state_that_a_method_would_set_again_is_a_loss_and_methods_with_effects_are_not_called()
+    {
+        AssertLost("_next", static order => order.Next());
+        AssertLost("_isClosed", static order => order.Close());
+        AssertLost("_isShipped", static order => order.Ship(1));
+        AssertLost("_notes", static order => order.Note("fragile"));
+        AssertLost("_isSent", static order => order.Send());
+        Assert.Equal(1, Order.Sent);
+
+        void AssertLost(string field, Action<Order> change)
+        {
+            var order = new Order();
+            change(order);
+            Assert.Equal($"Order.{field}", LossOf(order)?.Member);
+        }
+    }
+
+    private StateLoss? LossOf(object state)
+    {
+        var codec = new StateCodec(Sys.Serialization, state.GetType());
+        return codec.FindLoss(state, codec.Encode(state, PayloadFormatVersion.Second));
+    }
+
+    private sealed record Prices<TLabel>
+    {
+        private int _sum = -1;
+        private int? _max;
+        private HashSet<int>? _index;
+
+        public TLabel? Label { get; init; }
+
+        public List<int> Items { get; init; } = [];
+
+        public int Sum() => _sum >= 0 ? _sum : _sum = Items.Sum();
+
+        public int Max() => _max ??= Items.Max(static item => Math.Abs(item));
+
+        public bool Has(int price) => (_index ??= [.. Items]).Contains(price);
+    }
+
+    private sealed class Order
+    {
+        private int _next;
+        private bool _isClosed;
+        private bool _isShipped;
+        private bool _isSent;
+        private List<string>? _notes;
+
+        public static int Sent { get; private set; }
+
+        public int Next() => ++_next;
+
+        public bool Close() => _isClosed || (_isClosed = true);
+
+        public bool Accepts(int count) => count > 0 && !_isClosed;
+
+        public void Ship(int count) => _isShipped = count > 0 && _isShipped ? throw new InvalidOperationException() : true;
+
+        public void Note(string note) => (_notes ??= []).Add(note);
+
+        public void Send()
+        {
+            Sent += _isSent ? 0 : 1;
+            _isSent = true;
+        }
+    }
+}
