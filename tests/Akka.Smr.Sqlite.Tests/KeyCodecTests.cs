@@ -13,6 +13,7 @@ public sealed class KeyCodecTests
         var random = new Random(1);
         Check<long>(long.MinValue, -1, 0, 255, 256, long.MaxValue);
         Check<int>(int.MinValue, -1, 0, 1, int.MaxValue);
+        Check(DateOnly.MinValue, new DateOnly(2025, 12, 31), new DateOnly(2026, 1, 1), DateOnly.MaxValue);
         Check<byte[]>([], [0], [0, 0], [0, 1], [1], [255], [255, 0]);
         Check("", "\0", "\0\0", "\u0001", "Z", "a", "a\0", "ab", "\u007F", "é", "\u07FF", "\u0800", "\uD83D", "\U0001F600", "\uFF21");
         Check(("", 5L), ("a", -1L), ("a", 0L), ("a\0", long.MinValue), ("ab", 0L));

@@ -19,11 +19,13 @@ internal abstract class KeyCodec
         : type == typeof(long) ? new OfInt64()
         : type == typeof(int) ? new OfInt32()
         : type == typeof(Guid) ? new OfGuid()
+        : type == typeof(DateOnly) ? new OfDate()
         : type == typeof(byte[]) ? new OfBytes()
         : type is { IsValueType: true, IsGenericType: true, GenericTypeArguments.Length: < 8 } && type.IsAssignableTo(typeof(ITuple))
             ? new OfTuple(type)
         : throw new NotSupportedException(
-            $"{type} cannot be the key of a table. Use string, long, int, Guid, byte[], or a value tuple of up to seven of these.");
+            $"{type} cannot be the key of a table. Use string, long, int, Guid, DateOnly, byte[], or a value tuple of up to seven of "
+            + "these.");
 
     public abstract void Write(object? key, ArrayBufferWriter<byte> to);
 
@@ -65,6 +67,17 @@ internal abstract class KeyCodec
 
         public override object Read(ref ReadOnlySpan<byte> from) =>
             BinaryPrimitives.ReadInt32BigEndian(Take(ref from, sizeof(int))) ^ int.MinValue;
+    }
+
+    private sealed class OfDate : KeyCodec
+    {
+        private readonly OfInt32 _days = new();
+
+        public override string Signature => "DateOnly";
+
+        public override void Write(object? key, ArrayBufferWriter<byte> to) => _days.Write(((DateOnly)key!).DayNumber, to);
+
+        public override object Read(ref ReadOnlySpan<byte> from) => DateOnly.FromDayNumber((int)_days.Read(ref from));
     }
 
     private sealed class OfGuid : KeyCodec

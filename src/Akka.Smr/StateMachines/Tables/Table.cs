@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Tables;
@@ -11,7 +12,7 @@ namespace Akka.Smr.StateMachines;
 /// new object, and a change to that object takes effect only when it is stored again.
 /// </summary>
 /// <typeparam name="TKey">
-/// <c>string</c> (in ordinal order), <c>long</c>, <c>int</c>, <c>Guid</c>, <c>byte[]</c>, or a value tuple of these.
+/// <c>string</c> (in ordinal order), <c>long</c>, <c>int</c>, <c>Guid</c>, <c>DateOnly</c>, <c>byte[]</c>, or a value tuple of these.
 /// </typeparam>
 /// <typeparam name="TValue">Any type that the actor system can serialize. A <c>byte[]</c> is stored as it is.</typeparam>
 public sealed class Table<TKey, TValue> : IDeclaredTable
@@ -104,8 +105,12 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     /// <summary>Returns the first rows of the table, in key order.</summary>
     public IReadOnlyList<KeyValuePair<TKey, TValue>> Range(int limit) => Read(_first, _end, limit, descending: false);
 
+    /// <summary>Returns the first rows of the table for <c>Range(default, limit)</c>, including those with zero or negative keys.</summary>
+    [OverloadResolutionPriority(1)]
+    public IReadOnlyList<KeyValuePair<TKey, TValue>> Range(TableStart after, int limit) => Range(limit);
+
     /// <summary>Returns the rows after a key, in key order. To read the next page, pass the last key of this one.</summary>
-    /// <param name="after">The key after which the rows start; null for the start of the table.</param>
+    /// <param name="after">The key after which the rows start; null for the start of the table. Zero is a key like any other.</param>
     /// <param name="limit">The maximum number of rows.</param>
     public IReadOnlyList<KeyValuePair<TKey, TValue>> Range(TKey? after, int limit) =>
         Read(after is null ? _first : KeyRange.After(Encode(after)), _end, limit, descending: false);
