@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -14,7 +15,7 @@ namespace Akka.Smr.Cli.Storage;
 /// <param name="At">The wall-clock time of the leader that logged it.</param>
 /// <param name="Kind">The kind of entry.</param>
 /// <param name="Checksum">The entry's hash, as the route <c>log</c> shows it.</param>
-/// <param name="Session">The session and the sequence number of a command; null for none.</param>
+/// <param name="Session">The session and the sequence number of a command, and the hash of its idempotency key; null for none.</param>
 /// <param name="Content">A command's JSON or serializer, or a configuration's members; null for other entries.</param>
 /// <param name="Payload">The stored bytes.</param>
 internal sealed record EntrySummary(
@@ -44,7 +45,8 @@ internal sealed record EntrySummary(
             || !SessionCommand.TryDecode(entry.Payload, out var sent))
             return default;
         var session = sent.Name.IsEmpty ? $"{sent.SessionId}" : Encoding.UTF8.GetString(sent.Name.Span);
-        return ($"{session} #{sent.Sequence}", Describe(sent.Body.Span));
+        var key = KeyedPayload.TryDecode(sent.Body) is { } keyed ? $" key {keyed.Key:x32}" : "";
+        return ($"{session} #{sent.Sequence}{key}", Describe(KeyedPayload.CommandOf(sent.Body).Span));
     }
 
     private static string? Describe(ReadOnlySpan<byte> payload)

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
@@ -69,7 +70,7 @@ internal sealed record ExecutedCommand(Entry Entry, string Session, long Sequenc
     public static ExecutedCommand Of(Entry entry) =>
         (entry.Kind == EntryKind.SessionCommand || entry.Kind.Unchecked == EntryKind.VettedSessionCommand)
         && SessionCommand.TryDecode(entry.Payload, out var command)
-            ? new ExecutedCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, command.Body)
+            ? new ExecutedCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, KeyedPayload.CommandOf(command.Body))
             : new ExecutedCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer
                 && EffectResult.TryDecode(entry.Payload, out var answer)
                 ? answer.Command : entry.Payload);

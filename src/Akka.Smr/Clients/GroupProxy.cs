@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Clients.Recovery;
@@ -198,7 +197,7 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private void Accept(object message, MessageKind intent, RequestCompletion? caller)
     {
-        var request = Unwrap(message, intent, caller);
+        var request = IncomingRequests.Unwrap(message, intent, caller, ++_lastArrival, Now + _settings.RequestTimeout, _settings.Read);
         if (request.Message is null)
             Refuse(caller, SmrRejection.NotHandled, "The request contains no message.");
         else if (_shutdown.HasStarted)
@@ -213,8 +212,11 @@ internal sealed partial class GroupProxy : UntypedActor
                 caller, SmrRejection.Overloaded,
                 $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
                 + $"Retry later or raise max-pending-requests.", _settings.RetryInterval);
-        else if ((Identifiers.Problem((message as SmrCommand)?.Session, "session name") ?? ValidateSession(request)) is { } fault)
+        else if ((Identifiers.Problem((message as SmrCommand)?.Session, "session name")
+            ?? IncomingRequests.ValidateSession(request, _settings)) is { } fault)
             Refuse(caller, SmrRejection.InvalidSession, fault);
+        else if (IncomingRequests.ValidateKey(request) is { } problem)
+            Refuse(caller, SmrRejection.InvalidKey, problem);
         else
             Add(request);
     }
@@ -233,47 +235,6 @@ internal sealed partial class GroupProxy : UntypedActor
             return;
         _isFlushScheduled = true;
         Self.Tell(Flush.Instance);
-    }
-
-    private PendingRequest Unwrap(object message, MessageKind intent, RequestCompletion? caller)
-    {
-        var deadline = Now + _settings.RequestTimeout;
-        return message switch
-        {
-            SmrCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller)
-            {
-                Kind = RequestKind.CallersSession,
-                SessionName = Encoding.UTF8.GetBytes(command.Session ?? ""),
-                Sequence = command.Sequence,
-            },
-            IdempotentCommand command => new PendingRequest(
-                ++_lastArrival, deadline, command.Message, MessageKind.Command, caller)
-            { Kind = RequestKind.Idempotent },
-            SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
-            {
-                Consistency = Enum.IsDefined(query.Consistency) ? query.Consistency : _settings.Read,
-            },
-            SmrBoundedQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
-            {
-                Consistency = query.Bound.IsNone ? ReadConsistency.Local : ReadConsistency.Linearizable,
-                Bound = query.Bound.IsNone ? null : query.Bound,
-            },
-            _ => new PendingRequest(++_lastArrival, deadline, message, intent, caller) { Consistency = _settings.Read },
-        };
-    }
-
-    private string? ValidateSession(PendingRequest request)
-    {
-        if (request.Kind != RequestKind.CallersSession)
-            return null;
-        if (request.Sequence < 1)
-            return $"A session's sequence number must be at least 1, but was {request.Sequence}.";
-        if (request.SessionName.IsEmpty)
-            return "The session name must not be empty.";
-        return request.SessionName.Length > _settings.Sessions.MaxNameBytes
-            ? $"The session's name has {request.SessionName.Length} bytes, but the limit is {_settings.Sessions.MaxNameBytes}; see "
-                + $"sessions.max-name-bytes."
-            : null;
     }
 
     /// <summary>Classifies and serializes a request, or rejects it if it is invalid.</summary>
@@ -323,7 +284,9 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         // Every version that supports entity messages reads format version 2, whether or not the log says so.
         var formatVersion = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.FormatVersion;
-        if (!_encoder.TryEncode(message, type, request.SessionHeaderBytes, formatVersion, out var bytes, out var error))
+        if (KeyedRequests.EncodeLookup(request) is not { } bytes
+            && !(_encoder.TryEncode(message, type, request.HeaderBytes, formatVersion, out bytes, out var error)
+                && KeyedRequests.TryWriteKey(request, bytes, Context.System.Serialization, _settings.IdempotencyKeyRetention, out error)))
         {
             Reject(request, SmrRejection.NotSerializable, error);
             return false;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 
@@ -83,6 +84,12 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The size of the session header that precedes the body.</summary>
     public int SessionHeaderBytes =>
         Kind is RequestKind.Query or RequestKind.Idempotent ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
+
+    /// <summary>The idempotency key of a command, or the key that a query looks up; null for other requests.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The size of the session header and the key's header, which precede the serialized message.</summary>
+    public int HeaderBytes => SessionHeaderBytes + (Key is null ? 0 : KeyedPayload.HeadBytes);
 
     /// <summary>The serialized user message.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }

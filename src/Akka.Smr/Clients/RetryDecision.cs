@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -27,6 +28,9 @@ internal enum NextStep : byte
 /// </summary>
 internal static class RetryDecision
 {
+    // The error with which the releases without idempotency keys answer a request that has one.
+    private const string UnknownFormat = "The payload has an unknown format.";
+
     /// <summary>
     /// Evaluates the reply to an attempt that has already been removed from the request's open attempts. <paramref name="result"/> is set
     /// for <see cref="NextStep.Finish"/>.
@@ -58,6 +62,13 @@ internal static class RetryDecision
                 return NextStep.Finish;
             case ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten:
                 result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply));
+                return NextStep.Finish;
+            case ReplyKind.KeyRecord:
+                var first = FirstOutcome(reply, decode);
+                result = request.Kind == RequestKind.Query ? Results.Done(first, reply.At) : Results.KeyReused(first);
+                return NextStep.Finish;
+            case ReplyKind.Invalid when request.Key is not null && Text(reply).Contains(UnknownFormat, StringComparison.Ordinal):
+                result = RejectUnlessInDoubt(request, SmrRejection.NotYetHandled, $"{KeyedPayload.NeedsUpgrade} {Text(reply)}", batch);
                 return NextStep.Finish;
             case ReplyKind.Refused when reply.Reason == RefusalReason.TooLarge:
                 result = RejectUnlessInDoubt(
@@ -166,6 +177,20 @@ internal static class RetryDecision
         }
     }
 
+    private static SmrKeyOutcome FirstOutcome(in Reply reply, Func<ReadOnlyMemory<byte>, Type?, object?> decode)
+    {
+        if (KeyReply.Decode(reply.Payload) is not { } recorded)
+            return SmrKeyOutcome.NotFound;
+        var first = reply with { Payload = recorded.Payload };
+        var result = recorded.Kind switch
+        {
+            ReplyKind.Done => Done(first, expected: null, decode),
+            ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten => Results.Unknown(UnknownReason.UnreadableReply, Text(first)),
+            _ => Results.Failed(Text(first), first.At),
+        };
+        return SmrKeyOutcome.Of(result with { Index = recorded.Index });
+    }
+
     // A leader can report a fault and keep running: its snapshots fail, so its log cannot be compacted.
     private static string Overloaded(PendingRequest request) =>
         string.IsNullOrEmpty(request.Fault)
@@ -188,7 +213,7 @@ internal static class RetryDecision
     {
         try
         {
-            return decode(request.Body, null) is not null;
+            return decode(KeyedPayload.CommandOf(request.Body), null) is not null;
         }
         catch (Exception)
         {

@@ -17,8 +17,8 @@ namespace Akka.Smr;
 /// the client retries, using a session so that no command is applied twice.
 /// <para>
 /// This does not cover retries by the caller. If an <c>Ask</c> hits the caller's own timeout, or a call is cancelled, the command may have
-/// been applied or may still be. Calling again sends a new command, and <em>both may be applied</em> unless they carry the same session and
-/// sequence number; see <see cref="Execute{T}(object, string, long, CancellationToken)"/>.
+/// been applied or may still be. Calling again sends a new command, and <em>both may be applied</em> unless they carry the same idempotency
+/// key, or the same session and sequence number; see <see cref="ExecuteWithKey"/>.
 /// </para>
 /// </summary>
 public sealed partial class SmrClient
@@ -80,6 +80,32 @@ public sealed partial class SmrClient
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(session);
         return Ask<T>(new SmrCommand(command, session, sequence), MessageKind.Command, cancellationToken);
+    }
+
+    /// <summary>
+    /// Executes a command once, however often and through whichever node it is sent with this idempotency key. For
+    /// <c>idempotency-key-retention</c>, every retry returns the first reply or failure. A different command with the same key is rejected
+    /// with <see cref="SmrRejection.KeyReused"/>.
+    /// </summary>
+    /// <param name="command">An object of a type that the state machine declares as a command.</param>
+    /// <param name="key">Any string that is not empty. All callers of the group share its keys.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting, but does not cancel the command. The outcome is then <see cref="SmrOutcome.Unknown"/>.
+    /// </param>
+    public Task<SmrResult<T>> ExecuteWithKey<T>(object command, string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        ArgumentNullException.ThrowIfNull(key);
+        return Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
+    }
+
+    /// <summary>Returns the outcome of the first command with an idempotency key. It is a linearizable read, and runs no handler.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    public Task<SmrResult<SmrKeyOutcome>> LookUpKey(string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return Ask<SmrKeyOutcome>(new SmrKeyLookup(key), MessageKind.Query, cancellationToken);
     }
 
     /// <summary>Runs a query. A query writes nothing, so it is always safe to retry.</summary>

@@ -40,6 +40,8 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled, Func<Ty
     {
         if (type == typeof(FeedCommand))
             return MessageKind.Command;
+        if (type == typeof(SmrKeyLookup))
+            return MessageKind.Query;
         var names = new HashSet<string?>(StringComparer.Ordinal);
         for (var t = type; t is not null; t = t.BaseType)
             names.UnionWith([HandledType.NameOf(t), boundNameOf?.Invoke(t)]);

@@ -4,8 +4,8 @@ namespace Akka.Smr;
 
 /// <summary>
 /// A command in a session that the caller manages, sent to a group's ref with <c>Tell</c> or <c>Ask</c>. It is applied at most once,
-/// however often and through whichever nodes it is sent, and every retry gets the original reply. This is the only safe way to retry a
-/// command whose outcome is unknown, including after the caller's own <c>Ask</c> timeout. Without a session and sequence number, <em>both
+/// however often and through whichever nodes it is sent, and every retry gets the original reply. This makes it safe to retry a command
+/// whose outcome is unknown, including after the caller's own <c>Ask</c> timeout. Without it or a <see cref="SmrKeyedCommand"/>, <em>both
 /// attempts may be applied</em>.
 /// <para>Sequence number 1 opens the session. The group remembers the session's latest numbers, up to half of
 /// <c>sessions.window-commands</c> (512 by default). Within that distance of the highest number used, commands may be retried and may

@@ -61,6 +61,13 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The number of stored idempotency keys.</summary>
+    public long IdempotencyKeys
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The number of voters in the configuration.</summary>
     public long Voters
     {

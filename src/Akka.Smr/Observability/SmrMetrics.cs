@@ -48,6 +48,8 @@ internal static class SmrMetrics
                 new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
         Gauge(Replicas, "smr.replica.suspended", "", "On the leader, 1 while timers and effects wait to be resumed; otherwise 0.",
             static group => group.IsWorkSuspended ? 1 : 0);
+        Gauge(Replicas, "smr.replica.idempotency_keys", "{key}", "Stored idempotency keys of a group that is not a shard.",
+            static group => group.IdempotencyKeys);
         Gauge(Replicas, "smr.replica.voters", "{member}", "Voters in the replica's configuration.", static group => group.Voters);
         Gauge(Replicas, "smr.replica.unreachable_members", "{member}", "On the leader, the members that do not respond; otherwise 0.",
             static group => group.Role == ReplicaRole.Leader ? group.UnreachableMembers : 0);

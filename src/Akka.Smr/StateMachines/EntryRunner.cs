@@ -1,9 +1,11 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
@@ -18,6 +20,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     public Position Position { get; private set; }
 
     public SessionTable Sessions { get; private set; } = new(proposed);
+
+    public GroupKeys Keys { get; set; } = new(versions);
 
     /// <summary>The group that the entries belong to.</summary>
     public GroupId Group { get; set; }
@@ -64,6 +68,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         Results.Reset(expectsReceipts: false);
         ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);
+        Keys = new GroupKeys(versions);
         Position = position;
     }
 
@@ -83,6 +88,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         Body = default;
         versions.Rows?.Index = entry.Index.Value;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
+        Keys.Sweep(entry);
         var outcome = Dispatch(entry, read);
 
         // Only new, successful replies are hashed. Exception messages may differ between replicas, and a replayed reply was hashed when it
@@ -115,8 +121,15 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             return null;
         if (command.SessionId == 0 && versions.CurrentOrNull?.Commands.Redirect(command.Body, Position.At) is { } redirect)
             return redirect;
-        return Sessions.Recall(command, out var recorded) is { } verdict ? OutcomeWithoutRunning(verdict, recorded, Position.At) : null;
+        if (Sessions.Recall(command, out var recorded) is { } verdict)
+            return OutcomeWithoutRunning(verdict, recorded, Position.At);
+        return KeyedPayload.TryDecode(command.Body) is { } keyed ? Keys.Recall(keyed, Position) : null;
     }
+
+    /// <summary>Runs a query, or looks up an idempotency key.</summary>
+    public Outcome Query(ReadOnlyMemory<byte> payload) => KeyedPayload.TryDecodeLookup(payload.Span) is { } key
+        ? Keys.LookUp(key, Position)
+        : versions.Current.Commands.Query(payload, Position);
 
     private Outcome Dispatch(Entry entry, object? read)
     {
@@ -153,6 +166,17 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         : Run(entry, entry.Payload, read);
 
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
+    {
+        if (KeyedPayload.TryDecode(body) is not { } keyed)
+            return RunHandler(entry, body, read);
+        if (Keys.Judge(keyed, entry) is { } known)
+            return known;
+        var outcome = RunHandler(entry, keyed.Command, read);
+        Keys.Record(keyed, entry, outcome, versions.Current.Commands.Unbuilt);
+        return outcome;
+    }
+
+    private Outcome RunHandler(Entry entry, ReadOnlyMemory<byte> body, object? read)
     {
         Body = body;
         RecordHandlerRun(entry, body);
@@ -245,7 +269,10 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
             return outcome;
         outcome = TakeUnbuilt()?.Build(entry.Id) ?? outcome;
-        Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
+
+        // Only an idempotency key gives these answers. Nothing has run, and the key answers a duplicate in the same way.
+        if (outcome.Kind is not (ReplyKind.KeyRecord or ReplyKind.ReplyForgotten))
+            Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
     }
 

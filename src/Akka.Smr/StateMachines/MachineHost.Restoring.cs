@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
@@ -120,6 +121,7 @@ internal sealed partial class MachineHost
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
         _entries.Results.Reset(restorer.Header.ExpectsReceipts);
         _entries.Forks = restorer.Header.Forks;
+        _entries.Keys = new GroupKeys(_versions, restorer.Keys, restorer.Header.KeysOnDisk);
     }
 
     private void OnSnapshotUnreadable(SnapshotUnreadable unreadable)

@@ -15,6 +15,7 @@ internal sealed partial class MachineHost
         Hashes = _entries.Results.TakeHashes(),
         ExpectsReceipts = _entries.Results.ExpectsReceipts,
         IsAccepting = _entries.Results.PendingAcceptance is not null,
+        IdempotencyKeys = _entries.Keys.Count,
     };
 
     private void Diverge(ResultMismatchException mismatch)

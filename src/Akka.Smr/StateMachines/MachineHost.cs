@@ -261,7 +261,7 @@ internal sealed partial class MachineHost
         _mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default) // There is no state yet.
         : query.Refusal is { } refusal
             ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
-            : _versions.Current.Commands.Query(query.Payload, _entries.Position);
+            : _entries.Query(query.Payload);
 
     private void Answer(ComputeDigest request)
     {

@@ -56,6 +56,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
     /// <summary>True if the acceptance that the state machine was started with is not applied yet.</summary>
     public bool IsAccepting { get; init; }
 
+    /// <summary>See <see cref="Keys.GroupKeys.Count"/>.</summary>
+    public long IdempotencyKeys { get; init; }
+
     /// <summary>True if a snapshot has replaced the state.</summary>
     public bool IsRestored { get; init; }
 

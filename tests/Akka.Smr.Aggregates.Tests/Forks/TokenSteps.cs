@@ -16,6 +16,9 @@ internal static class TokenSteps
     public static SmrResult<int> AddNumber(this ForkWorld world, int number) =>
         world.Done(() => world.Client.Execute<int>(new Add(number)));
 
+    public static SmrResult<int> AddWithKey(this ForkWorld world, int number, string key) =>
+        world.Await(world.Client.ExecuteWithKey<int>(new Add(number), key));
+
     public static SmrResult<int> AddInSession(this ForkWorld world, int number, string session, long sequence) =>
         world.Await(world.Client.Execute<int>(new Add(number), session, sequence));
 

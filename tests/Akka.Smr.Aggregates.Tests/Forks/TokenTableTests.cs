@@ -14,6 +14,7 @@ public enum Token
     FencingToken,
     EffectKey,
     Session,
+    IdempotencyKey,
     TransactionStamp,
 }
 
@@ -50,6 +51,7 @@ public sealed class TokenTableTests
             Token.FencingToken => (ForkWorld.Store, FencingToken),
             Token.EffectKey => (ForkWorld.Orders, EffectKey),
             Token.Session => (ForkWorld.Counter, Session),
+            Token.IdempotencyKey => (ForkWorld.Counter, IdempotencyKey),
             _ => (ForkWorld.Orders, TransactionStamp),
         };
         ForkWorld.Run(cell.Name, kind, cell.Script);
@@ -206,6 +208,25 @@ public sealed class TokenTableTests
             Assert.Equal(11, world.AddInSession(10, "session-1", 2).Value);
             Assert.Equal(UnknownReason.SessionExpired, world.AddInSession(10, "session-2", 2).Unknown);
             Assert.Equal(11, world.AddNumber(0).Value);
+        });
+    }
+
+    private static void IdempotencyKey(ForkWorld world)
+    {
+        Assert.Equal((1, 3), Lose(world, number => world.AddWithKey(number, $"key-{number}").Value));
+        Assert.Equal(SmrKeyOutcome.NotFound, world.Await(world.Client.LookUpKey("key-2")).Value);
+        world.AddNumber(10);
+        if (world.Kind == Replacement.Bootstrap)
+        {
+            Assert.Equal(11, world.AddWithKey(1, "key-1").Value);
+            return;
+        }
+
+        AfterEachFork(world, () =>
+        {
+            Assert.Equal(1, world.AddWithKey(1, "key-1").Value);
+            Assert.Equal(SmrRejection.KeyReused, world.AddWithKey(5, "key-1").Rejection);
+            Assert.Equal(13, world.AddWithKey(2, "key-2").Value);
         });
     }
 

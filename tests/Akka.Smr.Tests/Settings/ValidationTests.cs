@@ -50,6 +50,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "sessions.expire-after", "31 d", "30 d" },
         { "sessions.max-expired-names", "99999", "100000" },
         { "sessions.max-name-bytes", "15", "16" },
+        { "idempotency-key-retention", "0 s", "10 ms" },
         { "raft.heartbeat-interval", "9 ms", "10 ms" },
         { "raft.election-timeout-min", "299 ms", "300 ms" },
         { "raft.election-timeout-max", "1 s", "1150 ms" },

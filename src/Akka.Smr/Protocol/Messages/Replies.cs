@@ -55,6 +55,12 @@ internal enum ReplyKind : byte
 
     /// <summary>The historical state could not be reconstructed. The payload is the reason in UTF-8.</summary>
     PastUnreadable = 13,
+
+    /// <summary>
+    /// The answer to the lookup of an idempotency key, and to a command whose key was first used for another command. The payload is a
+    /// <see cref="Keys.KeyReply"/>, or empty if the key has no record.
+    /// </summary>
+    KeyRecord = 14,
 }
 
 /// <summary>The answer to one <see cref="Request"/>.</summary>

@@ -263,7 +263,7 @@ internal static class RequestCodec
                     reply = reply with { Id = reader.Int64() };
                     break;
                 case 2:
-                    reply = reply with { Kind = (ReplyKind)reader.Small((int)ReplyKind.PastUnreadable) };
+                    reply = reply with { Kind = (ReplyKind)reader.Small((int)ReplyKind.KeyRecord) };
                     break;
                 case 3:
                     reply = reply with { At = reply.At with { Index = new LogIndex(reader.Count()) } };

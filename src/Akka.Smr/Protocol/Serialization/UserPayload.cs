@@ -17,6 +17,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>3: like 1, from a writer that uses the second or third payload format.</item>
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
+/// <item>16 and 17 are reserved for <see cref="Keys.KeyedPayload"/>.</item>
 /// </list>
 /// </summary>
 internal static class UserPayload

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
@@ -230,7 +231,9 @@ internal sealed class CommandAdmission
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
-            if ((candidate.Objection ?? candidate.Signature?.Objection) is { } objection)
+            // A member that cannot read vetted entries would skip a command with a key, and its state would differ.
+            var keyObjection = !isVetted && candidate.Signature is { HasKey: true } ? KeyedPayload.NeedsUpgrade : null;
+            if ((candidate.Objection ?? keyObjection ?? candidate.Signature?.Objection) is { } objection)
             {
                 var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;
                 _requests.Decline(candidate.Proposal, objection + advice, isPremature: !candidate.IsTypeForbidden);
@@ -295,12 +298,13 @@ internal sealed class CommandAdmission
         try
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
+            var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
             return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
                 ? new Candidate(
                     proposal,
                     Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}",
                     IsTypeForbidden: isTypeForbidden)
-                : new Candidate(proposal, command, SignatureOf(command, body));
+                : new Candidate(proposal with { Payload = payload }, command, SignatureOf(command, body));
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
@@ -329,6 +333,7 @@ internal sealed class CommandAdmission
         ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command, out bool isTypeForbidden)
     {
         isTypeForbidden = false;
+        payload = KeyedPayload.CommandOf(payload);
         try
         {
             var handler = isFromClient

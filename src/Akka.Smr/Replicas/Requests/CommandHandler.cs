@@ -116,6 +116,7 @@ internal sealed class CommandHandler
     {
         Switch.OnApplied(applied.Decisions);
         _replies.SetOrigin(Origin);
+        _host.Metrics.IdempotencyKeys = applied.IdempotencyKeys;
         var waiters = applied.Waiters.Span;
         for (var i = 0; i < waiters.Length; i++)
         {

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
@@ -32,11 +33,13 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     /// <summary>Returns the signature of a command that was deserialized from this payload.</summary>
     public CommandSignature SignatureOf(Type type, ReadOnlySpan<byte> payload)
     {
+        var hasKey = KeyedPayload.HasKey(payload);
+        payload = hasKey ? payload[KeyedPayload.HeadBytes..] : payload;
         if (_byType.TryGetValue(type, out var signatures))
         {
             foreach (var known in signatures)
             {
-                if (payload.StartsWith(known.Head))
+                if (known.HasKey == hasKey && payload.StartsWith(known.Head))
                     return known;
             }
         }
@@ -47,7 +50,7 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
             signatures = null;
         }
 
-        var signature = new CommandSignature(++_lastNumber, UserPayload.HeadOf(payload).ToArray());
+        var signature = new CommandSignature(++_lastNumber, UserPayload.HeadOf(payload).ToArray()) { HasKey = hasKey };
         if (signatures is null)
             _byType[type] = signatures = [];
         signatures.Add(signature);

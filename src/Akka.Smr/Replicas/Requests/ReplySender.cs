@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
@@ -41,6 +42,10 @@ internal sealed class ReplySender(ReplicaContext host)
         {
             // The command had no effect and must not be reported as executed, so truncate its failure text instead.
             payload = payload[..host.Settings.MaxCommandBytes];
+        }
+        else if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.KeyRecord)
+        {
+            payload = KeyReply.Shorten(payload, host.Settings.MaxCommandBytes);
         }
         else if (payload.Length > host.Settings.MaxCommandBytes)
         {

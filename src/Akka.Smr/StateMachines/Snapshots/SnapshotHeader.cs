@@ -6,11 +6,11 @@ namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
 /// The first frame of a snapshot: format version, log position and digest chain. A snapshot is a sequence of frames, each prefixed with its
-/// length (int32): the header, the session table, the scheduled work if there is any, and one
+/// length (int32): the header, the session table, the scheduled work if there is any, each idempotency key in memory, and one
 /// <see cref="Protocol.Serialization.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
 /// little-endian, and a reader rejects unknown versions. Format version 2 adds flags for optional frames and the active state machine
 /// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64),
-/// and flag 16 then adds all forks; see <see cref="ForkHistoryCodec"/>.
+/// and flag 16 then adds all forks; see <see cref="ForkHistoryCodec"/>. Flag 32 then adds the numbers of keys in memory and on disk (int64).
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
@@ -20,6 +20,8 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte ReceiptsFlag = 4;
     private const byte GapTermFlag = 8;
     private const byte ForksFlag = 16;
+    private const byte KeysFlag = 32;
+    private const int KeyCountsBytes = 2 * sizeof(long);
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
     // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
@@ -37,12 +39,23 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>The restores, recoveries and promotions that have led to the group.</summary>
     public ForkHistory Forks { get; init; } = ForkHistory.None;
 
+    /// <summary>The number of frames with the record of an idempotency key.</summary>
+    public long KeysInMemory { get; init; }
+
+    /// <summary>The number of idempotency keys in the rows that belong to this snapshot.</summary>
+    public long KeysOnDisk { get; init; }
+
+    /// <summary>The number of frames before the user's state.</summary>
+    public long FramesBeforeState => (HasScheduledWork ? 3 : 2) + KeysInMemory;
+
     public byte[] Encode()
     {
         var gap = Forks.LastGap;
-        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0;
+        var hasKeys = KeysInMemory > 0 || KeysOnDisk > 0;
+        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0 || hasKeys;
         var forksAt = FixedBytes + (isExtended ? ExtensionBytes : 0) + (gap.AfterTerm != 0 ? sizeof(long) : 0);
-        var head = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
+        var keysAt = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
+        var head = keysAt + (hasKeys ? KeyCountsBytes : 0);
         var bytes = new byte[head + Chain.Length];
         bytes[0] = isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
@@ -70,6 +83,13 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             ForkHistoryCodec.Write(Forks, bytes.AsSpan(forksAt));
         }
 
+        if (hasKeys)
+        {
+            bytes[FixedBytes] |= KeysFlag;
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(keysAt), KeysInMemory);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(keysAt + sizeof(long)), KeysOnDisk);
+        }
+
         Chain.CopyTo(bytes, head);
         return bytes;
     }
@@ -87,7 +107,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag)) != 0)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag | KeysFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
         var forksAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
         if (rest.Length < forksAt)
@@ -97,8 +117,14 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             AfterTerm = forksAt > ExtensionBytes ? BinaryPrimitives.ReadInt64LittleEndian(rest[ExtensionBytes..]) : 0,
         };
         var forks = (rest[0] & ForksFlag) != 0 ? ForkHistoryCodec.Read(rest[forksAt..]) : null;
-        return new SnapshotHeader(position, rest[(forksAt + (forks is null ? 0 : ForkHistoryCodec.SizeOf(forks)))..].ToArray())
+        var afterForks = rest[(forksAt + (forks is null ? 0 : ForkHistoryCodec.SizeOf(forks)))..];
+        var hasKeys = (rest[0] & KeysFlag) != 0;
+        if (hasKeys && afterForks.Length < KeyCountsBytes)
+            throw new InvalidDataException("The snapshot's header is truncated.");
+        return new SnapshotHeader(position, afterForks[(hasKeys ? KeyCountsBytes : 0)..].ToArray())
         {
+            KeysInMemory = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks) : 0,
+            KeysOnDisk = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks[sizeof(long)..]) : 0,
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             ExpectsReceipts = (rest[0] & ReceiptsFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Snapshots;
@@ -29,6 +30,8 @@ internal sealed class SnapshotRestorer(
 
     public SessionTable Sessions { get; private set; } = null!;
 
+    public MemoryKeys Keys { get; } = new();
+
     /// <summary>The serialized timers and effects; empty if there are none.</summary>
     public ReadOnlyMemory<byte> ScheduledWork { get; private set; }
 
@@ -54,7 +57,7 @@ internal sealed class SnapshotRestorer(
                 read.IsLast ? "The snapshot ends too early." : "The snapshot has unexpected bytes after its end marker.");
         if (!read.IsLast)
             return false;
-        if (_frame < (Header is { HasScheduledWork: true } ? 3 : 2))
+        if (_frame == 0 || _frame < Header.FramesBeforeState)
             throw new InvalidDataException("The snapshot ends too early.");
         versions.Current.Declared.EndRestore();
         versions.Rows?.Accept();
@@ -89,6 +92,10 @@ internal sealed class SnapshotRestorer(
                 break;
             case 2 when Header.HasScheduledWork:
                 ScheduledWork = frame.ToArray();
+                break;
+            case var number when number < Header.FramesBeforeState:
+                if (!IsRollback)
+                    Keys.Add(KeyRecord.Decode(frame.Span));
                 break;
             default:
                 versions.Current.Declared.Restore(versions.Current.Codec.Decode(frame));

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Snapshots;
@@ -40,6 +41,8 @@ internal sealed class SnapshotTaker
             HasScheduledWork = !runner.ScheduledWork.IsEmpty,
             ExpectsReceipts = runner.Results.ExpectsReceipts,
             MachineVersion = versions.ActiveVersion,
+            KeysInMemory = runner.Keys.InMemory.Count,
+            KeysOnDisk = runner.Keys.CountOnDisk,
             Forks = runner.Forks
         };
         var sessions = new ArrayBufferWriter<byte>();
@@ -48,8 +51,8 @@ internal sealed class SnapshotTaker
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
         var parts = declared.Take(part => Encode(part, request.FormatVersion));
-        _pieces = new FrameCutter(
-            Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
+        var frames = Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, runner.Keys.InMemory.Capture(), parts);
+        _pieces = new FrameCutter(frames.GetEnumerator(), settings.SnapshotChunkBytes);
     }
 
     public SnapshotMeta Snapshot { get; }
@@ -145,12 +148,15 @@ internal sealed class SnapshotTaker
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Frames(
-        SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> scheduledWork, IEnumerable<byte[]> parts)
+        SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> scheduledWork, IEnumerable<KeyRecord> keys,
+        IEnumerable<byte[]> parts)
     {
         yield return header.Encode();
         yield return sessions;
         if (header.HasScheduledWork)
             yield return scheduledWork;
+        foreach (var key in keys)
+            yield return key.Bytes;
         foreach (var part in parts)
         {
             _checkpoint.Add(part);
