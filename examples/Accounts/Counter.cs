@@ -18,7 +18,7 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
     {
         var key = request.Headers["Idempotency-Key"].ToString();
         if (key.Length > 0 && message is not GetBalance)
-            message = new SmrCommand(message, key, Sequence: 1);
+            message = new SmrKeyedCommand(message, key);
         try
         {
             return Results.Ok(await ledger.ActorRef.Ask<Balance>(message, AskTimeout));
@@ -26,6 +26,10 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
         catch (SmrCommandFailedException refused)
         {
             return Results.Problem(refused.Message, statusCode: StatusCodes.Status409Conflict);
+        }
+        catch (SmrKeyReusedException reused)
+        {
+            return Results.Problem(reused.Message, statusCode: StatusCodes.Status422UnprocessableEntity);
         }
         catch (SmrRejectedException rejected)
         {

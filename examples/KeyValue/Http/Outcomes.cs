@@ -72,6 +72,7 @@ internal static class Outcomes
     private static int StatusOf(SmrRejection rejection) => rejection switch
     {
         SmrRejection.TooLarge => StatusCodes.Status413PayloadTooLarge,
+        SmrRejection.KeyReused => StatusCodes.Status422UnprocessableEntity,
         SmrRejection.NotHandled or SmrRejection.NotSerializable or SmrRejection.InvalidSession => StatusCodes.Status400BadRequest,
         _ => StatusCodes.Status503ServiceUnavailable,
     };

@@ -44,10 +44,12 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
 
         try
         {
-            // With the client's own session, the command is applied once, however often and through whichever node it is retried.
-            return Outcomes.OfCommand(parsed.Session is { } session
-                ? await client.Execute<object>(parsed.Command, session, parsed.Sequence, deadline).ConfigureAwait(false)
-                : await client.Execute<object>(parsed.Command, deadline).ConfigureAwait(false));
+            // With a session or a key, the command is applied once, however often and through whichever node it is retried.
+            var key = request.Headers["Idempotency-Key"].ToString();
+            var result = parsed.Session is { } session ? client.Execute<object>(parsed.Command, session, parsed.Sequence, deadline)
+                : key.Length > 0 ? client.ExecuteWithKey<object>(parsed.Command, key, deadline)
+                : client.Execute<object>(parsed.Command, deadline);
+            return Outcomes.OfCommand(await result.ConfigureAwait(false));
         }
         catch (Exception failure)
         {

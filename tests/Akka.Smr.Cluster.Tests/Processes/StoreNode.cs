@@ -83,6 +83,12 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     public Task<StoreResponse> Command(object command) => Post("/v1/cmd", JsonSerializer.Serialize(command));
 
+    public Task<StoreResponse> CommandWithKey(object command, string key) => Send(new HttpRequestMessage(HttpMethod.Post, Url + "/v1/cmd")
+    {
+        Content = new StringContent(JsonSerializer.Serialize(command)),
+        Headers = { { "Idempotency-Key", key } },
+    });
+
     public Task<StoreResponse> Post(string path, string body) =>
         Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
 

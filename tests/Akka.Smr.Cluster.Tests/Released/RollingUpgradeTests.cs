@@ -47,6 +47,8 @@ public sealed class RollingUpgradeTests
             {
                 await group.MakeLeader(leader);
                 await load.AwaitProgress(100);
+                if (version == "8417ec7c" && node.Name == "n1")
+                    await AssertKeysAreRefused(node);
             }
 
             await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
@@ -60,6 +62,7 @@ public sealed class RollingUpgradeTests
         await load.AwaitProgress(100);
         await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
         await load.Verify();
+        await AssertKeysWork(group);
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
@@ -132,6 +135,23 @@ public sealed class RollingUpgradeTests
 
         Assert.Equal(SmrRejection.StateTooOld, (await client.Query<object>(get, ReadBound.AtLeast(1_000_000))).Rejection);
     }
+
+    private static async Task AssertKeysAreRefused(StoreNode node)
+    {
+        var answer = await Polling.Until(
+            "the group answers", () => IncrementWithKey(node, "1"), one => one.IsDone || one.Field("error") == "not_yet_handled");
+        Assert.Contains("Idempotency keys need Akka.Smr 1.2.0", answer.Text, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertKeysWork(StoreGroup group)
+    {
+        foreach (var node in group.Nodes)
+            Assert.Equal("1", (await Polling.Until("the key is accepted", () => IncrementWithKey(node, "1"), one => one.IsDone)).Result);
+        (await IncrementWithKey(group["n1"], "2")).Expect(HttpStatusCode.UnprocessableEntity);
+    }
+
+    private static Task<StoreResponse> IncrementWithKey(StoreNode node, string value) =>
+        node.CommandWithKey(new { op = "incr", key = "keyed", value }, "key-1");
 
     private static async Task Start(StoreGroup group, ReleasedVersion released, params string[] old)
     {
