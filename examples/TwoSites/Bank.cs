@@ -21,16 +21,27 @@ internal static class Bank
     public static void Map(WebApplication app)
     {
         app.MapPut("/transfers/{id}", Book);
+        app.MapPost("/transfers", BookWithKey);
         app.MapGet("/accounts", ReadAll);
         app.MapGet("/accounts/{number}", ReadLocally);
     }
 
     /// <summary>Runs a transfer exactly once. The client may repeat it with the same id, also at the other site.</summary>
-    private static async Task<IResult> Book(long id, Transfer transfer, ActorSystem system)
+    private static async Task<IResult> Book(long id, Transfer transfer, ActorSystem system) => id < 1
+        ? Results.BadRequest("The id must be positive.")
+        : await Commit(Smr.Get(system).Transaction(session: "transfer", sequence: id), id, transfer);
+
+    /// <summary>Like <see cref="Book"/>, for a client that does not number its transfers. Statements list them with the id 0.</summary>
+    private static async Task<IResult> BookWithKey(HttpRequest request, Transfer transfer, ActorSystem system) =>
+        request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key
+            ? await Commit(Smr.Get(system).Transaction().WithIdempotencyKey(Region, $"{transfer.From}", key), id: 0, transfer)
+            : Results.BadRequest("The header Idempotency-Key is missing. Send any text that is unique for the paying account.");
+
+    private static async Task<IResult> Commit(AggregateTransaction transaction, long id, Transfer transfer)
     {
-        if (transfer is not { From: >= 0 and < Accounts, To: >= 0 and < Accounts, Amount: > 0 and <= Total } || id < 1)
-            return Results.BadRequest($"The id must be positive, the accounts from 0 to {Accounts - 1}, and the amount from 1 to {Total}.");
-        var result = await Smr.Get(system).Transaction(session: "transfer", sequence: id)
+        if (transfer is not { From: >= 0 and < Accounts, To: >= 0 and < Accounts, Amount: > 0 and <= Total })
+            return Results.BadRequest($"The accounts must be from 0 to {Accounts - 1}, and the amount from 1 to {Total}.");
+        var result = await transaction
             .Execute(Region, $"{transfer.From}", new Book(id, -transfer.Amount))
             .Execute(Region, $"{transfer.To}", new Book(id, transfer.Amount))
             .Commit();
@@ -61,7 +72,11 @@ internal static class Bank
         }
     }
 
-    private static IResult NotDone(TransactionResult result) => Results.Text(
-        result.Detail,
-        statusCode: result.Outcome == SmrOutcome.Failed ? StatusCodes.Status409Conflict : StatusCodes.Status503ServiceUnavailable);
+    private static IResult NotDone(TransactionResult result) => Results.Text(result.Detail, statusCode: result switch
+    {
+        { Outcome: SmrOutcome.Failed } => StatusCodes.Status409Conflict,
+        { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.KeyReused } => StatusCodes.Status422UnprocessableEntity,
+        { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.StaleSequence } => StatusCodes.Status410Gone,
+        _ => StatusCodes.Status503ServiceUnavailable,
+    });
 }

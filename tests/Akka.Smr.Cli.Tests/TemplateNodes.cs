@@ -75,14 +75,20 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
 
     public void LoseDisk(string node) => Directory.Delete(Path.Combine(Folder, "data", node), recursive: true);
 
-    /// <summary>Deposits an amount, and returns the balance.</summary>
+    /// <summary>Deposits an amount, which is also the idempotency key, and returns the balance.</summary>
     public async Task<int> Deposit(string node, int amount)
     {
         var url = $"{UrlOf(node)}{(hasAggregates ? "/accounts/a" : "")}/deposit/{amount.ToString(CultureInfo.InvariantCulture)}";
 
         // Status 503 is a rejection, which has no effect.
-        using var response = await Polling.Until("a deposit", () => _http.PostAsync(url, null), static each => (int)each.StatusCode != 503);
+        using var response = await Polling.Until("a deposit", Send, static each => (int)each.StatusCode != 503);
         return (int)JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!["value"]!;
+
+        async Task<HttpResponseMessage> Send()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, url) { Headers = { { "Idempotency-Key", $"deposit-{amount}" } } };
+            return await _http.SendAsync(request);
+        }
     }
 
     /// <summary>Returns the role that the probe for load balancers reports; null if the node does not answer.</summary>

@@ -41,6 +41,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
         runbook.AssertComplete();
         await smr.Json("resume --yes");
         Assert.Equal(15, await nodes.Deposit("n1", 5));
+        Assert.Equal(10, await nodes.Deposit("n1", 10));
 
         async Task Wipe()
         {
@@ -82,6 +83,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
         (await west.Run("status")).Expect(ExitCode.Success, "was recovered or promoted");
         await west.Json("resume --yes");
         Assert.Equal(15, await nodes.Deposit("w1", 5));
+        Assert.Equal(10, await nodes.Deposit("w1", 10));
 
         Runbook Follow(string heading) => new(heading, new Tool(), nodes.Folder, output, "site-runbooks.md")
         {

@@ -46,18 +46,18 @@ builder.Services.AddHealthChecks();
 var app = builder.Build();
 
 #if (aggregates)
-app.MapGet("/accounts/{id}", (string id, IRequiredActor<Account> accounts, CancellationToken stop) =>
-    Ask(accounts, new ShardingEnvelope(id, new GetBalance()), stop));
-app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, CancellationToken stop) =>
-    Ask(accounts, new ShardingEnvelope(id, new Deposit(amount)), stop));
-app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, CancellationToken stop) =>
-    Ask(accounts, new ShardingEnvelope(id, new Withdraw(amount)), stop));
+app.MapGet("/accounts/{id}", (string id, IRequiredActor<Account> accounts, HttpContext http) =>
+    Ask(accounts, new ShardingEnvelope(id, new GetBalance()), http));
+app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, HttpContext http) =>
+    Ask(accounts, new ShardingEnvelope(id, WithKey(new Deposit(amount), http)), http));
+app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, HttpContext http) =>
+    Ask(accounts, new ShardingEnvelope(id, WithKey(new Withdraw(amount), http)), http));
 #else
-app.MapGet("/", (IRequiredActor<Account> account, CancellationToken stop) => Ask(account, new GetBalance(), stop));
-app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) =>
-    Ask(account, new Deposit(amount), stop));
-app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> account, CancellationToken stop) =>
-    Ask(account, new Withdraw(amount), stop));
+app.MapGet("/", (IRequiredActor<Account> account, HttpContext http) => Ask(account, new GetBalance(), http));
+app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, HttpContext http) =>
+    Ask(account, WithKey(new Deposit(amount), http), http));
+app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> account, HttpContext http) =>
+    Ask(account, WithKey(new Withdraw(amount), http), http));
 #endif
 app.MapHealthChecks("/health");
 
@@ -75,15 +75,28 @@ app.Run();
 
 Config ReadHocon(string file) => SmrConfig.Parse(File.ReadAllText(Path.Combine(builder.Environment.ContentRootPath, file)));
 
-static async Task<IResult> Ask(IRequiredActor<Account> account, object message, CancellationToken stop)
+// With an Idempotency-Key header, a command is applied once. For 24 hours, a retry through any node gets the first response.
+static object WithKey(object command, HttpContext http) =>
+    http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? new SmrKeyedCommand(command, key) : command;
+
+static async Task<IResult> Ask(IRequiredActor<Account> account, object message, HttpContext http)
 {
     try
     {
-        return Results.Ok(await account.ActorRef.Ask<Balance>(message, stop));
+        return Results.Ok(await account.ActorRef.Ask<Balance>(message, http.RequestAborted));
     }
     catch (SmrCommandFailedException refused)
     {
         return Results.Conflict(refused.Message);
+    }
+    catch (SmrKeyReusedException reused)
+    {
+        return Results.UnprocessableEntity(reused.Message);
+    }
+    catch (SmrUnknownOutcomeException unknown)
+    {
+        return Results.Problem(
+            $"{unknown.Message} Retry only with the same Idempotency-Key.", statusCode: StatusCodes.Status504GatewayTimeout);
     }
     catch (SmrRejectedException rejected)
     {
