@@ -20,6 +20,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,
     ["journal"] = JournalBenchmark.Run,
+    ["keys"] = KeysBenchmark.Run,
     ["load"] = LoadBenchmark.Run,
     ["local"] = LocalBenchmark.Run,
     ["micro"] = MicroBenchmarks.Run,

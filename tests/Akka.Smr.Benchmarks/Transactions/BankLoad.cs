@@ -24,7 +24,11 @@ internal enum BankWork
 /// <param name="FirstAccount">The number of the first account.</param>
 /// <param name="Accounts">The number of accounts.</param>
 /// <param name="Duration">The time after which the clients start no further attempt.</param>
-internal sealed record BankLoad(BankWork Work, int Clients, int FirstAccount, int Accounts, TimeSpan Duration);
+internal sealed record BankLoad(BankWork Work, int Clients, int FirstAccount, int Accounts, TimeSpan Duration)
+{
+    /// <summary>True if each deposit and transfer has a new idempotency key.</summary>
+    public bool HasKeys { get; init; }
+}
 
 /// <summary>The results of a <see cref="BankLoad"/> on one node.</summary>
 /// <param name="PerClient">The number of requests that each client completed within the duration.</param>

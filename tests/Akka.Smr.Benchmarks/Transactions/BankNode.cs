@@ -16,6 +16,7 @@ internal sealed class BankNode : PlainNode, IBankClient
 
     private readonly IActorRef _accounts;
     private readonly Smr _smr;
+    private bool _hasKeys;
 
     public BankNode(NodeOptions options)
         : base(options, static _ => ActorRefs.Nobody)
@@ -24,15 +25,26 @@ internal sealed class BankNode : PlainNode, IBankClient
         _accounts = _smr.StartAggregates(Region, Props.Create<Account>());
     }
 
-    public override async Task<object> Answer(NodeRequest request) =>
-        request.Bank is { } load ? await new BankClients(load, this).Run() : await base.Answer(request);
+    public override async Task<object> Answer(NodeRequest request)
+    {
+        if (request.Bank is not { } load)
+            return await base.Answer(request);
+        _hasKeys = load.HasKeys;
+        return await new BankClients(load, this).Run();
+    }
 
-    public async Task<bool> Deposit(int account, int amount) => await Ask(account, new Booking(amount)) is not null;
+    public async Task<bool> Deposit(int account, int amount) =>
+        await Ask(account, _hasKeys ? new SmrKeyedCommand(new Booking(amount), NewKey()) : new Booking(amount)) is not null;
 
-    public async Task<bool> Transfer(int from, int to) =>
-        (await _smr.Transaction().Execute(Region, IdOf(from), Withdrawal).Execute(Region, IdOf(to), Credit).Commit()).IsDone;
+    public async Task<bool> Transfer(int from, int to)
+    {
+        var transaction = _hasKeys ? _smr.Transaction().WithIdempotencyKey(Region, IdOf(from), NewKey()) : _smr.Transaction();
+        return (await transaction.Execute(Region, IdOf(from), Withdrawal).Execute(Region, IdOf(to), Credit).Commit()).IsDone;
+    }
 
     public async Task<long?> Balance(int account) => (await Ask(account, new GetFunds()))?.Amount;
+
+    private static string NewKey() => Random.Shared.GetHexString(32);
 
     private static string IdOf(int account) => account.ToString(CultureInfo.InvariantCulture);
 

@@ -15,6 +15,8 @@ internal sealed class BankRow(string name)
     /// <summary>The median of the rounds.</summary>
     public double PerSecond => _rates.Order().ElementAt(_rates.Count / 2);
 
+    public double MeanPerSecond => _rates.Average();
+
     /// <summary>The number of requests that the slowest client completed in its worst round.</summary>
     public long FewestPerClient => _samples.SelectMany(static sample => sample.PerClient).Min();
 

@@ -13,8 +13,6 @@ internal static class TransactionsBenchmark
     private const string OrleansProject = "Akka.Smr.Benchmarks.Orleans";
     private const int ConnectionsPerSilo = 20;
 
-    private static readonly TimeSpan PassTimeout = TimeSpan.FromMinutes(5);
-
     public static async Task Run(string[] words)
     {
         var options = new Options(
@@ -102,32 +100,5 @@ internal static class TransactionsBenchmark
             ? program
             : throw new FileNotFoundException(
                 $"The Orleans node is not built. Run: dotnet build tests/{OrleansProject} -c {own.Parent.Name}");
-    }
-
-    private sealed record Bank(string Name, Deployment Nodes)
-    {
-        /// <summary>Runs a load with its clients spread evenly over the nodes.</summary>
-        public Task<BankSample[]> Run(BankLoad load) =>
-            OnEachNode(node => load with { Clients = (load.Clients + node) / Nodes.Nodes.Count });
-
-        /// <summary>Sends one request to each account, a share of them from each node. Returns the sum of the balances read.</summary>
-        public async Task<long> Visit(BankLoad load)
-        {
-            var samples = await OnEachNode(node => load with
-            {
-                FirstAccount = load.FirstAccount + FirstOf(node),
-                Accounts = FirstOf(node + 1) - FirstOf(node),
-                Duration = PassTimeout,
-            });
-            var answered = samples.Sum(static sample => sample.Latencies.Total);
-            return answered == load.Accounts
-                ? samples.Sum(static sample => sample.Sum)
-                : throw new TimeoutException($"Only {answered} of {load.Accounts} accounts of {Name} answered within {PassTimeout}.");
-
-            int FirstOf(int node) => load.Accounts * node / Nodes.Nodes.Count;
-        }
-
-        private Task<BankSample[]> OnEachNode(Func<int, BankLoad> loadOf) =>
-            Task.WhenAll(Nodes.Nodes.Select((node, i) => node.Ask<BankSample>(new NodeRequest(Verb.Bank) { Bank = loadOf(i) })));
     }
 }
