@@ -71,7 +71,8 @@ internal sealed partial class GroupProxy
     private static bool Withhold(PendingRequest request, ref Reply reply)
     {
         var isQuery = request.Kind == RequestKind.Query;
-        if (reply.Kind is not (ReplyKind.Done or ReplyKind.Failed or ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten or ReplyKind.KeyRecord)
+        if (reply.Kind is not (ReplyKind.Done or ReplyKind.Failed or ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten
+                or ReplyKind.KeyRecord)
             || (isQuery && request.MayBeStale))
         {
             return false;

@@ -46,10 +46,10 @@ public readonly record struct SmrResult<T>
     /// <summary>True if <see cref="Outcome"/> is <see cref="SmrOutcome.Done"/>.</summary>
     public bool IsDone => Outcome == SmrOutcome.Done;
 
-    // Prints only the members that apply to the outcome. The others have defaults, such as NoLeader, that would mislead.
-    private bool PrintMembers(StringBuilder builder)
+    /// <summary>Returns the members that apply to the outcome. The others have defaults that would mislead.</summary>
+    public override string ToString()
     {
-        builder.Append("Outcome = ").Append(Outcome).Append(Outcome switch
+        var builder = new StringBuilder("SmrResult { Outcome = ").Append(Outcome).Append(Outcome switch
         {
             SmrOutcome.Done => $", Value = {Value}",
             SmrOutcome.Rejected => $", Rejection = {Rejection}",
@@ -64,6 +64,6 @@ public readonly record struct SmrResult<T>
             builder.Append(", Leader = ").Append(Leader);
         if (RetryAfter != TimeSpan.Zero)
             builder.Append(", RetryAfter = ").Append(RetryAfter);
-        return true;
+        return builder.Append(" }").ToString();
     }
 }

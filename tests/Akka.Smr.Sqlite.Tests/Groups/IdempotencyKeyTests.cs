@@ -109,8 +109,11 @@ public sealed class IdempotencyKeyTests
             group.Leader();
             group.Group.Start("n3", Props.Create<Store>());
             group.AssertConverged();
+
+            // Both are sent at once. Later, the proxy may have n3's list of handlers, and reject them itself.
+            var retry = group["n1"].ExecuteWithKey<long>(new Pay(10), "paid");
             Assert.Equal(SmrRejection.NotYetHandled, Send(group, new Pay(10), "new").Rejection);
-            Assert.Equal(10, Send(group, new Pay(10), "paid").Value);
+            Assert.Equal(10, TableGroup.Done(group.Await(retry)));
         },
         machine: Props.Create<TillOnDisk>());
 

@@ -38,9 +38,12 @@ public sealed class RequestFingerprintTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void Stored_hashes_do_not_change() => Assert.Equal(
-        "PIN",
-        $"{KeyText.Hash("key"):x32} {Hex(RequestFingerprint.Of(Sys.Serialization, new LaterCharge(1.5m) { Tags = ["a", "b"] }))}");
+    public void Stored_hashes_do_not_change()
+    {
+        Assert.Equal("fdd5f6a05f22ca7955080b4cbd5cfef8", $"{KeyText.Hash("key"):x32}");
+        var fingerprint = RequestFingerprint.Of(Sys.Serialization, new LaterCharge(1.5m) { Tags = ["a", "b"] });
+        Assert.Equal("69341076189a7b82ab20b69bee59b27cd11b8ad1", Hex(fingerprint));
+    }
 
     private object?[] Requests() =>
     [

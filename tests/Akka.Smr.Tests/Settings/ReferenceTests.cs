@@ -157,6 +157,6 @@ public partial class ReferenceTests
     [GeneratedRegex("^ *[a-z-]+ = ")]
     private static partial Regex KeyLine();
 
-    [GeneratedRegex("^[0-9]+ (ms|s|m|d)$")]
+    [GeneratedRegex("^[0-9]+ (ms|s|m|h|d)$")]
     private static partial Regex TimeText();
 }
