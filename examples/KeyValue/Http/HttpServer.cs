@@ -77,9 +77,9 @@ internal sealed class HttpServer : IAsyncDisposable
         _app.MapGet("/", () => Results.Text(Resource.Text("page.html"), "text/html; charset=utf-8"));
         _app.MapGet("/v1/metrics", () => Results.Text(_metrics.Write(), "text/plain; version=0.0.4; charset=utf-8"));
         new StoreApi(client, options).Map(_app);
-        // Any client that can reach this server can already read and change all keys, so the admin API needs no token.
+        // Any client that can reach this server can already write to the store, so the admin API needs no token and works from a shell.
         _app.MapSmr().AllowAnonymous();
-        _app.MapSmrGroup("/v1", NodeConfiguration.Group).AllowAnonymousFullAccess().DisableAntiforgery();
+        _app.MapSmrGroup("/v1", NodeConfiguration.Group).AllowAnonymous().DisableAntiforgery();
         if (options.TestHooks)
             TestApi.Map(_app, system);
     }

@@ -21,12 +21,6 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
 
     private const string NoToken = "The application has passed no token to RequireBearerToken. Configure one and restart the node.";
 
-    /// <summary>Returns true if the request was admitted by <c>AllowAnonymous</c> alone, which does not open the data.</summary>
-    public static bool WithholdsData(HttpContext http) => http.GetEndpoint()?.Metadata is { } metadata
-        && metadata.GetMetadata<IAllowAnonymous>() is not null
-        && metadata.GetMetadata<BearerTokens>() is null
-        && metadata.GetMetadata<AnonymousFullAccess>() is null;
-
     /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
     /// <param name="http">The request.</param>
     /// <param name="isProtected">True for a route that returns the application's data or can discard it.</param>

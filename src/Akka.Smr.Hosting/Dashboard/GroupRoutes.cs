@@ -111,7 +111,7 @@ internal static class GroupRoutes
         var force = request.Force == true;
         var result = await (request switch
         {
-            { Add: { } add } => Add(client, add, force, system, http),
+            { Add: { } add } => Add(client, add, force, system, deadline),
             { Promote: { } promote } => client.PromoteMember(Required(promote.Name, "name"), deadline),
             { Remove: { } remove } => client.RemoveMember(Required(remove.Name, "name"), force, deadline),
             { Prioritize: { } member } => client.ChangePriority(
@@ -128,19 +128,18 @@ internal static class GroupRoutes
     /// Adds a member. By default it is a learner, to be promoted after it has caught up. The kinds "voter" and "witness" perform both
     /// steps.
     /// </summary>
-    private static async Task<SmrResult<bool>> Add(SmrClient client, AddedMember member, bool force, ActorSystem system, HttpContext http)
+    private static Task<SmrResult<bool>> Add(
+        SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
     {
         var name = Required(member.Name, "name");
         var address = NodeAddress.Read(Required(member.Address, "address"), system);
-        var deadline = http.RequestAborted;
-        await AnonymousAdditions.Check(http, client, address).ConfigureAwait(false);
-        return await (member.Kind switch
+        return member.Kind switch
         {
             null or "learner" => client.AddLearner(name, address, force, deadline),
             "voter" => client.AddMember(name, address, deadline),
             "witness" => client.AddWitness(name, address, deadline),
             var kind => throw new BadRequestException($"kind must be learner, voter or witness, but was [{kind}]"),
-        }).ConfigureAwait(false);
+        };
     }
 
     /// <summary>Sets the lease parameters. A request without a duration disables leases.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Claims;
-using Akka.Smr.Hosting.Dashboard;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -53,27 +52,6 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
         Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("private/store/status")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/open/status")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/hello")).StatusCode);
-    }
-
-    [Fact]
-    public async Task Only_an_authorized_client_can_add_a_member_on_an_unknown_host()
-    {
-        // The invalid kind ends an admitted request before any node uses the address.
-        const string Body = """{"add":{"name":"n2","address":"other.invalid:1","kind":"king"}}""";
-        const string Token = "0123456789abcdef";
-        await using var site = await Site.Start(group.System, static app =>
-        {
-            app.MapSmrGroup("/plain", "store").AllowAnonymous();
-            app.MapSmrGroup("/full", "store").AllowAnonymousFullAccess();
-            app.MapSmrGroup("/bearer", "store").RequireBearerToken(Token).AllowAnonymous();
-        });
-        site.Http.DefaultRequestHeaders.Authorization = new("Bearer", Token);
-
-        Assert.Equal(HttpStatusCode.Forbidden, (await site.Change("plain", "members", Body)).StatusCode);
-        Assert.Equal(HttpStatusCode.BadRequest, (await site.Change("full", "members", Body)).StatusCode);
-        Assert.Equal(HttpStatusCode.BadRequest, (await site.Change("bearer", "members", Body)).StatusCode);
-        Assert.True(AnonymousAdditions.IsOnKnownHost("akka.tcp://s@a.invalid:2", ["akka.tcp://s@a.invalid:1"]));
-        Assert.True(AnonymousAdditions.IsOnKnownHost("akka.tcp://s@[::1]:2", []));
     }
 
     [Fact]
