@@ -41,9 +41,7 @@ public sealed class TwinTests
     [InlineData(false)]
     public void Refused_twin_forms_no_majority_when_the_original_stops_or_is_partitioned(bool stops) => Run(3, clones =>
     {
-        clones.Clone("s3");
-        clones.Start(TwinsList, "s3");
-        clones.AwaitStoppedAsCopy("s3");
+        StartRefusedTwin(clones);
 
         if (stops)
             clones.Kill("p1", "p3");
@@ -60,12 +58,9 @@ public sealed class TwinTests
     [InlineData(false)]
     public void Refused_twin_stays_refused_when_it_restarts_while_the_original_is_down(bool reachesOriginal) => Run(6, clones =>
     {
-        clones.Clone("s3");
         if (!reachesOriginal)
             clones.Partition("s3", "p3");
-        clones.Start(TwinsList, "s3");
-        clones.AwaitStoppedAsCopy("s3");
-        clones.World.RunFor(TimeSpan.FromSeconds(1));
+        StartRefusedTwin(clones);
 
         AssertRefusedAfterRestart(clones);
     });
@@ -73,10 +68,7 @@ public sealed class TwinTests
     [Fact]
     public void Refused_twin_stays_refused_at_yet_another_address() => Run(9, clones =>
     {
-        clones.Clone("s3");
-        clones.Start(TwinsList, "s3");
-        clones.AwaitStoppedAsCopy("s3");
-        clones.World.RunFor(TimeSpan.FromSeconds(1));
+        StartRefusedTwin(clones);
         clones.Kill("p3", "s3");
 
         clones.World["s3"].Disk.CloneOnto(clones.World["t3"].Disk);
@@ -88,10 +80,7 @@ public sealed class TwinTests
     [Fact]
     public void Refusal_in_a_shared_database_does_not_apply_to_the_original() => Run(10, clones =>
     {
-        clones.Clone("s3");
-        clones.Start(TwinsList, "s3");
-        clones.AwaitStoppedAsCopy("s3");
-        clones.World.RunFor(TimeSpan.FromSeconds(1));
+        StartRefusedTwin(clones);
         clones.Kill("p3", "s3");
         clones.World["s3"].Disk.CloneOnto(clones.World["p3"].Disk);
         clones.Start(Production, "p3");
@@ -126,9 +115,7 @@ public sealed class TwinTests
     [Fact]
     public void Refusal_does_not_apply_to_a_log_that_the_original_has_continued() => Run(8, clones =>
     {
-        clones.Clone("s3");
-        clones.Start(TwinsList, "s3");
-        clones.AwaitStoppedAsCopy("s3");
+        StartRefusedTwin(clones);
         clones.Write("p3", 4);
         clones.World.RunFor(TimeSpan.FromSeconds(2));
         clones.Kill("p3", "s3");
@@ -181,6 +168,15 @@ public sealed class TwinTests
         AssertNamesBoth(clones.AwaitStoppedAsCopy("p3").Fault);
         Assert.Equal([1, 2, 3, 4], clones.Read("p1"));
     });
+
+    /// <summary>Starts s3 as a twin, and lets it store its refusal.</summary>
+    private static void StartRefusedTwin(CloneWorld clones)
+    {
+        clones.Clone("s3");
+        clones.Start(TwinsList, "s3");
+        clones.AwaitStoppedAsCopy("s3");
+        clones.World.RunFor(TimeSpan.FromSeconds(1));
+    }
 
     private static void AssertRefusedAfterRestart(CloneWorld clones)
     {
