@@ -13,8 +13,6 @@ namespace Akka.Smr.Replicas;
 internal sealed class ReplicaPurge(
     ReplicaContext host, IRecordWriter recorder, IActorRef store, ReplicaSnapshots snapshots, ReplicaFeed feed, ReplicaTables tables)
 {
-    private const string EmbeddedSnapshotStore = "Akka.Persistence.Log.FileSnapshotStore, Akka.Persistence.Log";
-
     /// <summary>Starts the removal. A snapshot must already cover the index. For index zero, the replica only replies.</summary>
     public void Start(LogIndex index)
     {
@@ -50,6 +48,6 @@ internal sealed class ReplicaPurge(
         " and ",
         new[] { host.Settings.JournalPluginId, host.Settings.SnapshotPluginId }
             .Select(id => host.Context.System.Settings.Config.GetString($"{id}.class") ?? id)
-            .Where(static type => type is not (PluginInstances.EmbeddedJournal or EmbeddedSnapshotStore))
+            .Where(static type => type is not (PluginInstances.EmbeddedJournal or PluginInstances.EmbeddedSnapshotStore))
             .Select(static type => type.Split(',')[0]));
 }

@@ -16,6 +16,9 @@ internal static class PluginInstances
     /// <summary>The class of the embedded journal.</summary>
     public const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
 
+    /// <summary>The class of the embedded snapshot store.</summary>
+    public const string EmbeddedSnapshotStore = "Akka.Persistence.Log.FileSnapshotStore, Akka.Persistence.Log";
+
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
