@@ -11,7 +11,6 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(50);
 
     // Quiesced groups share one request to each node.
     private readonly ConcurrentDictionary<string, Lazy<Task<GroupStatus?>>> _nodes = new(StringComparer.Ordinal);
@@ -51,9 +50,11 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         var statuses = (await Task.WhenAll(answers.Values).ConfigureAwait(false)).OfType<GroupStatus>().ToList();
 
         // The first request starts the followers' probes of each other, and a working link answers within a round trip.
-        if (problem is null && statuses.Count == answers.Count && statuses.Exists(static one => one.IsCheckingLinks))
+        var mayBeHealthy = problem is null && statuses.Count == answers.Count;
+        var end = system.Scheduler.MonotonicClock + MaxWait;
+        while (mayBeHealthy && statuses.Exists(static one => one.IsCheckingLinks) && system.Scheduler.MonotonicClock < end)
         {
-            await Task.Delay(LinkDelay, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
             statuses = [.. await Task.WhenAll(statuses.Select(one => AskAgain(one, status))).ConfigureAwait(false)];
         }
 
