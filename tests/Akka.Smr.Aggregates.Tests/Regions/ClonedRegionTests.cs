@@ -104,6 +104,27 @@ public sealed class ClonedRegionTests
         AssertUnaffected(world, region);
     });
 
+    [Fact]
+    public void Recovery_of_a_clone_is_refused_while_replicas_of_its_source_answer() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world, "replace-after = 1 h");
+        var copies = Seeds.Select(node => StartCopy(world, node, ClonesList)).ToList();
+        var cut = world.Network.Across([.. Seeds.Select(static node => $"copy-{node}")], region.Nodes).Partition();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        var clone = Smr.Get(copies[0].System).Region("orders");
+        var options = new RecoveryOptions { MissingMembersAreStopped = true };
+        cut.Heal();
+
+        Assert.Contains("separate their networks", Assert.Throws<SmrRejectedException>(Recover).Message, StringComparison.Ordinal);
+
+        cut.Partition();
+        Recover();
+        Assert.Null(Write(world, copies[0]));
+        AssertUnaffected(world, region);
+
+        void Recover() => world.RunUntil(clone.Recover(world.RunUntil(clone.InspectSurvivors(), Long), options), Long);
+    });
+
     private static SimulatedRegion Start(SimulatedWorld world, string settings = "")
     {
         var region = new SimulatedRegion(world, 4, settings).StartAll();
