@@ -28,9 +28,12 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
         return new SiteScope(omitted.Count == 0 ? plan.Version : HashOf($"{plan.Version} {string.Join(' ', omitted.Select(TextOf))}"),
             [first, .. others]);
 
-        // A node that is joining may already lead the group.
-        IReadOnlyList<string> AddressesOf(RegionGroup group) => groups.AtThisSite(
-            group.Number, plan.AddressesOf(group.Joining is { } joining ? group with { Members = [.. group.Members, joining] } : group));
+        IReadOnlyList<string> AddressesOf(RegionGroup group)
+        {
+            // A node that is joining may already lead the group.
+            var planned = plan.AddressesOf(group.Joining is { } joining ? group with { Members = [.. group.Members, joining] } : group);
+            return groups.AtThisSite(group.Number, [.. planned.Where(groups.Addresses.MayUse)]);
+        }
 
         static string TextOf(Protocol.HandoverPosition source) => $"{source.Closed}/{source.Outgoing?.Handover}/{source.Outgoing?.Index}";
 

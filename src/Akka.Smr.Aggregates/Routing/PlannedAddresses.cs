@@ -41,5 +41,6 @@ internal sealed class PlannedAddresses
     public IReadOnlyList<string> Update(int group, IReadOnlyList<string> stored) =>
         stored.Count > 0 && stored.All(MayUse) ? stored : [.. stored.Union(_plan.AddressesOf(group)).Where(MayUse)];
 
-    private bool MayUse(string address) => _usable?.Contains(address) != false;
+    /// <summary>Returns false if an address may belong to the source of a clone.</summary>
+    public bool MayUse(string address) => _usable?.Contains(address) != false;
 }

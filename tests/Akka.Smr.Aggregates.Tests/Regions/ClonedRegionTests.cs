@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Tests.Clones;
@@ -123,6 +125,25 @@ public sealed class ClonedRegionTests
         AssertUnaffected(world, region);
 
         void Recover() => world.RunUntil(clone.Recover(world.RunUntil(clone.InspectSurvivors(), Long), options), Long);
+    });
+
+    [Fact]
+    public void Cut_for_the_standby_of_a_clone_has_no_address_of_its_source() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world, "away-after = 10 m, replace-after = 1 h");
+        var copies = Seeds.Select(node => StartCopy(world, node, ClonesList)).ToList();
+        world.Network.Across([.. Seeds.Select(static node => $"copy-{node}")], region.Nodes).Partition();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        var smr = Smr.Get(copies[0].System);
+        var plan = world.RunUntil(smr.Region("orders").Plan(), Long).Value!;
+        var groups = new RegionGroups(smr, RegionSettings.Create("orders", smr.System.Settings.Config));
+        groups.UpdateAddresses(plan, plan, plan.Find("n1")!.ArrivedAt);
+
+        var scope = world.RunUntil(new RegionParticipant(smr.Client("orders.0"), groups).Describe(CancellationToken.None), Long);
+
+        Assert.Equal(
+            Seeds.Select(static node => SimulatedGroup.AddressOf($"copy-{node}")),
+            scope.Groups.SelectMany(static group => group.Addresses).Distinct().Order(StringComparer.Ordinal));
     });
 
     private static SimulatedRegion Start(SimulatedWorld world, string settings = "")
