@@ -65,7 +65,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <summary>Returns the groups of a region that was started on this node.</summary>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionGroups GroupsOf(string region) => _running.TryGetValue(region, out var running)
-        ? new RegionGroups(Smr.Get(system), running.Value.Settings)
+        ? running.Value.Groups
         : throw new InvalidOperationException(NotStarted(region));
 
     public static string NotStarted(string region) =>
@@ -148,10 +148,13 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             SiteContext.Of(system).Participants[settings.Name] = new RegionParticipant(smr.Client(groups.NameOf(0)), groups);
         if (actors is not null)
             history?.StartArchiver();
-        return new Running(region, requested, settings, isProxy, metrics);
+        return new Running(region, requested, groups, isProxy, metrics);
     }
 
-    public sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy, RegionMetrics Metrics);
+    public sealed record Running(IActorRef Region, RegionSettings Requested, RegionGroups Groups, bool IsProxy, RegionMetrics Metrics)
+    {
+        public RegionSettings Settings => Groups.Settings;
+    }
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>
     {

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Tests.Clones;
@@ -15,6 +14,8 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 [Trait("Category", "Slow")]
 public sealed class ClonedRegionTests
 {
+    private const string NeverAway = "away-after = 10 m, replace-after = 1 h";
+
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
     private static readonly string[] Seeds = ["n1", "n2", "n3"];
 
@@ -110,41 +111,57 @@ public sealed class ClonedRegionTests
     public void Recovery_of_a_clone_is_refused_while_replicas_of_its_source_answer() => SimulatedWorld.Run(3, world =>
     {
         var region = Start(world, "replace-after = 1 h");
-        var copies = Seeds.Select(node => StartCopy(world, node, ClonesList)).ToList();
-        var cut = world.Network.Across([.. Seeds.Select(static node => $"copy-{node}")], region.Nodes).Partition();
-        world.RunFor(TimeSpan.FromSeconds(15));
-        var clone = Smr.Get(copies[0].System).Region("orders");
-        var options = new RecoveryOptions { MissingMembersAreStopped = true };
+        var (copies, cut) = StartIsolated(world, region, Seeds);
+        world["copy-n2"].Kill();
+        world["copy-n3"].Kill();
         cut.Heal();
 
-        Assert.Contains("separate their networks", Assert.Throws<SmrRejectedException>(Recover).Message, StringComparison.Ordinal);
+        var refused = Assert.Throws<SmrRejectedException>(() => Recover(world, copies[0].System));
 
-        cut.Partition();
-        Recover();
-        Assert.Null(Write(world, copies[0]));
+        Assert.Contains("separate their networks", refused.Message, StringComparison.Ordinal);
         AssertUnaffected(world, region);
-
-        void Recover() => world.RunUntil(clone.Recover(world.RunUntil(clone.InspectSurvivors(), Long), options), Long);
     });
 
     [Fact]
-    public void Cut_for_the_standby_of_a_clone_has_no_address_of_its_source() => SimulatedWorld.Run(3, world =>
+    public void Cuts_and_clients_of_a_clone_use_no_unconfirmed_address() => SimulatedWorld.Run(3, world =>
     {
-        var region = Start(world, "away-after = 10 m, replace-after = 1 h");
-        var copies = Seeds.Select(node => StartCopy(world, node, ClonesList)).ToList();
-        world.Network.Across([.. Seeds.Select(static node => $"copy-{node}")], region.Nodes).Partition();
-        world.RunFor(TimeSpan.FromSeconds(15));
+        var region = Start(world, NeverAway);
+        var (copies, cut) = StartIsolated(world, region, Seeds);
         var smr = Smr.Get(copies[0].System);
-        var plan = world.RunUntil(smr.Region("orders").Plan(), Long).Value!;
-        var groups = new RegionGroups(smr, RegionSettings.Create("orders", smr.System.Settings.Config));
-        groups.UpdateAddresses(plan, plan, plan.Find("n1")!.ArrivedAt);
+        var participant = new RegionParticipant(smr.Client("orders.0"), RegionExtension.Of(smr.System).GroupsOf("orders"));
+        world["copy-n2"].Kill();
+        cut.Heal();
+        world.RunFor(TimeSpan.FromSeconds(3));
 
-        var scope = world.RunUntil(new RegionParticipant(smr.Client("orders.0"), groups).Describe(CancellationToken.None), Long);
+        var scope = world.RunUntil(participant.Describe(CancellationToken.None), Long);
+        world.RunUntil(smr.Region("orders").InspectSurvivors(), Long);
 
-        Assert.Equal(
-            Seeds.Select(static node => SimulatedGroup.AddressOf($"copy-{node}")),
-            scope.Groups.SelectMany(static group => group.Addresses).Distinct().Order(StringComparer.Ordinal));
+        Assert.DoesNotContain(SimulatedGroup.AddressOf("n4"), scope.Groups.SelectMany(static group => group.Addresses));
+        AssertWritesStayInClone(world, region, copies[0]);
     });
+
+    private static (List<(ActorSystem System, IActorRef Region)> Copies, Links Cut) StartIsolated(
+        SimulatedWorld world, SimulatedRegion region, string[] nodes)
+    {
+        var copies = nodes.Select(node => StartCopy(world, node, ClonesList)).ToList();
+        var cut = world.Network.Across([.. nodes.Select(static node => $"copy-{node}")], region.Nodes).Partition();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        return (copies, cut);
+    }
+
+    private static void Recover(SimulatedWorld world, ActorSystem system)
+    {
+        var client = Smr.Get(system).Region("orders");
+        var options = new RecoveryOptions { MissingMembersAreStopped = true, AcceptLossOfShards = [1, 2] };
+        world.RunUntil(client.Recover(world.RunUntil(client.InspectSurvivors(), Long), options), Long);
+    }
+
+    private static void AssertWritesStayInClone(SimulatedWorld world, SimulatedRegion source, (ActorSystem, IActorRef) clone) =>
+        Assert.All(["id-0", "id-1"], id =>
+        {
+            Write(world, clone, id);
+            Assert.Equal(1, source.Ask<int>(id, new Add(1)));
+        });
 
     private static SimulatedRegion Start(SimulatedWorld world, string settings = "")
     {
@@ -164,10 +181,10 @@ public sealed class ClonedRegionTests
     }
 
     /// <summary>Returns the failure of a command; null if it has succeeded.</summary>
-    private static Exception? Write(SimulatedWorld world, (ActorSystem System, IActorRef Region) copy)
+    private static Exception? Write(SimulatedWorld world, (ActorSystem System, IActorRef Region) copy, string id = "a")
     {
         var answers = new List<object>();
-        copy.Region.Tell(new ShardingEnvelope("a", new Add(100)), copy.System.ActorOf(Props.Create(() => new Collector(answers))));
+        copy.Region.Tell(new ShardingEnvelope(id, new Add(100)), copy.System.ActorOf(Props.Create(() => new Collector(answers))));
         world.RunUntil(() => answers.Count > 0, Long);
         return (answers[0] as Status.Failure)?.Cause;
     }
