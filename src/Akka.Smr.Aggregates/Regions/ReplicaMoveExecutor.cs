@@ -142,7 +142,9 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
 
     private void Change(GroupStatus status, bool isVoter)
     {
-        var leader = status.Members.FirstOrDefault(member => member.Name == status.Node)?.Address;
+        // A leader that has just moved still has its former address in its configuration.
+        var configured = status.Members.FirstOrDefault(member => member.Name == status.Node)?.Address;
+        var leader = configured is null ? null : groups.Addresses.Update(status.Node, configured);
         var isDone = _addition is null ? status.Members.All(member => member.Name != _node) : isVoter;
         if (isDone && status.IntendedMembers.Count == 0)
             _replyTo.Tell(_reply);

@@ -160,11 +160,14 @@ internal sealed class PeerDirectory
 
     /// <summary>
     /// The address that proxies may learn. After a move, an address that only the storage has may belong to the source of a clone, and a
-    /// proxy would send commands there.
+    /// proxy would send commands there. A new replica of a shard finds such addresses in its log, so it prefers its list.
     /// </summary>
-    public string? AddressForProxies(Identity member) => (HasMoved && _peers.GetValueOrDefault(member) is { Observed: null }
-        ? _listed.GetValueOrDefault(member.Member)
-        : Find(member))?.Address.ToString();
+    public string? AddressForProxies(Identity member) => (_peers.GetValueOrDefault(member) switch
+    {
+        { Observed: null } when HasMoved => _listed.GetValueOrDefault(member.Member),
+        { IsObservedNewer: false } peer when _isShard => _listed.GetValueOrDefault(member.Member) ?? peer.Observed,
+        _ => Find(member),
+    })?.Address.ToString();
 
     /// <summary>The address at which this storage id is taken to be; null if only its name is known.</summary>
     public Address? CurrentAddressOf(Identity member) => _peers.GetValueOrDefault(member)?.Current?.Address;

@@ -173,7 +173,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     public LeaderKnown? Leader => HasEnded || Core.Leader == Identity.None ? null
         : Core.Leader == Self ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, Host.Address, Host.Settings.NodeName)
-        : Host.Peers.AddressOf(Core.Leader) is { } address
+        : (Host.Peers.ObservedAddressOf(Core.Leader)?.ToString() ?? Host.Peers.AddressOf(Core.Leader)) is { } address
             ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Peers.NameOf(Core.Leader.Member))
         : null;
 

@@ -140,6 +140,24 @@ public sealed class ClonedRegionTests
         AssertWritesStayInClone(world, region, copies[0]);
     });
 
+    /// <summary>With the lower limit, the plan is read in pages.</summary>
+    [Theory]
+    [InlineData("")]
+    [InlineData("group.max-command-bytes = 700")]
+    public void New_node_of_a_clone_neither_joins_nor_writes_to_its_source(string limit) => SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world, $"{NeverAway}\n{limit}");
+
+        // This node never runs, so its copy has an empty disk.
+        world.AddNode("n7", ConfigurationFactory.ParseString("akka.smr.node-name = n7").WithFallback(world["n1"].Given));
+        var (nodes, cut) = StartIsolated(world, region, [.. Seeds, "n7"]);
+
+        cut.Heal();
+        world.RunFor(TimeSpan.FromSeconds(5));
+
+        AssertWritesStayInClone(world, region, nodes[^1]);
+    });
+
     private static (List<(ActorSystem System, IActorRef Region)> Copies, Links Cut) StartIsolated(
         SimulatedWorld world, SimulatedRegion region, string[] nodes)
     {
