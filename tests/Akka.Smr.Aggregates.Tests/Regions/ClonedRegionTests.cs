@@ -158,6 +158,19 @@ public sealed class ClonedRegionTests
         AssertWritesStayInClone(world, region, nodes[^1]);
     });
 
+    [Fact]
+    public void Copy_that_was_recovered_in_isolation_does_not_supersede_its_source() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world, "replace-after = 1 h");
+        var (copies, cut) = StartIsolated(world, region, ["n3"]);
+        Recover(world, copies[0].System);
+
+        cut.Heal();
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        AssertWritesStayInClone(world, region, copies[0]);
+    });
+
     private static (List<(ActorSystem System, IActorRef Region)> Copies, Links Cut) StartIsolated(
         SimulatedWorld world, SimulatedRegion region, string[] nodes)
     {

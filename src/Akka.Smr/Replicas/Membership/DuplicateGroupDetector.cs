@@ -47,7 +47,7 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
         ScheduleProbe();
         if (own == default)
             return;
-        foreach (var address in due)
+        foreach (var address in due.Where(MayProbe))
             host.Peers.RefAt(address).Tell(new GetGroupId(host.Settings.Name, own, host.Settings.NodeName), host.Me);
     }
 
@@ -87,6 +87,10 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
         $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to "
         + $"{own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. "
         + $"Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
+
+    /// <summary>In a region, the list may come from a copied plan. A successor's probe would stop the members of its source.</summary>
+    private bool MayProbe(Address address) => host.Settings.Region.Length == 0 || _upNodes.Contains(address)
+        || host.Settings.Members.Select(host.Peers.ContactAddressOf).Contains(address);
 
     private void ScheduleProbe()
     {
