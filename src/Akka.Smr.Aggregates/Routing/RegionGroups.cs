@@ -12,6 +12,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 {
     private const int PreferredLeaderPriority = 1;
 
+    // A former address stays excluded in later plans, because an answer from there may arrive late. The oldest are dropped first.
+    private const int MaxFormerAddresses = 1024;
+
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
     private readonly string _address = smr.System.Provider.DefaultAddress.ToString();
     private volatile string[] _former = [];
@@ -90,7 +93,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         _former =
         [
             .. before.Nodes.Where(node => node.IsAddressWithheld || plan.Find(node.Name) is not null).Concat(plan.Nodes)
-                .Select(static node => node.Address).Except(inUse).Except(listed),
+                .Select(static node => node.Address).Concat(former).Except(inUse).Except(listed).Take(MaxFormerAddresses),
         ];
         _addresses = new PlannedAddresses(plan, arrivedAt, listed);
         if (former.SequenceEqual(_former) && unconfirmed.SequenceEqual(_addresses.Unconfirmed))
