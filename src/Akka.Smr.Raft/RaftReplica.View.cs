@@ -65,6 +65,9 @@ public sealed partial class RaftReplica
     /// </summary>
     public int? CommonVersion => _role is Leader leader ? VersionRule.CommonVersion(_state, leader.Followers) : null;
 
+    /// <summary>The newest entry version that this replica knows to have been in its log.</summary>
+    public int VersionSeen => _state.VersionSeen;
+
     /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
     public long DroppedMessages => _state.Dropped;
 

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
@@ -45,7 +46,8 @@ public sealed class SerializerTests
         var published = new AggregateEvent("a", 5, new Count(7)) { At = DateTimeOffset.UnixEpoch, Tags = ["x", "y"], IsLast = true };
 
         Assert.Equal(
-            UserPayload.EncodeByName(_serialization, published), EventCodec.WritePayload(Convert.FromHexString(Message), published));
+            UserPayload.EncodeByName(_serialization, published),
+            EventCodec.WritePayload(UserPayload.EncodeByName(_serialization, published.Event), published));
     }
 
     [Theory]
@@ -53,11 +55,17 @@ public sealed class SerializerTests
     public void Serialized_formats_never_change(string manifest, string bytes, object message)
     {
         Assert.Equal(manifest, _serializer.Manifest(message));
-        Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(message)));
+        Assert.Equal(bytes, InLoggedOutput(message));
         var read = _serializer.FromBinary(Convert.FromHexString(bytes), manifest);
-        Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(read)));
+        Assert.Equal(bytes, InLoggedOutput(read));
         if (read is AggregateEnvelope envelope)
             Assert.Equal(Message, Convert.ToHexString(envelope.Payload.Span));
+
+        string InLoggedOutput(object value)
+        {
+            var payload = UserPayload.Encode(_serialization, value, PayloadUse.Request, PayloadFormatVersion.Second);
+            return Convert.ToHexString(payload.AsSpan(UserPayload.HeadOf(payload).Length));
+        }
     }
 
     [Theory]

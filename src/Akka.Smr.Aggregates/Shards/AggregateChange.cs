@@ -21,6 +21,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   uint32 import = 12;           // 1: part of an import; 2: its last part
 ///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
 ///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
+///   uint32 summary_without_defaults = 300;   // only if it differs from summary
 ///   uint64 fork = 100;            // of the slice, with the aggregate's first event after that fork
 /// }
 /// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
@@ -60,6 +61,9 @@ internal sealed class AggregateChange(string id)
     public (uint Shape, uint Value) Fingerprint { get; set; }
 
     public uint Summary { get; set; }
+
+    /// <summary>The summary without the members that have their declared defaults; null if it equals <see cref="Summary"/>.</summary>
+    public uint? SummaryWithoutDefaults { get; set; }
 
     public ReadOnlyMemory<byte> TimerAnswers { get; set; }
 
@@ -124,6 +128,7 @@ internal sealed class AggregateChange(string id)
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
         writer.UInt64(14, Summary);
+        writer.UInt64(300, SummaryWithoutDefaults ?? 0);
         writer.Int64(100, Sequence > 0 ? Fork : 0);
         return writer.ToArray();
     }
@@ -182,6 +187,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 14:
                 Summary = (uint)reader.UInt64();
+                break;
+            case 300:
+                SummaryWithoutDefaults = (uint)reader.UInt64();
                 break;
             case 100:
                 Fork = reader.Count();

@@ -123,7 +123,8 @@ internal sealed partial class ShardDecider
 
         // The states have different members, so only their summaries can be compared.
         ThrowIfEventIsIncomplete(change, events);
-        if (change.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != change.Summary)
+        if (change.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != change.Summary
+            && FingerprintSummary.Of(state, omitsDefaults: true) != (change.SummaryWithoutDefaults ?? change.Summary))
             throw new ResultMismatchException(
                 $"{Describe(change, events)} {OtherState} The members of {_definition.StateType.Name} have changed too. A new member must "
                 + $"stay unset for existing events, and a removed one needs [DroppedMember]. {EventHandlerRemedy}");
@@ -160,7 +161,7 @@ internal sealed partial class ShardDecider
         try
         {
             return change.StartState.IsEmpty ? PrivateState(record)
-                : change.StartState.Span.SequenceEqual(InitialBytes) ? PrivateState(null)
+                : Initial.Matches(change.StartState.Span) ? PrivateState(null)
                 : _states.Decode(change.StartState);
         }
         catch (UnreadablePartException unreadable)

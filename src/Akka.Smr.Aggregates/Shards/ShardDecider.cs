@@ -26,12 +26,7 @@ internal sealed partial class ShardDecider(
     /// <summary>The number of decisions that were applied.</summary>
     public long Applied { get; private set; }
 
-    /// <summary>
-    /// The serialized initial state. An aggregate's first decision includes it, so that a deployment can change the initial state without
-    /// changing existing aggregates.
-    /// </summary>
-    private byte[] InitialBytes =>
-        field ??= UserPayload.EncodeByName(serialization, _definition.Initial);
+    private InitialState Initial => field ??= new InitialState(_definition.Initial, _states, serialization);
 
     public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
 
@@ -132,6 +127,8 @@ internal sealed partial class ShardDecider(
     {
         if (state is null || !shard.Losses.ToleratesPublicLoss(serialization, state))
             (change.Fingerprint, change.Summary) = (FingerprintOf(state), FingerprintSummary.Of(state));
+        if (change.Summary != 0 && FingerprintSummary.Of(state, omitsDefaults: true) is var summary && summary != change.Summary)
+            change.SummaryWithoutDefaults = summary;
     }
 
     private object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
@@ -163,7 +160,7 @@ internal sealed partial class ShardDecider(
             for (var i = 0; i < events.Length; i++)
                 (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
-            change.StartState = record?.Sequence > 0 ? default : InitialBytes;
+            change.StartState = record?.Sequence > 0 ? default : Initial.Bytes;
             state = RunEventHandlers(StartOfEvents(change, record), events);
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
@@ -189,7 +186,7 @@ internal sealed partial class ShardDecider(
         if (!batch.IsStored)
             return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
 
-        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot) : record?.Sequence > 0 ? null : InitialBytes;
+        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot) : record?.Sequence > 0 ? null : Initial.Bytes;
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
         aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
         try

@@ -112,7 +112,7 @@ internal sealed class InMemoryShard
     public List<AggregateEvent> TakeEvents() => [.. Runner.TakeEvents().Cast<AggregateEvent>()];
 
     private Entry NextEntry(ReadOnlyMemory<byte> payload) =>
-        new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Checked,
+        new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Strict,
             ClusterTime.Ticks, (StartTime + ClusterTime).UtcTicks, payload);
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Akka.Smr.Raft.Log;
 public static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is written only once every member can read it.</summary>
-    public const byte Version = 6;
+    public const byte Version = 7;
 
     /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;
@@ -27,6 +27,9 @@ public static class EntryCodec
     /// <summary>The version of decisions and receipts.</summary>
     public const byte DecisionVersion = 6;
 
+    /// <summary>The version of strict commands; see <see cref="EntryKind.IsStrict"/>.</summary>
+    public const byte StrictVersion = 7;
+
     /// <summary>The size of the header that precedes the payload.</summary>
     public const int HeaderBytes = 3 + (5 * sizeof(long)) + sizeof(int);
 
@@ -36,7 +39,8 @@ public static class EntryCodec
     /// Returns the version in which entries of a kind are written. For configurations, returns the version of their original format.
     /// </summary>
     public static byte VersionOf(EntryKind kind) =>
-        kind.IsChecked ? CheckedVersion
+        kind.IsStrict ? StrictVersion
+        : kind.IsChecked ? CheckedVersion
         : kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.Receipt
             ? DecisionVersion
         : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart

@@ -8,6 +8,7 @@ namespace Akka.Smr.Raft.Log;
 public readonly record struct EntryKind(byte Value)
 {
     private const byte CheckedOffset = 16;
+    private const byte StrictOffset = 20;
 
     /// <summary>The empty entry with which every leader starts its term (§6.4, §3.6.2).</summary>
     public static EntryKind Noop => new(0);
@@ -71,13 +72,21 @@ public readonly record struct EntryKind(byte Value)
     /// event or effect that cannot be deserialized, or a reply that is nested too deeply. Version 1.0 accepts such commands, so the log
     /// records which rule applies.
     /// </summary>
-    public bool IsChecked => Value is >= 6 + CheckedOffset and <= 9 + CheckedOffset;
+    public bool IsChecked => Value is >= 6 + CheckedOffset and <= 9 + CheckedOffset || IsStrict;
+
+    /// <summary>
+    /// True for the strict variants, 26 to 29, of the same kinds. They are checked too, and their outputs are stored with every member.
+    /// </summary>
+    public bool IsStrict => Value is >= 6 + StrictOffset and <= 9 + StrictOffset;
+
+    /// <summary>The strict variant of this kind, or the kind itself if it has none.</summary>
+    public EntryKind Strict => Unchecked.Value is >= 6 and <= 9 ? new((byte)(Unchecked.Value + StrictOffset)) : this;
 
     /// <summary>The checked variant of this kind, or the kind itself if it has none.</summary>
     public EntryKind Checked => Value is >= 6 and <= 9 ? new((byte)(Value + CheckedOffset)) : this;
 
-    /// <summary>The kind of which this is the checked variant, or the kind itself.</summary>
-    public EntryKind Unchecked => IsChecked ? new((byte)(Value - CheckedOffset)) : this;
+    /// <summary>The kind of which this is the checked or strict variant, or the kind itself.</summary>
+    public EntryKind Unchecked => IsChecked ? new((byte)(Value - (IsStrict ? StrictOffset : CheckedOffset))) : this;
 
     /// <summary>The first number that is free for hosts.</summary>
     public const byte FirstOfHost = 32;

@@ -182,6 +182,11 @@ public sealed partial class SessionTable
     /// <summary>Writes the table for a snapshot. Equal tables produce equal bytes on every replica.</summary>
     public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
 
+    /// <summary>Writes the table like <see cref="Save"/>, with each reply converted, for example for a digest.</summary>
+    public void SaveConverted(IBufferWriter<byte> destination, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> convert) =>
+        SessionCodec.Write(
+            _byActivity, [.. _replies.ByAge.Select(one => one with { Bytes = convert(one.Bytes) })], _expiredNames.ByAge, destination);
+
     /// <summary>Reads a table from a snapshot. Throws <see cref="InvalidDataException"/> if the bytes are not a valid table.</summary>
     public static SessionTable Load(ReadOnlySpan<byte> source, SessionOptions options)
     {

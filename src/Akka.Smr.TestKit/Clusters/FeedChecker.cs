@@ -65,7 +65,7 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine refer
 
     private void Compare(string source, long sequence, ReadOnlySpan<byte> read)
     {
-        if (sequence > _published.Count || !read.SequenceEqual(_published[(int)sequence - 1]))
+        if (sequence > _published.Count || !EventBytes.Compared(read).SequenceEqual(EventBytes.Compared(_published[(int)sequence - 1])))
             throw new SimulationException(
                 $"event {sequence} from {source} differs from the one that an unreplicated {reference.Name} published. {parts.Hint}");
     }

@@ -134,5 +134,5 @@ internal sealed class HistoryChecker
     }
 
     private byte[] Bytes(object? reply) =>
-        UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
+        UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Fourth);
 }

@@ -36,8 +36,8 @@ internal static class CanonicalJson
     private static string TextOf(InMemoryStateMachine machine, object? value)
     {
         var serialization = machine.System.Serialization;
-        var bytes = UserPayload.Encode(serialization, value, PayloadUse.Reply, PayloadFormatVersion.Second);
-        if (bytes is [Json, .. var json])
+        var bytes = UserPayload.Encode(serialization, value, PayloadUse.Reply, PayloadFormatVersion.Fourth);
+        if (bytes is [Json, UserJson.CompleteMark, .. var json])
             return Encoding.UTF8.GetString(json);
         if (value is null)
             return "null";
@@ -45,7 +45,7 @@ internal static class CanonicalJson
         // The value has a custom serializer, whose bytes are unreadable and may contain a set in any order.
         try
         {
-            var members = Encoding.UTF8.GetString(UserJson.Of(serialization).Write(value, PayloadUse.Reply, Json).AsSpan(1));
+            var members = Encoding.UTF8.GetString(UserJson.Of(serialization).Write(value, PayloadUse.Reply, Json).AsSpan(2));
             if (members != "{}")
                 return members;
         }

@@ -49,7 +49,7 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
     {
         try
         {
-            return UserPayload.Encode(system.Serialization, argument, PayloadUse.State, PayloadFormatVersion.Second);
+            return UserPayload.Encode(system.Serialization, argument, PayloadUse.State, PayloadFormatVersion.Fourth);
         }
         catch (Exception error)
         {

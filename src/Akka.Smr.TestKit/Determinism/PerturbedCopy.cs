@@ -40,7 +40,7 @@ internal sealed class PerturbedCopy(InMemoryStateMachine machine, Perturbation p
         // Every copy has the same log, and therefore the same time and random numbers.
         var time = TimeSpan.FromMilliseconds(number).Ticks;
         var id = new EntryId(new LogIndex(number), new Term(1));
-        var entry = new Entry(id, EntryKind.VettedCommand.Checked, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
+        var entry = new Entry(id, EntryKind.VettedCommand.Strict, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
         if (perturbation == Perturbation.Rollbacks)
         {
             var before = machine.Save();

@@ -157,7 +157,7 @@ internal sealed class InMemoryStateMachine
     /// <summary>The whole state, part by part, as a replica would save it. The rows of tables are the last part.</summary>
     public IReadOnlyList<byte[]> Save()
     {
-        List<byte[]> parts = [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Second))];
+        List<byte[]> parts = [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Fourth))];
         if (Versions.Rows?.Scan([], null, int.MaxValue) is { } rows)
             parts.Add(new TablePage(PageStatus.Partial, CopyPosition.Start, [.. rows.Select(static row => new TableChange(row))]).Encode());
         return parts;
@@ -172,7 +172,7 @@ internal sealed class InMemoryStateMachine
         var codec = Versions.Current.Codec;
         try
         {
-            return Snapshot.TakeWithOriginals(part => codec.Encode(part, PayloadFormatVersion.Second))
+            return Snapshot.TakeWithOriginals(part => codec.Encode(part, PayloadFormatVersion.Fourth))
                 .Select(taken => codec.FindLoss(taken.Part, taken.Bytes)?.Message).FirstOrDefault(static loss => loss is not null)
                 ?? _messageLoss;
         }

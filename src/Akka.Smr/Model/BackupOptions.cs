@@ -28,5 +28,5 @@ public sealed record BackupOptions
 /// <summary>The progress of a backup or of its verification. Sizes are those before compression, and cover all groups.</summary>
 /// <param name="Group">The group or shard that is being processed.</param>
 /// <param name="Bytes">The number of bytes processed so far. It restarts at zero if the backup has to start over.</param>
-/// <param name="TotalBytes">The total number of bytes.</param>
+/// <param name="TotalBytes">The total number of bytes. It can grow while events or tables are copied.</param>
 public sealed record BackupProgress(string Group, long Bytes, long TotalBytes);

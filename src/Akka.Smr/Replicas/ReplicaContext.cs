@@ -53,6 +53,10 @@ internal sealed class ReplicaContext
 
     public SiteSettings SiteSettings => _sites.Settings;
 
+    /// <summary>True if every listed node of the other site has reported that it reads this entry version, or there is none.</summary>
+    public bool OtherSiteReads(int version) =>
+        SiteSettings.OtherNodes.All(node => _sites.EntryVersions.GetValueOrDefault(node.Address) >= version);
+
     /// <summary>True if the site, or for a shard its region's plan, allows this group to be bootstrapped.</summary>
     public bool MayBootstrap => Site.TakesCommands && !AwaitsPlan && SiteObstacle is null;
 

@@ -26,11 +26,11 @@ internal sealed partial class ReplicaIncarnation
     /// <summary>Handles the results of entries that the core already knows to be applied.</summary>
     private void OnResults(EntriesApplied applied)
     {
-        if (applied.IsRestored && (applied.ExpectsReceipts || applied.Decisions.SwitchedAt > LogIndex.Zero))
+        if (applied.IsRestored && (applied.HasStrictEntries || applied.ExpectsReceipts || applied.Decisions.SwitchedAt > LogIndex.Zero))
         {
             // The snapshot stands for the entries that showed what all members can read.
             Host.Replies.OnVettedEntriesCompacted();
-            Step(Input.VersionUsed(EntryCodec.DecisionVersion));
+            Step(Input.VersionUsed(applied.HasStrictEntries ? EntryCodec.StrictVersion : EntryCodec.DecisionVersion));
         }
 
         Confirmations.OnApplied(applied);

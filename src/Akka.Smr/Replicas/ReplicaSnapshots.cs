@@ -57,7 +57,7 @@ internal sealed class ReplicaSnapshots(
                 machine.Tell(
                     new TakeSnapshot(effect.Snapshot, store)
                     {
-                        FormatVersion = _host.Replies.FormatVersion,
+                        FormatVersion = _host.Replies.StateFormat,
                         IsOptional = effect.IsOptional,
                     },
                     _host.Me);

@@ -185,7 +185,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
 
     private void ProposeTimerEntries(int timers)
     {
-        var kind = incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion ? EntryKind.TimeDue.Checked : EntryKind.TimeDue;
+        var kind = CommandKinds.NewestOf(EntryKind.TimeDue, incarnation);
         var proposals = new Proposal[timers];
         for (var i = 0; i < timers; i++)
             proposals[i] = new Proposal(incarnation.NextNumber(), kind, ReadOnlyMemory<byte>.Empty);

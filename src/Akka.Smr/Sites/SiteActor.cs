@@ -363,6 +363,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         var (groups, regions) = CutService.OwnersOf(_site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
         return new SiteHello(Settings.Name, _state!.Record, groups, regions)
         {
+            EntryVersion = Raft.Log.EntryCodec.Version,
             IsStarting = !_isRoleKnown || _store.HasFailed,
             Held = _state.Record.RoleOf(Settings.Name) == SiteRole.Primary ? _state.Inventory?.Held : null,
         };

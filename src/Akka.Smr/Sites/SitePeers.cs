@@ -35,6 +35,8 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
 
     public void Record(string address, SiteHello hello)
     {
+        if (settings.OtherNodes.Any(node => node.Address == address))
+            SiteContext.Of(system).EntryVersions[address] = hello.EntryVersion;
         if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
             _heard[address] = (hello, system.Scheduler.MonotonicClock);
         if (hello.Site == settings.Name && _heard.ContainsKey(address))

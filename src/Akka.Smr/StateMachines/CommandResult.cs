@@ -12,7 +12,7 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 /// <param name="Serialization">This node's serializers.</param>
 /// <param name="Entry">The command's entry.</param>
-/// <param name="Reply">The reply, in the form that is hashed.</param>
+/// <param name="Reply">The reply, in the format that is hashed.</param>
 /// <param name="Changes">The command's timers, effects and events.</param>
 internal readonly record struct CommandResult(
     Akka.Serialization.Serialization Serialization, Entry Entry, ReadOnlyMemory<byte> Reply, ChangeRecord Changes)
@@ -24,13 +24,14 @@ internal readonly record struct CommandResult(
         var isChecked = Entry.Kind.IsChecked;
         foreach (var variant in RemotingSerializers.VariantsOf(Serialization))
         {
-            var reply = Convert(Serialization, variant, Reply, PayloadUse.Reply, UserPayload.ReplyFormatOf(command, isChecked));
+            var reply = Convert(Serialization, variant, Reply, PayloadUse.Reply, UserPayload.ReplyFormatOf(command, Entry.Kind));
             if (isChecked && UserPayload.IsAkkaJson(reply.Span))
                 reply = Convert(Serialization, variant, Reply, PayloadUse.Reply, PayloadFormatVersion.Third);
 
-            var (chain, serialization, format) = (new DigestChain(), Serialization, UserPayload.OutputFormatOf(command, isChecked));
-            chain.Append(Entry, ReplyKind.Done, reply.Span);
-            if (Changes.With(payload => Convert(serialization, variant, payload, PayloadUse.Request, format)) is [_, ..] changes)
+            var (chain, serialization, format) = (new DigestChain(), Serialization, UserPayload.OutputFormatOf(command, Entry.Kind));
+            chain.Append(Entry, ReplyKind.Done, ComparisonForm.Of(reply.Span));
+            var changes = Changes.With(payload => ComparisonForm.Of(Convert(serialization, variant, payload, PayloadUse.Request, format)));
+            if (changes.Length > 0)
                 chain.AppendScheduledWork(Entry, changes);
             yield return chain.TakeResultHash();
         }
@@ -41,6 +42,7 @@ internal readonly record struct CommandResult(
         Akka.Serialization.Serialization serialization, RemotingSerializers variant, ReadOnlyMemory<byte> payload, PayloadUse use,
         PayloadFormatVersion format)
     {
+        CanonicalOrder.IsEnabled = format == PayloadFormatVersion.Fourth;
         try
         {
             // An object may not survive a round trip unchanged, so a payload that the variant does not affect keeps its bytes.
@@ -51,6 +53,10 @@ internal readonly record struct CommandResult(
         catch (Exception unreadable) when (!NonDeterministicFailure.InHandler(unreadable))
         {
             return payload;
+        }
+        finally
+        {
+            CanonicalOrder.IsEnabled = false;
         }
     }
 }

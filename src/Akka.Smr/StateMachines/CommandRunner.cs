@@ -50,9 +50,10 @@ internal sealed class CommandRunner(
 
         context.EnterCommand(entry);
         ScheduledWork.Enter(
-            entry, UserPayload.OutputFormatOf(payload, entry.Kind.IsChecked), serialization, entry.Kind.IsChecked ? _reader : null);
+            entry, UserPayload.OutputFormatOf(payload, entry.Kind), serialization, entry.Kind.IsChecked ? _reader : null);
         definition.Watch.Enter(command);
         CanonicalOrder.IsEnabled = entry.Kind.IsChecked;
+        using var rows = EarlierFormatScope.ForWriting(!entry.Kind.IsStrict && definition.Decider is null);
         try
         {
             var reply = handler.Run(command);
@@ -61,7 +62,7 @@ internal sealed class CommandRunner(
                 return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
 
             var streamed = reply as IStreamedReply;
-            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, isChecked: entry.Kind.IsChecked);
+            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, entry.Kind);
             if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
                 _reply = (bytes, TryEncodeInThirdFormat(reply));
             definition.Accept?.Invoke();
@@ -101,8 +102,7 @@ internal sealed class CommandRunner(
     /// <summary>Replays a command that succeeded earlier, to rebuild the state that it produced.</summary>
     public void Replay(Entry entry, in DoneCommand done)
     {
-        var payload = done.Body;
-        var handler = _reader.Read(payload, isQuery: false, out var command, out var invalid) ?? throw new InvalidDataException(invalid);
+        var handler = HandlerOf(entry, done.Body, read: null, out var command, out var invalid) ?? throw new InvalidDataException(invalid);
         context.EnterCommand(entry);
         ScheduledWork.EnterReplay(done.TimerAnswers);
         definition.Watch.Enter(command);
@@ -172,11 +172,11 @@ internal sealed class CommandRunner(
     /// hashed in the third format, in which adding a property or reordering an enum changes nothing.
     /// </summary>
     public ReadOnlyMemory<byte> HashedFormOf(ReadOnlyMemory<byte> payload) =>
-        _reply is (var sent, { } hashed) && payload.Span == sent.AsSpan() ? hashed : payload;
+        _reply is (var sent, { } hashed) && payload.Span == sent.AsSpan() ? hashed : ComparisonForm.Of(payload);
 
     /// <summary>Returns the result of the last command, which has succeeded with this reply.</summary>
     public CommandResult ResultOf(Entry entry, ReadOnlyMemory<byte> reply) =>
-        new(serialization, entry, HashedFormOf(reply), ScheduledWork.CopyChanges());
+        new(serialization, entry, UserPayload.IsAkkaJson(reply.Span) ? HashedFormOf(reply) : reply, ScheduledWork.CopyChanges());
 
     /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
     public static Outcome TextOutcome(ReplyKind kind, EntryId at, string text) =>
@@ -196,16 +196,21 @@ internal sealed class CommandRunner(
             return known;
         }
 
+        using var scope = ReadingScopeOf(entry.Kind);
         var mustBeRun = entry.Kind.IsVetted || entry.Kind.Unchecked == EntryKind.TimeDue || entry.Kind.Unchecked == EntryKind.EffectAnswer;
         return mustBeRun ? _reader.ReadVetted(payload, out command) : _reader.Read(payload, isQuery: false, out command, out invalid);
     }
+
+    // Only clients send the fourth format before the group's entries are strict.
+    private static EarlierFormatScope ReadingScopeOf(EntryKind kind) =>
+        EarlierFormatScope.ForReading(!kind.IsStrict && kind.Unchecked != EntryKind.TimeDue && kind.Unchecked != EntryKind.EffectAnswer);
 
     /// <summary>
     /// Serializes a reply in the format version of its request. The request is in the log, so all replicas produce the same bytes, and the
     /// caller can read them.
     /// </summary>
-    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true, bool isChecked = false) =>
-        UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.ReplyFormatOf(request, isChecked), limitDepth);
+    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true, EntryKind kind = default) =>
+        UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.ReplyFormatOf(request, kind), limitDepth);
 
     private byte[]? TryEncodeInThirdFormat(object? reply)
     {

@@ -29,6 +29,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     /// <summary>The restores, recoveries and promotions that have led to that group.</summary>
     public ForkHistory Forks { get; set; } = ForkHistory.None;
 
+    /// <summary>True if a strict entry was applied, which shows that all replicas can read such entries.</summary>
+    public bool HasStrictEntries { get; set; }
+
     public DigestChain Chain { get; } = new();
 
     /// <summary>The command that the last entry ran, whether or not it completed; see <see cref="CommandRunner"/>.</summary>
@@ -65,6 +68,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     {
         Chain.Reset();
         Forks = ForkHistory.None;
+        HasStrictEntries = false;
         Results.Reset(expectsReceipts: false);
         ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);
@@ -86,6 +90,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         versions.CurrentOrNull?.Commands.ClearLastCommand();
         ScheduledWork.ClearLastCommand();
         Body = default;
+        HasStrictEntries |= entry.Kind.IsStrict;
         versions.Rows?.Index = entry.Index.Value;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         Keys.Sweep(entry);
@@ -95,13 +100,13 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         // was first produced.
         var isReply = outcome.Kind == ReplyKind.Done && outcome.At == entry.Id;
         if (TakeUnbuilt() is not { } unbuilt)
-            Chain.Append(entry, outcome.Kind, isReply ? HashedFormOf(outcome.Payload).Span : []);
+            Chain.Append(entry, HashedKindOf(entry, outcome.Kind), isReply ? HashedFormOf(outcome.Payload).Span : []);
         else if (unbuilt.IsSmall)
             Chain.Append(entry, ReplyKind.Done, (outcome = unbuilt.Build(entry.Id)).Payload.Span);
         else
             outcome = unbuilt.Discard(entry, Chain);
         if (!ScheduledWork.Changes.IsEmpty)
-            Chain.AppendScheduledWork(entry, ScheduledWork.Changes.Span);
+            Chain.AppendScheduledWork(entry, entry.Kind.IsStrict ? ScheduledWork.ComparedChanges() : ScheduledWork.Changes.Span);
 
         // The last part of a backup has run the backup's commands, which its own receipts cover.
         var command = ReplicatesDecisions || entry.Kind == EntryKind.RestorePart ? default : Body;
@@ -246,6 +251,10 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
 
     private ReadOnlyMemory<byte> HashedFormOf(ReadOnlyMemory<byte> reply) =>
         versions.CurrentOrNull is { } current ? current.Commands.HashedFormOf(reply) : reply;
+
+    // The stored replies of strict entries can differ in length between replicas, which may then evict them at different times.
+    private static ReplyKind HashedKindOf(Entry entry, ReplyKind kind) =>
+        entry.Kind.IsStrict && kind == ReplyKind.ReplyForgotten ? ReplyKind.Done : kind;
 
     private static Outcome NoOp(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
 

@@ -122,6 +122,7 @@ internal sealed partial class MachineHost
         _entries.Results.Reset(restorer.Header.ExpectsReceipts);
         _entries.Forks = restorer.Header.Forks;
         _entries.Keys = new GroupKeys(_versions, restorer.Keys, restorer.Header.KeysOnDisk);
+        _entries.HasStrictEntries = restorer.Header.HasStrictEntries;
     }
 
     private void OnSnapshotUnreadable(SnapshotUnreadable unreadable)

@@ -14,6 +14,7 @@ internal sealed partial class MachineHost
         Confirmed = _entries.Results.ConfirmedUpTo(applied.UpTo),
         Hashes = _entries.Results.TakeHashes(),
         ExpectsReceipts = _entries.Results.ExpectsReceipts,
+        HasStrictEntries = _entries.HasStrictEntries,
         IsAccepting = _entries.Results.PendingAcceptance is not null,
         IdempotencyKeys = _entries.Keys.Count,
     };

@@ -273,7 +273,7 @@ internal sealed partial class MachineHost
     private string DigestOfSessions()
     {
         using var writer = new HashingWriter();
-        _entries.Sessions.Save(writer);
+        _entries.Sessions.SaveConverted(writer, RecordedOutcome.Compared);
         return Convert.ToHexStringLower(writer.Digest());
     }
 

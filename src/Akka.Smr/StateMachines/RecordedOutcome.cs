@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines;
@@ -33,6 +34,10 @@ internal static class RecordedOutcome
             ? Encode(new Outcome(ReplyKind.Done, outcome.At, payload))
             : ReadOnlyMemory<byte>.Empty;
     }
+
+    /// <summary>Returns a recorded outcome with its reply in the <see cref="ComparisonForm"/>.</summary>
+    public static ReadOnlyMemory<byte> Compared(ReadOnlyMemory<byte> recorded) =>
+        (byte[])[.. recorded.Span[..HeaderBytes], .. ComparisonForm.Of(recorded.Span[HeaderBytes..])];
 
     /// <summary>Throws <see cref="InvalidDataException"/> for anything that <see cref="Encode"/> did not write.</summary>
     public static Outcome Decode(ReadOnlyMemory<byte> recorded)

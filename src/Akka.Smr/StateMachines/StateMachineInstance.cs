@@ -82,7 +82,7 @@ internal sealed class StateMachineInstance
             ResetToInitial(LogIndex.Zero);
             Definition.Upgrade!.Prepare?.Invoke(previous.Machine);
             foreach (var (part, bytes) in previous.Declared.TakeWithOriginals(
-                part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
+                part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Fourth)))
             {
                 // The comparison may fill caches of the copy that it inspects, so the import gets another.
                 var loss = previous.Codec.IsCompared ? previous.Codec.FindLoss(part, bytes) : null;

@@ -58,9 +58,9 @@ public sealed class MixedReleaseRules : IDisposable
 
     internal sealed record Moved2(int Number, int? Floor);
 
-    internal sealed record Home1(int Number);
+    internal sealed record Home1(int Number, int Rooms = 2);
 
-    internal sealed record Home2(int Number, int? Floor)
+    internal sealed record Home2(int Number, int? Floor, int Rooms = 2, bool IsOwned = true)
     {
         public string Country { get; init; } = "NL";
     }

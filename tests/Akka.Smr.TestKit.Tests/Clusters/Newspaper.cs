@@ -6,7 +6,8 @@ public sealed record Print(int Articles, int Length, string? Fails = null);
 
 public sealed record CountPrinted;
 
-public sealed record Article(long Edition, int Number, string Text);
+// The unset member makes a chunk larger than its metadata states.
+public sealed record Article(long Edition, int Number, string Text, string? Author = null);
 
 /// <summary>Publishes articles. They are long, so that few of them fill a chunk of the feed.</summary>
 public sealed class Newspaper : StateMachineActor

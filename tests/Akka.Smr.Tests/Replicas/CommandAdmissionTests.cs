@@ -76,6 +76,20 @@ public sealed class CommandAdmissionTests : PeeredTest
     }
 
     [Theory]
+    [InlineData(6, false)]
+    [InlineData(7, true)]
+    [Hazard(105)]
+    public void Commands_are_strict_only_when_all_members_read_strict_entries(int version, bool isStrict)
+    {
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 7, n3: version);
+        Send(replica, new Pay(1));
+        foreach (var peer in Peers)
+            Answer(ExpectSupportCheck(peer), peer);
+
+        Assert.Equal(isStrict, Appended(3).Entries.Span[^1].Kind.IsStrict);
+    }
+
+    [Theory]
     [InlineData(4, false)]
     [InlineData(5, true)]
     [Hazard(85)]

@@ -13,7 +13,7 @@ namespace Akka.Smr.Tests.Serialization;
 /// </summary>
 public abstract class ChangedTypesTest(string config = "") : MachineTest(config)
 {
-    public static Xunit.TheoryData<int> Formats => [1, 2, 3];
+    public static Xunit.TheoryData<int> Formats => [1, 2, 3, 4];
 
     internal static string Json(ReadOnlyMemory<byte> payload) => Encoding.UTF8.GetString(payload.Span);
 

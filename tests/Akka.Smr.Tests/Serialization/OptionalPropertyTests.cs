@@ -69,6 +69,15 @@ public sealed class OptionalPropertyTests : ChangedTypesTest
         Assert.Equal(DigestOf(Checked, format, isExtended: false), DigestOf(Checked, format, isExtended: true));
 
     [Fact]
+    public void Strict_entries_have_the_same_digest_after_a_property_was_added_unless_a_value_changes()
+    {
+        var before = DigestOf(Checked.Strict, 4, isExtended: false);
+
+        Assert.Equal(before, DigestOf(Checked.Strict, 4, isExtended: true));
+        Assert.NotEqual(before, DigestOf(Checked.Strict, 4, isExtended: true, repliedSum: 8));
+    }
+
+    [Fact]
     public void Changed_reply_in_the_first_format_changes_the_digest() =>
         Assert.NotEqual(DigestOf(Checked, 1, isExtended: false), DigestOf(Checked, 1, isExtended: false, repliedSum: 8));
 

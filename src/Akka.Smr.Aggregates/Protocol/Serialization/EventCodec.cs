@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -32,8 +31,7 @@ internal static class EventCodec
 
     public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization) => Write(
         head: [],
-        (@event.Event as SerializedEvent)?.Body
-            ?? UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second),
+        (@event.Event as SerializedEvent)?.Body ?? UserPayload.EncodeContent(serialization, @event.Event),
         @event);
 
     /// <summary>Returns the <see cref="UserPayload"/> of an event whose user's event is already serialized as the given body.</summary>

@@ -58,7 +58,7 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     {
         var snapshot = await CopySection(writer, SnapshotBytes, copied).ConfigureAwait(false);
         var log = await CopySection(writer, Contents?.LogBytes, copied).ConfigureAwait(false);
-        var events = await CopySection(writer, Contents?.EventBytes, copied).ConfigureAwait(false);
+        var events = await CopyEvents(writer, copied).ConfigureAwait(false);
         var tables = _last!.Next.IsEmpty ? null : await CopySection(writer, length: null, copied).ConfigureAwait(false);
         Release();
         var contents = Contents ?? new BackupContents(0, 0, 0, 0, 0, 0);
@@ -68,6 +68,24 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
             Chunks = contents.Chunks,
             Tables = tables,
         };
+    }
+
+    /// <summary>Copies the chunks of events. Their announced size lacks the events' unset members, so the cursor shows their end.</summary>
+    private async Task<BackupSection> CopyEvents(BackupArchiveWriter writer, Action<int> copied)
+    {
+        var left = Contents?.EventBytes ?? 0;
+        while (BackupCursor.TryDecode(_last!.Next) is { Stage: BackupStage.Events })
+        {
+            var bytes = (await Ask(BackupStep.Read, _last.Next).ConfigureAwait(false)).Bytes;
+            await writer.Append(bytes).ConfigureAwait(false);
+            copied(bytes.Length);
+            left -= bytes.Length;
+        }
+
+        return left <= 0
+            ? await writer.EndSection().ConfigureAwait(false)
+            : throw new SmrRejectedException(
+                SmrRejection.Unavailable, $"Cannot back up {Group}: the events that {_last.Address} sent lack at least {left} bytes.");
     }
 
     /// <summary>Copies parts until a section has its length, or all remaining parts if the length is unknown.</summary>

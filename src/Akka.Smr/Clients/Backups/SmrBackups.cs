@@ -69,6 +69,6 @@ public static class SmrBackups
         foreach (var entry in backup.Entries())
             yield return entry.Size;
         foreach (var filled in backup.EventChunks())
-            yield return BackupChunk.SizeOf(filled.Chunk);
+            yield return BackupChunk.SizeOf(filled.Chunk with { Length = filled.Events.Length });
     }
 }

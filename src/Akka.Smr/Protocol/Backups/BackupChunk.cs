@@ -6,17 +6,18 @@ namespace Akka.Smr.Protocol.Backups;
 
 /// <summary>
 /// The encoding of a full feed chunk in a backup: its number, first sequence number, end time and digest (eight bytes each), its event
-/// count and length (four bytes each), and its events.
+/// count and length (four bytes each), and its events. The digest and the length are those of the stored bytes.
 /// </summary>
 internal static class BackupChunk
 {
     private const int HeadBytes = (4 * sizeof(long)) + (2 * sizeof(int));
 
+    /// <summary>Returns the size of a chunk without the unset members of its events.</summary>
     public static int SizeOf(in FeedChunk chunk) => HeadBytes + chunk.Length;
 
     public static byte[] Encode(in FilledChunk filled)
     {
-        var chunk = filled.Chunk;
+        var chunk = filled.Chunk with { Length = filled.Events.Length, Digest = SnapshotDigest.Of(filled.Events.Span) };
         var bytes = new byte[SizeOf(chunk)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, chunk.Number);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), chunk.First);
@@ -41,7 +42,7 @@ internal static class BackupChunk
             BinaryPrimitives.ReadUInt64LittleEndian(head[24..]));
         var events = section.Read(chunk.Length);
         return SnapshotDigest.Of(events) == chunk.Digest
-            ? new FilledChunk(chunk, events)
+            ? new FilledChunk(chunk.Describing(events), events)
             : throw BackupBlock.Corrupt($"the events {chunk.First} to {chunk.Last} do not match their digest");
     }
 }

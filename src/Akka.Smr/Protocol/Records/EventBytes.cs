@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Protocol.Records;
 
@@ -40,6 +41,24 @@ internal static class EventBytes
         payload = events.Slice(HeadBytes, length);
         events = events[(HeadBytes + length)..];
         return true;
+    }
+
+    /// <summary>Returns the events with each payload in its <see cref="ComparisonForm"/>. Malformed bytes are kept.</summary>
+    public static ReadOnlySpan<byte> Compared(ReadOnlySpan<byte> events)
+    {
+        var (read, written, result) = (0, 0, default(byte[]));
+        while (events.Length - read >= HeadBytes && BinaryPrimitives.ReadInt32LittleEndian(events[read..]) is >= 0 and var length
+            && length <= events.Length - read - HeadBytes)
+        {
+            var payload = ComparisonForm.Of(events.Slice(read + HeadBytes, length));
+            if (payload.Length < length)
+                result ??= events.ToArray();
+            if (result is not null)
+                Write(result.AsSpan(written), payload, BinaryPrimitives.ReadInt64LittleEndian(events[(read + sizeof(int))..]));
+            (read, written) = (read + SizeOf(length), written + SizeOf(payload.Length));
+        }
+
+        return result is null || read < events.Length ? events : result.AsSpan(0, written);
     }
 
     /// <summary>Counts the events.</summary>

@@ -44,7 +44,7 @@ internal sealed record FeedState
     /// <summary>Returns the state with one more event. If the event does not fit in the open chunk, that chunk is closed first.</summary>
     public FeedState Add(ReadOnlySpan<byte> payload, long utcTicks, long nowTicks, List<FilledChunk> closed)
     {
-        if (Open.HasRoomFor(payload.Length))
+        if (Open.HasRoomFor(payload))
             return this with { Open = Open.Add(payload, utcTicks, nowTicks) };
         var full = Open.Close();
         closed.Add(full);

@@ -1,4 +1,4 @@
-using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Protocol.Records;
 
@@ -16,36 +16,48 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
 {
     /// <summary>
     /// The maximum size of a chunk. It determines the chunk boundaries, so it must be the same on every replica and can never change.
+    /// It applies to <see cref="Length"/>.
     /// </summary>
     public const int MaxBytes = 64 * 1024;
 
     private const int MinBufferBytes = 1024;
 
-    private readonly byte[] _buffer = [];
+    /// <summary>The size of <see cref="EventBytes.Compared"/>, which is the same on every replica.</summary>
+    public int Length { get; private init; } = EventBytes.Compared(Events.Span).Length;
 
-    /// <summary>Returns true if an event of this size fits in the chunk.</summary>
-    public bool HasRoomFor(int payloadBytes) => Events.Length + EventBytes.SizeOf(payloadBytes) <= MaxBytes;
+    private byte[] Buffer { get; init; } = [];
+
+    /// <summary>Returns true if an event fits in the chunk.</summary>
+    public bool HasRoomFor(ReadOnlySpan<byte> payload) =>
+        Length + EventBytes.SizeOf(payload.Length) <= MaxBytes || LengthWith(payload) <= MaxBytes;
 
     /// <summary>Returns the chunk with one more event.</summary>
     public OpenChunk Add(ReadOnlySpan<byte> payload, long utcTicks, long nowTicks)
     {
         var length = Events.Length + EventBytes.SizeOf(payload.Length);
-        var buffer = _buffer;
+        var buffer = Buffer;
         if (buffer.Length < length)
         {
             // A feed that has filled one chunk will fill the next.
-            buffer = new byte[Number > 1 ? MaxBytes : Math.Min(MaxBytes, Math.Max(Math.Max(MinBufferBytes, 2 * buffer.Length), length))];
+            var doubled = Math.Max(Math.Max(MinBufferBytes, 2 * buffer.Length), length);
+            buffer = new byte[length > MaxBytes ? doubled : Number > 1 ? MaxBytes : Math.Min(MaxBytes, doubled)];
             Events.Span.CopyTo(buffer);
         }
 
         EventBytes.Write(buffer.AsSpan(Events.Length), payload, utcTicks);
-        return new OpenChunk(Number, First, Count + 1, nowTicks, buffer.AsMemory(0, length), buffer);
+        return this with
+        {
+            Count = Count + 1,
+            EndedAtTicks = nowTicks,
+            Events = buffer.AsMemory(0, length),
+            Length = LengthWith(payload),
+            Buffer = buffer,
+        };
     }
 
     /// <summary>Returns the full chunk, ready to be stored.</summary>
     public FilledChunk Close() =>
-        new(new FeedChunk(Number, First, Count, EndedAtTicks, Events.Length, SnapshotDigest.Of(Events.Span)), Events);
+        new(new FeedChunk(Number, First, Count, EndedAtTicks, 0, 0).Describing(Events.Span), Events);
 
-    private OpenChunk(long number, long first, int count, long endedAtTicks, ReadOnlyMemory<byte> events, byte[] buffer)
-        : this(number, first, count, endedAtTicks, events) => _buffer = buffer;
+    private int LengthWith(ReadOnlySpan<byte> payload) => Length + EventBytes.SizeOf(ComparisonForm.Of(payload).Length);
 }

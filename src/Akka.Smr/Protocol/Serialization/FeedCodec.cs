@@ -14,7 +14,7 @@ internal static class FeedCodec
         var open = state.Open;
         var message = new Proto.Feed
         {
-            Open = ToProto(new FeedChunk(open.Number, open.First, open.Count, open.EndedAtTicks, open.Events.Length, 0)),
+            Open = ToProto(new FeedChunk(open.Number, open.First, open.Count, open.EndedAtTicks, open.Length, 0)),
             Events = UnsafeByteOperations.UnsafeWrap(open.Events),
         };
         foreach (var chunk in state.Closed)

@@ -18,4 +18,10 @@ internal enum PayloadFormatVersion : byte
     /// same tags, and every reader of the second format reads it. The outputs of checked entries use it; proxies never do.
     /// </summary>
     Third = 3,
+
+    /// <summary>
+    /// The second format with every member, so that stored values do not depend on their declarations. Every reader of the second format
+    /// reads it. The outputs of strict entries use it, and so do all bytes that a single node chooses.
+    /// </summary>
+    Fourth = 4,
 }

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Serialization;
 
@@ -14,7 +15,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and the serializer's output. Numbers are
 /// little-endian.</item>
 /// <item>2: <see cref="UserJson"/>, for objects without their own serializer. That class lists the supported types.</item>
-/// <item>3: like 1, from a writer that uses the second or third payload format.</item>
+/// <item>3: like 1, from a writer that uses a later payload format than the first.</item>
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
 /// <item>16 and 17 are reserved for <see cref="Keys.KeyedPayload"/>.</item>
@@ -41,6 +42,10 @@ internal static class UserPayload
     // True inside EncodeByName, so that it also covers the payloads that a serializer writes inside its own.
     [ThreadStatic]
     private static bool _isByName;
+
+    // The number of payloads that this thread is writing inside each other.
+    [ThreadStatic]
+    private static int _nestedWrites;
 
     // Replaces this node's serializers inside EncodeAs, likewise.
     [ThreadStatic]
@@ -80,12 +85,24 @@ internal static class UserPayload
 
     /// <summary>
     /// Serializes an object with its enum values as names, including those in an envelope. Use it for bytes that a single node chooses.
-    /// Otherwise only state and the third format have names, because replicas of version 1.0 compute the same bytes with numbers.
+    /// It writes the fourth format for readers of the second. Bytes that every replica computes must have the format of their entry.
     /// </summary>
     public static byte[] EncodeByName(
         Akka.Serialization.Serialization serialization, object? message, PayloadUse use = PayloadUse.Request,
         PayloadFormatVersion format = PayloadFormatVersion.Second) =>
         message is null ? NullPayload : EncodeByName(0, serialization, message, use, format);
+
+    /// <summary>Serializes the content of an envelope. Outside a payload, as when Akka.Remote sends it, it has every member.</summary>
+    public static byte[] EncodeContent(Akka.Serialization.Serialization serialization, object? message) => _nestedWrites == 0
+        ? EncodeByName(serialization, message)
+        : Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+
+    /// <summary>Serializes an object with its enum values as names, exactly as version 1.1 does.</summary>
+    public static byte[] EncodeByNameInSecondFormat(Akka.Serialization.Serialization serialization, object? message)
+    {
+        using var scope = EarlierFormatScope.ForWriting(true);
+        return EncodeByName(serialization, message);
+    }
 
     /// <summary>
     /// Serializes a client's request after <paramref name="reservedBytes"/> unused bytes. Without type names no member can read the first
@@ -110,12 +127,15 @@ internal static class UserPayload
     /// Returns the format of a logged command's timer messages, events and effects. Version 1.0 applies entries that are not checked, and
     /// all replicas must produce the same bytes.
     /// </summary>
-    public static PayloadFormatVersion OutputFormatOf(ReadOnlyMemory<byte> command, bool isChecked) =>
-        isChecked ? PayloadFormatVersion.Third : FormatOf(command);
+    public static PayloadFormatVersion OutputFormatOf(ReadOnlyMemory<byte> command, EntryKind kind) =>
+        kind.IsStrict ? PayloadFormatVersion.Fourth : kind.IsChecked ? PayloadFormatVersion.Third : FormatOf(command);
 
     /// <summary>Like <see cref="OutputFormatOf"/>, for the reply. A caller that sent the first format may read no other.</summary>
-    public static PayloadFormatVersion ReplyFormatOf(ReadOnlyMemory<byte> command, bool isChecked) =>
-        OutputFormatOf(command, isChecked && FormatOf(command) != PayloadFormatVersion.First);
+    public static PayloadFormatVersion ReplyFormatOf(ReadOnlyMemory<byte> command, EntryKind kind) =>
+        FormatOf(command) == PayloadFormatVersion.First ? PayloadFormatVersion.First : OutputFormatOf(command, kind);
+
+    /// <summary>Returns true if the payload is JSON of the fourth format.</summary>
+    public static bool HasAllMembers(ReadOnlySpan<byte> payload) => payload is [OfJson, UserJson.CompleteMark, ..];
 
     /// <summary>Returns true if the payload is in Akka.NET's own JSON.</summary>
     public static bool IsAkkaJson(ReadOnlySpan<byte> payload) => payload is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, ..];
@@ -255,8 +275,11 @@ internal static class UserPayload
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format,
         bool limitDepth)
     {
+        if (format == PayloadFormatVersion.Second && _isByName && !EarlierFormatScope.AppliesToWriting)
+            format = PayloadFormatVersion.Fourth;
         var outer = EnumConverter.WritesNames;
-        EnumConverter.WritesNames = _isByName || use == PayloadUse.State || format == PayloadFormatVersion.Third;
+        EnumConverter.WritesNames = _isByName || use == PayloadUse.State || format >= PayloadFormatVersion.Third;
+        _nestedWrites++;
         try
         {
             var bytes = Serialize(reservedBytes, serialization, message, use, format, limitDepth);
@@ -266,6 +289,7 @@ internal static class UserPayload
         finally
         {
             EnumConverter.WritesNames = outer;
+            _nestedWrites--;
         }
     }
 
@@ -277,7 +301,7 @@ internal static class UserPayload
         var serializer = chosen?.Serializer ?? serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
         if (isDefault && format != PayloadFormatVersion.First)
-            return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, omitUnset: format == PayloadFormatVersion.Third);
+            return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, format);
 
         var body = !isDefault ? serializer.ToBinary(message)
             : use == PayloadUse.Request ? UserJson.Of(serialization).WriteLegacy(message, limitDepth)

@@ -58,6 +58,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>The last report of each replica that runs on this node, by group name.</summary>
     public ConcurrentDictionary<string, ReplicaProgress> Replicas { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The newest entry version that each listed node of the other site has reported, by address.</summary>
+    public ConcurrentDictionary<string, int> EntryVersions { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The last hello of each other node of this site, by address.</summary>
     public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
 

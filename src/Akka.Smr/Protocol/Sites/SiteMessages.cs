@@ -50,6 +50,10 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
     /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
     public bool IsReply { get; init; }
 
+    /// <summary>The newest entry version that the sender reads; zero from version 1.1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int EntryVersion { get; init; }
+
     /// <summary>From a node of the primary: its <see cref="SiteInventory.Held"/>. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<string>? Held { get; init; }

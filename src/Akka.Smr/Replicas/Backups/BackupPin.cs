@@ -48,7 +48,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
         BackupStage.Snapshot => header.Snapshot.Length > 0,
         BackupStage.Log => cursor.Item < entries.Length,
         BackupStage.Tables => TableMarker.Is(header.Snapshot),
-        _ => cursor.Item < chunks.Count && cursor.Offset < BackupChunk.SizeOf(chunks[cursor.Item]),
+        _ => cursor.Item < chunks.Count,
     };
 
     /// <summary>Returns as many entries as fit in a size, but at least one.</summary>
@@ -64,7 +64,8 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <summary>Returns the rest of the chunk at the cursor, or as much of it as fits in a size.</summary>
     public BackupPart EventsPart(BackupCursor cursor, ReadOnlyMemory<byte> events, int maxBytes, string address)
     {
-        var rest = BackupChunk.Encode(new FilledChunk(chunks[cursor.Item], events)).AsMemory(cursor.Offset);
+        var whole = BackupChunk.Encode(new FilledChunk(chunks[cursor.Item], events));
+        var rest = whole.AsMemory(Math.Min(cursor.Offset, whole.Length));
         return rest.Length > maxBytes
             ? Part(rest[..maxBytes], cursor with { Offset = cursor.Offset + maxBytes }, address)
             : Part(rest, cursor with { Item = cursor.Item + 1, Offset = 0 }, address);

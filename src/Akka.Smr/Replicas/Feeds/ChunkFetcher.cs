@@ -56,7 +56,7 @@ internal sealed class ChunkFetcher(
         if (_wanted is not { } wanted || page.Id != _requestId)
             return;
         if (page.Kind != EventsAnswer.Events || page.Events.IsEmpty || page.First != _next
-            || _events.WrittenCount + page.Events.Length > wanted.Length)
+            || EventBytes.Compared(_events.WrittenSpan).Length + EventBytes.Compared(page.Events.Span).Length > wanted.Length)
         {
             AskNext();
             return;

@@ -254,7 +254,8 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
                     + $"empty storage.";
         }
 
-        if (incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion && hello.SupportedVersion < EntryCodec.CheckedVersion)
+        if ((incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion && hello.SupportedVersion < EntryCodec.CheckedVersion)
+            || (incarnation.Core.VersionSeen >= EntryCodec.StrictVersion && hello.SupportedVersion < EntryCodec.StrictVersion))
             return $"{name} runs a version of Akka.Smr that can't read this group's log: update it first.";
 
         return incarnation.Core.Configuration is { Sessions: not null } && hello.SupportedVersion < EntryCodec.SessionLimitsVersion

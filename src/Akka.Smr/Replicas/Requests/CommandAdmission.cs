@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -33,6 +34,7 @@ internal sealed class CommandAdmission
     private readonly List<Candidate> _candidates = [];
     private readonly List<Identity> _toAsk = [];
     private CommandReader? _reader;
+    private bool _isStrict;
     private TimeSpan _leadsSince;
     private TimeSpan _retryAt;
     private long _pass;
@@ -108,6 +110,13 @@ internal sealed class CommandAdmission
         // A state machine that has not started yet triggers another attempt when it has.
         if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
+        if (_isStrict != CommandKinds.AreStrict(_incarnation))
+        {
+            // The kind of its entry determines how a command is read.
+            _isStrict = !_isStrict;
+            _candidates.Clear();
+        }
+
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
         if (!CheckCandidates())
@@ -256,7 +265,7 @@ internal sealed class CommandAdmission
                 signature.IsSettled |= isVetted;
             var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
             if (isChecked)
-                proposal = proposal with { Kind = proposal.Kind.Checked };
+                proposal = proposal with { Kind = _isStrict ? proposal.Kind.Strict : proposal.Kind.Checked };
 
             // The core refuses an oversized command.
             if (toDecide is not null && proposal.Payload.Length <= _host.Settings.Raft.MaxCommandBytes)
@@ -299,6 +308,7 @@ internal sealed class CommandAdmission
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
+            using var scope = EarlierFormatScope.ForReading(isFromClient && !_isStrict && !_requests.Decisions.IsActive);
             return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
                 ? new Candidate(
                     proposal,

@@ -23,6 +23,9 @@ internal sealed class ReplySender(ReplicaContext host)
     /// <summary>The format version in which proxies may serialize user messages.</summary>
     public PayloadFormatVersion FormatVersion { get; private set; } = PayloadFormatVersion.First;
 
+    /// <summary>The format of snapshots. Every reader of the second format reads the fourth.</summary>
+    public PayloadFormatVersion StateFormat => FormatVersion == PayloadFormatVersion.First ? FormatVersion : PayloadFormatVersion.Fourth;
+
     /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
     public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -16,13 +17,16 @@ internal static class FingerprintSummary
 
     // For each type, the hashes that its members have when stored data lacks them; null if the type declares a dropped member.
     private static readonly ConcurrentDictionary<TypeModel, ulong[]?> Blanks = new();
+    private static readonly ConcurrentDictionary<TypeModel, ulong[]?> Defaults = new();
 
     /// <summary>Returns the summary; zero if there is none, because other versions of the type may have values that this one drops.</summary>
-    public static uint Of(object? state)
+    /// <param name="state">The state.</param>
+    /// <param name="omitsDefaults">True to also leave out the members that have the default which their parameter declares.</param>
+    public static uint Of(object? state, bool omitsDefaults = false)
     {
         try
         {
-            return Hash(state, depth: 0) is { } hash ? (uint)(Fingerprint.Mix(hash) >> 32) | 1 : 0;
+            return Hash(state, depth: 0, omitsDefaults) is { } hash ? (uint)(Fingerprint.Mix(hash) >> 32) | 1 : 0;
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
@@ -30,7 +34,7 @@ internal static class FingerprintSummary
         }
     }
 
-    private static ulong? Hash(object? value, int depth)
+    private static ulong? Hash(object? value, int depth, bool omitsDefaults)
     {
         if (value is null or Enum || TypeModel.Of(value.GetType()) is not { Kind: not (TypeKind.Handle or TypeKind.Service) } model)
             return 0;
@@ -40,15 +44,16 @@ internal static class FingerprintSummary
             return depth == 0 ? null : (ulong)(model.Collection.Count(value) ?? 0);
         if (depth == MaxDepth)
             return 0;
-        if (Blanks.GetOrAdd(model, BlanksOf) is not { } blanks)
+        if (Blanks.GetOrAdd(model, BlanksOf, false) is not { } blanks)
             return null;
 
+        var defaults = omitsDefaults ? Defaults.GetOrAdd(model, BlanksOf, true)! : blanks;
         var (members, sum) = (model.FingerprintPlan.Members, 0UL);
         for (var i = 0; i < members.Length; i++)
         {
-            if (HashMember(members[i], value, depth) is not { } hash)
+            if (HashMember(members[i], value, depth, omitsDefaults) is not { } hash)
                 return null;
-            if (hash != blanks[i])
+            if (hash != blanks[i] && hash != defaults[i])
                 sum += Fingerprint.Mix(hash + 1);
         }
 
@@ -56,27 +61,27 @@ internal static class FingerprintSummary
     }
 
     // Whether the collection behind a mere sequence has a count depends on how it was produced.
-    private static ulong? HashMember(StateMember member, object owner, int depth) => member.Get(owner) is { } value
+    private static ulong? HashMember(StateMember member, object owner, int depth, bool omitsDefaults) => member.Get(owner) is { } value
         && (member.Model is { Kind: TypeKind.Collection, Collection.HasCount: true } || member.Model.For(value).Kind != TypeKind.Collection)
-            ? Hash(value, depth + 1)
+            ? Hash(value, depth + 1, omitsDefaults)
             : 0;
 
-    private static ulong[]? BlanksOf(TypeModel model)
+    private static ulong[]? BlanksOf(TypeModel model, bool hasDefaults)
     {
         if (model.Type.IsDefined(typeof(DroppedMemberAttribute), inherit: true))
             return null;
         var members = model.FingerprintPlan.Members;
-        var blank = members.Length == 0 ? null : CreateBlank(model.Type);
-        return [.. members.Select(member => blank is null ? 0 : HashMember(member, blank, MaxDepth - 1) ?? 0)];
+        var blank = members.Length == 0 ? null : CreateBlank(model.Type, hasDefaults);
+        return [.. members.Select(member => blank is null ? 0 : HashMember(member, blank, MaxDepth - 1, hasDefaults) ?? 0)];
     }
 
     /// <summary>Creates an instance as a deserializer does for data without members; null if that is not possible.</summary>
-    private static object? CreateBlank(Type type)
+    private static object? CreateBlank(Type type, bool hasDefaults)
     {
         try
         {
             return type.GetConstructors().MinBy(static constructor => constructor.GetParameters().Length) is { } simplest
-                ? simplest.Invoke(new object?[simplest.GetParameters().Length])
+                ? simplest.Invoke(Array.ConvertAll(simplest.GetParameters(), one => hasDefaults ? DeclaredDefaults.Of(one) : null))
                 : null;
         }
         catch (TargetInvocationException)

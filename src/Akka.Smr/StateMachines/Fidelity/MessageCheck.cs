@@ -28,7 +28,7 @@ internal sealed class MessageCheck
     {
         try
         {
-            bytes ??= UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+            bytes ??= UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Fourth);
             return StateComparison.Find(message, UserPayload.Decode(serialization, bytes));
         }
         catch (Exception)

@@ -19,6 +19,10 @@ internal sealed partial class ScheduledWork
     /// <summary>The effects without a result, oldest first.</summary>
     public IReadOnlyCollection<PendingEffect> Effects => _effects.Values;
 
+    /// <summary>Returns <see cref="Changes"/> with the user's objects in their <see cref="ComparisonForm"/>.</summary>
+    public ReadOnlySpan<byte> ComparedChanges() =>
+        Changes.Span.Contains(ComparisonForm.UnsetMark) ? CopyChanges().With(ComparisonForm.Of) : Changes.Span;
+
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
     public void AddTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks)
     {

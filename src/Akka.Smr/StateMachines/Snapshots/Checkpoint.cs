@@ -32,7 +32,7 @@ internal sealed record Checkpoint(LogIndex At, IReadOnlyList<ReadOnlyMemory<byte
         var (index, first, copies) = (0, default(StateLoss), new Dictionary<int, object?>());
 
         // A checkpoint never leaves this node, so other versions need not be able to read it.
-        foreach (var (part, bytes) in declared.TakeWithOriginals(part => codec.Encode(part, PayloadFormatVersion.Second)))
+        foreach (var (part, bytes) in declared.TakeWithOriginals(part => codec.Encode(part, PayloadFormatVersion.Fourth)))
         {
             if (!collected.Add(bytes))
                 return null;

@@ -22,6 +22,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte GapTermFlag = 8;
     private const byte ForksFlag = 16;
     private const byte KeysFlag = 32;
+    private const byte StrictFlag = 64;
     private const int KeyCountsBytes = 2 * sizeof(long);
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
@@ -33,6 +34,9 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 
     /// <summary>See <see cref="ResultLedger.ExpectsReceipts"/>.</summary>
     public bool ExpectsReceipts { get; init; }
+
+    /// <summary>See <see cref="EntryRunner.HasStrictEntries"/>.</summary>
+    public bool HasStrictEntries { get; init; }
 
     /// <summary>The state machine version that was active.</summary>
     public int MachineVersion { get; init; } = 1;
@@ -53,7 +57,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     {
         var gap = Forks.LastGap;
         var hasKeys = KeysInMemory > 0 || KeysOnDisk > 0;
-        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0 || hasKeys;
+        var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0 || hasKeys || HasStrictEntries;
         var forksAt = FixedBytes + (isExtended ? ExtensionBytes : 0) + (gap.AfterTerm != 0 ? sizeof(long) : 0);
         var keysAt = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
         var head = keysAt + (hasKeys ? KeyCountsBytes : 0);
@@ -67,6 +71,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         {
             bytes[FixedBytes] = HasScheduledWork ? ScheduledWorkFlag : (byte)0;
             bytes[FixedBytes] |= ExpectsReceipts ? ReceiptsFlag : (byte)0;
+            bytes[FixedBytes] |= HasStrictEntries ? StrictFlag : (byte)0;
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FixedBytes + 1), MachineVersion);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), gap.After);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), gap.UpTo);
@@ -108,7 +113,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag | KeysFlag)) != 0)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag | KeysFlag | StrictFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
         var forksAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
         if (rest.Length < forksAt)
@@ -128,6 +133,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             KeysOnDisk = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks[sizeof(long)..]) : 0,
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             ExpectsReceipts = (rest[0] & ReceiptsFlag) != 0,
+            HasStrictEntries = (rest[0] & StrictFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
             Forks = forks ?? ForkHistory.OfGap(gap),
         };

@@ -40,6 +40,7 @@ internal sealed class SnapshotTaker
         {
             HasScheduledWork = !runner.ScheduledWork.IsEmpty,
             ExpectsReceipts = runner.Results.ExpectsReceipts,
+            HasStrictEntries = runner.HasStrictEntries,
             MachineVersion = versions.ActiveVersion,
             KeysInMemory = runner.Keys.InMemory.Count,
             KeysOnDisk = runner.Keys.CountOnDisk,

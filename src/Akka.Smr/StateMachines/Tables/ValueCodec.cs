@@ -29,7 +29,8 @@ internal sealed class ValueCodec(Akka.Serialization.Serialization serialization,
                 BinaryPrimitives.WriteInt64LittleEndian(number.AsSpan(1), value is int small ? small : (long)value);
                 return number;
             default:
-                var bytes = _codec.Encode(value, PayloadFormatVersion.Second);
+                var format = EarlierFormatScope.AppliesToWriting ? PayloadFormatVersion.Second : PayloadFormatVersion.Fourth;
+                var bytes = _codec.Encode(value, format);
                 return _codec.FindLoss(value, bytes, ComparisonRule.Row) is { } loss
                     ? throw new InvalidOperationException($"The value cannot be stored in a table. {loss.Message}")
                     : bytes;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Storage.Feeds;
@@ -202,8 +201,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     }
 
     /// <summary>Checks events against the length and digest of a chunk.</summary>
-    public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) =>
-        events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
+    public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) => chunk.Describing(events) == chunk;
 
     private static bool IsCopyOf(in FeedChunk chunk, StoreOutcome outcome) =>
         ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);

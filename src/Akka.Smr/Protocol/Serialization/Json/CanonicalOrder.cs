@@ -90,6 +90,12 @@ internal sealed class CanonicalOrder : IDisposable
         {
             items[^1] = Values + Sort(items[^1][Values.Length..], isArray);
         }
+        else if (isArray && json.Contains((char)ComparisonForm.UnsetMark, StringComparison.Ordinal))
+        {
+            // An added member that is unset must not change the order.
+            items = [.. items.OrderBy(
+                static item => Encoding.UTF8.GetString(ComparisonForm.OfJson(Encoding.UTF8.GetBytes(item)).Span), StringComparer.Ordinal)];
+        }
         else
         {
             var first = !isArray && items[0].StartsWith("\"$type\":", StringComparison.Ordinal) ? 1 : 0;

@@ -63,6 +63,8 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
             return;
         }
 
+        if (contract.Converter is JsonDomConverter)
+            type = JsonDomConverter.StoredTypeOf(value);
         writer.WriteStartArray();
         writer.WriteValue(((UserTypeNames)serializer.SerializationBinder).NameOf(type));
         if (contract.Converter is { CanWrite: true } converter)

@@ -58,8 +58,9 @@ internal sealed class SkippedMembers
         foreach (var (member, (contract, position)) in _unset)
         {
             var initialized = contract.Properties.Where(property => IsAlwaysStored(property)
-                && contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is null
-                && !MemberInitialization.StaysDefault(contract, property)).ToList();
+                && (contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is { } parameter
+                    ? DeclaredDefaults.AppliesTo(parameter)
+                    : !MemberInitialization.StaysDefault(contract, property))).ToList();
             if (initialized.Count == 0 || losses.Contains(member))
                 continue;
             root ??= Parse(json);

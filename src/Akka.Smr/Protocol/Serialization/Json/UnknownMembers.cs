@@ -11,7 +11,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>
 /// Reports stored members that their class no longer has, unless they are unset or declared as dropped. They are an error in state that
 /// ends with <see cref="StateMark"/>. Elsewhere they are a warning: state of version 1.0.0 must keep opening, and a message from a node
-/// that already runs newer code must not stop this one. The same holds for <see cref="LossyConversions"/>.
+/// that already runs newer code must not stop this one. The same holds for <see cref="LossyConversions"/>, except that
+/// they are always an error in the fourth format.
 /// </summary>
 internal sealed class UnknownMembers(ActorSystem system)
 {
@@ -121,6 +122,8 @@ internal sealed class UnknownMembers(ActorSystem system)
             var problem = $"\"{path}\" does not fit the type {type}: {loss}. {ConversionRemedy}";
             if (json is [.., StateMark])
                 throw new UnknownMemberException($"The stored state's member {problem}");
+            if (UserJson.IsReadAsComplete(json))
+                throw new UnknownMemberException($"The serialized member {problem}");
 
             // Without its indices, the path is the same for all items of a collection.
             if (_reported.Count < MaxReportedMembers && _reported.TryAdd((type, string.Concat(path.Where(c => !char.IsDigit(c)))), true))

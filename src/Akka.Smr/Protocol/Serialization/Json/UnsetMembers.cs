@@ -49,6 +49,28 @@ internal static class UnsetMembers
         }
     }
 
+    /// <summary>
+    /// Makes a member that is unset mark itself for the <see cref="ComparisonForm"/>. Declared defaults play no part, so a replay in which
+    /// a changed initializer produces another value is noticed.
+    /// </summary>
+    /// <param name="property">The member.</param>
+    /// <param name="isArgument">True if a constructor receives it. An empty value then counts as set, as in the third format.</param>
+    public static void Mark(JsonProperty property, bool isArgument)
+    {
+        if (property.Ignored || !property.Readable)
+            return;
+        var (values, condition, isDefault) = (property.ValueProvider!, property.ShouldSerialize, DefaultTestOf(property.PropertyType!));
+        property.ShouldSerialize = owner =>
+        {
+            if (condition?.Invoke(owner) == false)
+                return false;
+            var value = values.GetValue(owner);
+            var isUnset = property.DefaultValue is null && (isDefault(value) || (!isArgument && IsEmpty(value)));
+            PayloadWriter.UnsetMember = isUnset ? property.PropertyName : null;
+            return true;
+        };
+    }
+
     /// <summary>Serializes a value without the members that a reader does not need.</summary>
     /// <param name="value">The value.</param>
     /// <param name="write">Serializes with contracts that were passed to <see cref="Omit"/>.</param>

@@ -11,10 +11,11 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
 /// <param name="omitsUnset">If true, applies <see cref="UnsetMembers"/>.</param>
 /// <param name="sorts">If true, applies <see cref="CanonicalOrder"/>. Such contracts are for writing only.</param>
-internal sealed class UserContracts(
+internal class UserContracts(
     ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool omitsUnset = false, bool sorts = false)
     : DefaultContractResolver
 {
+    private readonly ExtendedActorSystem _system = system;
     private readonly PolymorphicValueConverter _polymorphic = new(system);
     private readonly SurrogateConverter _surrogates = new(system);
 
@@ -48,22 +49,34 @@ internal sealed class UserContracts(
     {
         var contract = base.CreateObjectContract(objectType);
         contract.IsReference = isGraph && !objectType.IsValueType;
-        var isMadeOfParts = contract.CreatorParameters.Count > 0
-            && (contract.OverrideCreator is not null || contract.DefaultCreator is null);
-        foreach (var property in contract.Properties)
-        {
-            var isPart = isMadeOfParts && contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is not null;
-            if (isPart)
-                LeaveOutDefault(property);
-            else if (!property.Writable && !property.HasMemberAttribute)
-                property.Ignored = true;
-        }
-
-        if (omitsUnset)
-            UnsetMembers.Omit(contract, isMadeOfParts);
+        SelectMembers(contract);
         FormerMemberNames.Apply(contract);
         UnknownMembers.Detect(contract, isFirstFormat: false);
         return contract;
+    }
+
+    /// <summary>Determines which members are written, and what a missing member means.</summary>
+    protected virtual void SelectMembers(JsonObjectContract contract)
+    {
+        IgnoreComputed(contract);
+        foreach (var property in contract.Properties.Where(property => IsPart(contract, property)))
+            LeaveOutDefault(property);
+        if (omitsUnset)
+            UnsetMembers.Omit(contract, IsMadeOfParts(contract));
+        TextJsonAttributes.ReportIgnored(contract, _system);
+    }
+
+    /// <summary>True if a reader passes members to a constructor.</summary>
+    protected static bool IsMadeOfParts(JsonObjectContract contract) =>
+        contract.CreatorParameters.Count > 0 && (contract.OverrideCreator is not null || contract.DefaultCreator is null);
+
+    protected static bool IsPart(JsonObjectContract contract, JsonProperty property) =>
+        IsMadeOfParts(contract) && contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is not null;
+
+    protected static void IgnoreComputed(JsonObjectContract contract)
+    {
+        foreach (var property in contract.Properties)
+            property.Ignored |= !property.Writable && !property.HasMemberAttribute && !IsPart(contract, property);
     }
 
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)

@@ -29,6 +29,9 @@ internal sealed class UserJson
     /// <summary>The maximum nesting depth. Deeper nesting could overflow a reader's stack.</summary>
     public const int MaxNestingDepth = 128;
 
+    /// <summary>Precedes JSON that has every member. It is white space, which earlier versions ignore and never write.</summary>
+    public const byte CompleteMark = (byte)' ';
+
     // A thread reuses its writer's buffer unless it has grown beyond this size.
     private const int MaxSpareCharacters = 64 * 1024;
 
@@ -57,6 +60,10 @@ internal sealed class UserJson
     private readonly JsonSerializer _sortedTrees;
     private readonly JsonSerializer _treesWithoutUnset;
     private readonly JsonSerializerSettings _graphs;
+    private readonly JsonSerializer _completeTrees;
+    private readonly JsonSerializer _comparedTrees;
+    private readonly JsonSerializerSettings _completeGraphs;
+    private readonly JsonSerializerSettings _comparedGraphs;
 
     private UserJson(ExtendedActorSystem system)
     {
@@ -72,6 +79,11 @@ internal sealed class UserJson
         _treesWithoutUnset = JsonSerializer.Create(
             Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
+        _completeTrees = JsonSerializer.Create(Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false)));
+        _comparedTrees = JsonSerializer.Create(
+            Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false, isCompared: true)));
+        _completeGraphs = Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: true));
+        _comparedGraphs = Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: true, isCompared: true));
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
         var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
@@ -95,7 +107,7 @@ internal sealed class UserJson
     public bool IsAkkaSerializerRegistered { get; }
 
     /// <summary>The serializer whose contracts list the stored members of a request.</summary>
-    public JsonSerializer MemberModel => _trees;
+    public JsonSerializer MemberModel => _completeTrees;
 
     /// <summary>Reports the members that a deserialization skips.</summary>
     public UnknownMembers UnknownMembers { get; }
@@ -113,21 +125,29 @@ internal sealed class UserJson
     /// Writes an object after <paramref name="reservedBytes"/> unused bytes and the byte <paramref name="formatByte"/>. For an unsupported
     /// value, throws an exception with its path in the object.
     /// </summary>
-    public byte[] Write(object value, PayloadUse use, byte formatByte, int reservedBytes = 0, bool omitUnset = false)
+    public byte[] Write(
+        object value, PayloadUse use, byte formatByte, int reservedBytes = 0, PayloadFormatVersion format = PayloadFormatVersion.Fourth)
     {
+        var isCompared = CanonicalOrder.IsEnabled && use != PayloadUse.State;
+        var (trees, graphs) = format != PayloadFormatVersion.Fourth ? (isCompared ? _sortedTrees : _trees, _graphs)
+            : isCompared ? (_comparedTrees, _comparedGraphs)
+            : (_completeTrees, _completeGraphs);
         if (use == PayloadUse.State)
-            return WriteGraph(value, use, formatByte, reservedBytes);
+            return WriteGraph();
         try
         {
-            return omitUnset
+            return format == PayloadFormatVersion.Third
                 ? WriteWithoutUnset(value, use, formatByte, reservedBytes)
-                : Write(CanonicalOrder.IsEnabled ? _sortedTrees : _trees, value, use, formatByte, reservedBytes);
+                : Write(trees, value, use, formatByte, reservedBytes);
         }
         catch (JsonSerializationException)
         {
             // The object may contain a cycle, which the tree serializer rejects. That is the same on every replica.
-            return WriteGraph(value, use, formatByte, reservedBytes);
+            return WriteGraph();
         }
+
+        // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
+        byte[] WriteGraph() => Write(JsonSerializer.Create(graphs), value, use, formatByte, reservedBytes);
     }
 
     /// <summary>Writes a request for members that read only Akka.NET's JSON format.</summary>
@@ -165,12 +185,15 @@ internal sealed class UserJson
     /// <summary>Deserializes an object, regardless of the purpose for which it was written.</summary>
     public object? Read(ReadOnlySpan<byte> json) => UnknownMembers.Read(json, this, static (self, bytes) => self.Parse(bytes));
 
+    /// <summary>True if the rules of the fourth format apply to reading this JSON.</summary>
+    public static bool IsReadAsComplete(ReadOnlySpan<byte> json) => json is [CompleteMark, ..] && !EarlierFormatScope.AppliesToReading;
+
     private object? Parse(ReadOnlySpan<byte> json)
     {
         using var reader = new PayloadReader(Encoding.UTF8.GetString(json));
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
-        var value = _root.Read(reader, _trees);
+        var value = _root.Read(reader, IsReadAsComplete(json) ? _completeTrees : _trees);
         return reader.Read() ? throw new SerializationException("The payload has extra content after the JSON value.") : value;
     }
 
@@ -205,16 +228,14 @@ internal sealed class UserJson
     private byte[] WriteWithoutUnset(object value, PayloadUse use, byte formatByte, int reservedBytes) => UnsetMembers.Write(
         value, one => Write(_treesWithoutUnset, one, use, formatByte, reservedBytes), bytes => Read(bytes.AsSpan(reservedBytes + 1)));
 
-    // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
-    private byte[] WriteGraph(object value, PayloadUse use, byte formatByte, int reservedBytes) =>
-        Write(JsonSerializer.Create(_graphs), value, use, formatByte, reservedBytes);
-
     private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte formatByte, int reservedBytes)
     {
         var text = _spare ?? new StringBuilder(1024);
         _spare = null;
         try
         {
+            if (serializer.ContractResolver is CompleteContracts)
+                text.Append((char)CompleteMark);
             using (CanonicalOrder.Begin(text))
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
                 PolymorphicValueConverter.Write(writer, value, serializer);

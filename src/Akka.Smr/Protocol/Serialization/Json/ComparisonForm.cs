@@ -1,0 +1,66 @@
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// The form in which replicas compare a payload of <see cref="PayloadFormatVersion.Fourth"/>: its bytes without the members that the writer
+/// marked as unset. Replicas whose types differ by an unset member store different bytes, but have the same comparison form. Hashes of this
+/// form are stored, so the algorithm cannot change.
+/// </summary>
+internal static class ComparisonForm
+{
+    /// <summary>Precedes an unset member and its comma. It is white space for a reader, and is escaped inside strings.</summary>
+    public const byte UnsetMark = (byte)'\t';
+
+    /// <summary>Returns the comparison form. A payload of another format is its own comparison form.</summary>
+    public static ReadOnlyMemory<byte> Of(ReadOnlyMemory<byte> payload) => HasUnset(payload.Span) ? OfJson(payload.Span) : payload;
+
+    /// <inheritdoc cref="Of(ReadOnlyMemory{byte})" />
+    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> payload) => HasUnset(payload) ? OfJson(payload).Span : payload;
+
+    /// <summary>Returns JSON without its marked members.</summary>
+    public static ReadOnlyMemory<byte> OfJson(ReadOnlySpan<byte> json)
+    {
+        var (result, length) = (new byte[json.Length], 0);
+        for (int mark; (mark = json.IndexOf(UnsetMark)) >= 0;)
+        {
+            json[..mark].CopyTo(result.AsSpan(length));
+            length += mark;
+            json = AfterMember(json[(mark + 1)..]);
+
+            // The next member has become the first one.
+            if (length > 0 && result[length - 1] == '{' && json is [(byte)',', ..])
+                json = json[1..];
+        }
+
+        json.CopyTo(result.AsSpan(length));
+        return result.AsMemory(0, length + json.Length);
+    }
+
+    private static bool HasUnset(ReadOnlySpan<byte> payload) => UserPayload.HasAllMembers(payload) && payload.Contains(UnsetMark);
+
+    private static ReadOnlySpan<byte> AfterMember(ReadOnlySpan<byte> json)
+    {
+        var (depth, isInString) = (0, false);
+        for (var i = json is [(byte)',', ..] ? 1 : 0; i < json.Length; i++)
+        {
+            switch ((char)json[i])
+            {
+                case '\\':
+                    i++;
+                    break;
+                case '"':
+                    isInString = !isInString;
+                    break;
+                case ',' or '}' or (char)UnsetMark when !isInString && depth == 0:
+                    return json[i..];
+                case '[' or '{' when !isInString:
+                    depth++;
+                    break;
+                case ']' or '}' when !isInString:
+                    depth--;
+                    break;
+            }
+        }
+
+        return [];
+    }
+}

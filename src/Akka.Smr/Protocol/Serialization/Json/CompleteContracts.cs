@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Akka.Actor;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>The contract resolver of <see cref="PayloadFormatVersion.Fourth"/>, which stores every member.</summary>
+/// <param name="system">Resolves actor refs.</param>
+/// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
+/// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
+/// <param name="isCompared">If true, the output is sorted and has a <see cref="ComparisonForm"/>. Such contracts cannot read.</param>
+internal sealed class CompleteContracts(
+    ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool isCompared = false)
+    : UserContracts(system, converters, isGraph, sorts: isCompared)
+{
+    private readonly ExtendedActorSystem _system = system;
+    private readonly bool _isCompared = isCompared;
+
+    // A contract does not reveal the constructor that Json.NET has chosen.
+    private readonly ConcurrentDictionary<Type, ConstructorInfo> _constructors = new();
+
+    protected override JsonContract CreateContract(Type objectType) =>
+        JsonDomConverter.Instance.CanConvert(objectType) ? CreateStringContract(objectType) : base.CreateContract(objectType);
+
+    protected override JsonConverter? ResolveContractConverter(Type objectType) =>
+        base.ResolveContractConverter(objectType) ?? (JsonDomConverter.Instance.CanConvert(objectType) ? JsonDomConverter.Instance : null);
+
+    protected override JsonObjectContract CreateObjectContract(Type objectType)
+    {
+        var contract = base.CreateObjectContract(objectType);
+        TextJsonAttributes.ReportUnsupported(contract, Nullable.GetUnderlyingType(objectType) ?? objectType, _system);
+        return contract;
+    }
+
+    protected override List<MemberInfo> GetSerializableMembers(Type objectType)
+    {
+        var members = base.GetSerializableMembers(objectType);
+        return [.. members, .. TextJsonAttributes.IncludedMembersOf(objectType).ExceptBy(members.Select(NameOf), NameOf)];
+
+        static string NameOf(MemberInfo member) => member.Name;
+    }
+
+    protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
+    {
+        var property = base.CreateProperty(member, memberSerialization);
+        TextJsonAttributes.Apply(property, member);
+        return property;
+    }
+
+    protected override IList<JsonProperty> CreateConstructorParameters(ConstructorInfo constructor, JsonPropertyCollection memberProperties)
+    {
+        _constructors[constructor.DeclaringType!] = constructor;
+        return base.CreateConstructorParameters(constructor, memberProperties);
+    }
+
+    protected override void SelectMembers(JsonObjectContract contract)
+    {
+        var type = Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;
+        if (contract is { OverrideCreator: null, DefaultCreator: null } && !type.IsAbstract
+            && TextJsonAttributes.ConstructorOf(type) is { } marked)
+        {
+            contract.OverrideCreator = arguments => marked.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+            contract.CreatorParameters.Clear();
+            foreach (var parameter in CreateConstructorParameters(marked, contract.Properties))
+                contract.CreatorParameters.Add(parameter);
+        }
+
+        IgnoreComputed(contract);
+        if (IsMadeOfParts(contract))
+            DeclaredDefaults.Apply(contract, _constructors[type]);
+        else if (type.IsValueType)
+            DeclaredDefaults.ApplyToStruct(contract, type);
+        if (_isCompared)
+        {
+            foreach (var property in contract.Properties)
+                UnsetMembers.Mark(property, IsPart(contract, property));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Event;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+using TextJson = System.Text.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// Applies the attributes of System.Text.Json that select what is stored, in <see cref="PayloadFormatVersion.Fourth"/>. Json.NET's own
+/// attributes take precedence. Names and converters are only reported, because nodes of earlier versions could not read their output.
+/// </summary>
+internal static class TextJsonAttributes
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, bool>> Reported = [];
+
+    /// <summary>Returns the fields and properties with <c>[JsonInclude]</c>, including those of base classes.</summary>
+    public static IEnumerable<MemberInfo> IncludedMembersOf(Type? type) => type is null
+        ? []
+        : type.GetFields(Declared).Concat<MemberInfo>(type.GetProperties(Declared))
+            .Where(static member => member.IsDefined(typeof(TextJson.JsonIncludeAttribute))).Concat(IncludedMembersOf(type.BaseType));
+
+    /// <summary>Returns the constructor with <c>[JsonConstructor]</c>, or null.</summary>
+    public static ConstructorInfo? ConstructorOf(Type type) =>
+        Array.Find(type.GetConstructors(Declared), static one => one.IsDefined(typeof(TextJson.JsonConstructorAttribute)));
+
+    /// <summary>Applies <c>[JsonIgnore]</c>, <c>[JsonInclude]</c> and <c>[JsonRequired]</c>.</summary>
+    public static void Apply(JsonProperty property, MemberInfo member)
+    {
+        property.Ignored |= IsIgnored(property);
+        if (member.IsDefined(typeof(TextJson.JsonIncludeAttribute)))
+            property.Readable = member is not PropertyInfo { CanRead: false };
+        if (member.IsDefined(typeof(TextJson.JsonRequiredAttribute)) && !property.IsRequiredSpecified
+            && property is { NullValueHandling: null, DefaultValueHandling: null })
+            property.Required = Required.AllowNull;
+    }
+
+    /// <summary>Warns about the attributes that have no effect on how a type is stored.</summary>
+    public static void ReportUnsupported(JsonObjectContract contract, Type type, ActorSystem system)
+    {
+        if (contract.Converter is not null)
+            return;
+        List<string> unsupported = type.IsDefined(typeof(TextJson.JsonConverterAttribute)) ? [$"[JsonConverter] on {type.Name}"] : [];
+        foreach (var member in contract.Properties.Where(static member => !member.Ignored))
+        {
+            // Names are read without regard to case, and enums are stored by name anyway.
+            if (Find<TextJson.JsonPropertyNameAttribute>(member) is { } named && !member.HasMemberAttribute
+                && contract.Properties.GetClosestMatchProperty(named.Name) != member)
+                unsupported.Add($"[JsonPropertyName] on {member.UnderlyingName}");
+            if (Find<TextJson.JsonConverterAttribute>(member) is not null && Find<JsonConverterAttribute>(member) is null
+                && !EnumConverter.Instance.CanConvert(member.PropertyType!))
+                unsupported.Add($"[JsonConverter] on {member.UnderlyingName}");
+        }
+
+        if (unsupported.Count > 0)
+        {
+            Warn(
+                system,
+                $"These attributes of System.Text.Json do not apply when {type} is stored: {string.Join(", ", unsupported)}. The members "
+                + "are stored unconverted, under their own names. To change that, use [FormerName] or a converter of Newtonsoft.Json.");
+        }
+    }
+
+    /// <summary>Makes a contract of the earlier formats warn when it reads a member that will not be stored again.</summary>
+    public static void ReportIgnored(JsonObjectContract contract, ActorSystem system)
+    {
+        foreach (var member in contract.Properties.Where(static one => one is { Ignored: false, Writable: true } && IsIgnored(one)))
+        {
+            var warning = $"{contract.UnderlyingType}.{member.UnderlyingName} has System.Text.Json's [JsonIgnore]. Earlier versions of "
+                + "Akka.Smr stored its value, and this version does not. To keep the value, add [Newtonsoft.Json.JsonProperty].";
+            contract.OnDeserializedCallbacks.Add((_, _) => Warn(system, warning));
+        }
+    }
+
+    private static bool IsIgnored(JsonProperty member) =>
+        Find<TextJson.JsonIgnoreAttribute>(member)?.Condition
+            is TextJson.JsonIgnoreCondition.Always or TextJson.JsonIgnoreCondition.WhenWriting
+        && !member.HasMemberAttribute && Find<DataMemberAttribute>(member) is null;
+
+    private static T? Find<T>(JsonProperty member)
+        where T : Attribute => member.AttributeProvider?.GetAttributes(typeof(T), inherit: true) is [T first, ..] ? first : null;
+
+    private static void Warn(ActorSystem system, string warning)
+    {
+        if (Reported.GetOrCreateValue(system).TryAdd(warning, true))
+            Logging.GetLogger(system, typeof(TextJsonAttributes)).Warning("{0}", warning);
+    }
+}

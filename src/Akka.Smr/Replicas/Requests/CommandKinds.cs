@@ -1,0 +1,14 @@
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Replicas.Requests;
+
+/// <summary>Chooses the newest variant of a command's entry that every replica can apply.</summary>
+internal static class CommandKinds
+{
+    /// <summary>True if the leader logs strict entries. The first one also waits for the standby, whose replicas are not members.</summary>
+    public static bool AreStrict(IReplicaIncarnation leader) => leader.Core.CommonVersion >= EntryCodec.StrictVersion
+        && (leader.Core.VersionSeen >= EntryCodec.StrictVersion || leader.Host.OtherSiteReads(EntryCodec.StrictVersion));
+
+    public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
+        AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;
+}

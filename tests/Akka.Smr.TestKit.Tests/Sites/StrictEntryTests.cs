@@ -1,0 +1,55 @@
+using System.Text.Json.Serialization;
+using Akka.Actor;
+using Akka.Smr.StateMachines;
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
+
+namespace Akka.Smr.TestKit.Tests.Sites;
+
+/// <summary>A group logs strict entries only when its standby can read them.</summary>
+public sealed class StrictEntryTests
+{
+    [Fact]
+    public void Strict_entries_wait_for_the_whole_standby_and_continue_after_a_restart_without_it() => RunStopped(
+        1,
+        sites =>
+        {
+            sites.Machine = Props.Create<Machine>();
+            sites.Start([.. East, "w1", "w2"]);
+            Assert.False(IsStrict(sites));
+
+            sites.Start("w3");
+            sites.World.RunFor(TimeSpan.FromSeconds(5));
+            Assert.True(IsStrict(sites));
+
+            sites.World.RunFor(TimeSpan.FromSeconds(5));
+            Assert.All(East, node => Assert.True(sites.Await(sites[node].TakeSnapshot()).IsDone));
+            sites.Crash([.. East, "w3"]);
+            sites.Start("e1", "e2");
+            Assert.True(IsStrict(sites));
+        },
+        "akka.smr.site.retain-for = 0 s\nakka.smr.group.raft.trailing-entries = 0");
+
+    private static bool IsStrict(SiteWorld sites)
+    {
+        sites.Until(() => sites["e1"].Execute<int>("publish"), static result => result.IsDone);
+        sites.World.RunFor(TimeSpan.FromSeconds(1));
+        return sites.Await(sites["e1"].ReadEvents(0))[^1].Event is Probe { Ignored: null };
+    }
+
+    /// <summary>An event whose member only the earlier formats store.</summary>
+    public sealed record Probe([property: JsonIgnore] string? Ignored);
+
+    public sealed class Machine : StateMachineActor
+    {
+        public Machine()
+        {
+            Command<string>(text =>
+            {
+                Publish(new Probe(text));
+                return 0;
+            });
+            Snapshot(() => 0, _ => { });
+        }
+    }
+}

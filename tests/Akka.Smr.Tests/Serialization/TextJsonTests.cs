@@ -1,0 +1,80 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Akka.Smr.StateMachines.Tables;
+using Xunit;
+
+namespace Akka.Smr.Tests.Serialization;
+
+/// <summary>Tests the attributes and the values of System.Text.Json.</summary>
+public sealed class TextJsonTests : ChangedTypesTest
+{
+    private const string Raw = """{"$type":"Unknown","sum":1.10,"items":[null,"2020-01-01T00:00:00Z"]}""";
+
+    private static readonly Card Filled = new("737", "note", "hash");
+
+    [Fact]
+    public void Ignored_member_is_not_stored()
+    {
+        Assert.DoesNotContain("737", Json(Write(Filled, 4)), StringComparison.Ordinal);
+        Assert.Equal(Filled with { Code = null }, Load<Card>(Save(Filled, 4)));
+    }
+
+    [Fact]
+    public void Ignored_member_of_an_earlier_format_is_read_with_a_warning() => Assert.Contains(
+        "Card.Code", Assert.Single(WarningsOf(() => Assert.Equal(Filled, Load<Card>(Save(Filled, 2))))), StringComparison.Ordinal);
+
+    [Fact]
+    public void Included_field_marked_constructor_and_required_member_apply()
+    {
+        var stored = Write(new Counter("a", 3), 4);
+
+        Assert.Equal("a3", Read(stored)!.ToString());
+        Assert.ThrowsAny<Newtonsoft.Json.JsonException>(() => Read(Replace(stored, "\"Name\"", "\"Other\"")));
+    }
+
+    [Fact]
+    public void Attribute_without_effect_is_reported_by_name() => Assert.Contains(
+        "stored: [JsonPropertyName] on FirstName.",
+        Assert.Single(WarningsOf(() => Load<Named>(Save(new Named("a", "b"), 4)))),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Elements_and_nodes_keep_their_text()
+    {
+        var codec = new ValueCodec(Sys.Serialization, typeof(Documents));
+        var (element, node) = (JsonElement.Parse(Raw), JsonNode.Parse(Raw)!);
+
+        var read = (Documents)codec.Decode(codec.Encode(new Documents(element, node, [element, node["sum"]!, node["items"]!])))!;
+
+        Assert.Equal((Raw, Raw), (read.Element.GetRawText(), read.Node.ToJsonString()));
+        Assert.Equal($"""[{Raw},1.10,[null,"2020-01-01T00:00:00Z"]]""", JsonSerializer.Serialize(read.Others));
+        Assert.Equal((false, JsonValueKind.Undefined), (read.Absent.HasValue, read.Undefined.ValueKind));
+    }
+
+    public sealed record Card(
+        [property: JsonIgnore] string? Code,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Note,
+        [property: JsonIgnore, Newtonsoft.Json.JsonProperty] string? Hash);
+
+    public sealed record Named([property: JsonPropertyName("first_name")] string FirstName, [property: JsonPropertyName("id")] string Id);
+
+    public sealed record Documents(
+        JsonElement Element, JsonNode Node, List<object> Others, JsonElement? Absent = null, JsonElement Undefined = default);
+
+    public sealed class Counter
+    {
+        [JsonInclude]
+        private readonly int _count;
+
+        [JsonConstructor]
+        public Counter(string name) => Name = name;
+
+        public Counter(string name, int count) => (Name, _count) = (name, count);
+
+        [JsonRequired]
+        public string Name { get; init; }
+
+        public override string ToString() => $"{Name}{_count}";
+    }
+}
