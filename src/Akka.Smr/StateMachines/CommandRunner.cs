@@ -62,7 +62,9 @@ internal sealed class CommandRunner(
                 return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
 
             var streamed = reply as IStreamedReply;
-            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, entry.Kind);
+            byte[] bytes;
+            using (new PayloadCheckScope(entry.Kind.IsStrict ? LossGuard.Outputs : null))
+                bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, entry.Kind);
             if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
                 _reply = (bytes, TryEncodeInThirdFormat(reply));
             definition.Accept?.Invoke();

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Scheduling;
@@ -52,7 +53,7 @@ internal sealed partial class ScheduledWork
     /// </summary>
     private byte[] Encode(object message, string purpose, bool isCommand = false)
     {
-        var bytes = UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
+        var bytes = Serialize(message, purpose);
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
         {
             // Only a report: release 1.0.0 accepts the same entry, and other replicas sample other messages.
@@ -63,6 +64,28 @@ internal sealed partial class ScheduledWork
 
         var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();
         throw Unreadable(purpose, type, error);
+    }
+
+    private byte[] Serialize(object message, string purpose)
+    {
+        try
+        {
+            using (new PayloadCheckScope(_isStrict ? LossGuard.Outputs : null))
+                return UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
+        }
+        catch (LossyStateException lossy)
+        {
+            // The command of a timer or effect has no caller to see the error.
+            Losses?.Report(lossy.Loss, $"The command that produced the {purpose} has failed.");
+            throw;
+        }
+    }
+
+    /// <summary>Keys are stored as UTF-8. Earlier versions accept any text, so only a strict command fails.</summary>
+    private void ThrowIfMalformed(string key)
+    {
+        if (_isStrict && _phase == Phase.Command)
+            Identifiers.ThrowIfMalformed(key, "timer key");
     }
 
     public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(

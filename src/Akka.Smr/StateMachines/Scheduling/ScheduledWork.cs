@@ -47,6 +47,7 @@ internal sealed partial class ScheduledWork
 
     // Reads back what the current command produces; null if its entry is not checked.
     private CommandReader? _checker;
+    private bool _isStrict;
     private Phase _phase;
     private PayloadFormatVersion _formatVersion;
     private long _index;
@@ -95,7 +96,7 @@ internal sealed partial class ScheduledWork
         Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
         (_phase, _formatVersion, _serialization, _checker) = (Phase.Command, formatVersion, serialization, checker);
-        (_index, _nowTicks, _ordinal) = (entry.Index.Value, entry.ClusterTimeTicks, 0);
+        (_index, _nowTicks, _ordinal, _isStrict) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind.IsStrict);
         _answers = null;
         Feed.Enter(entry);
     }
@@ -173,6 +174,7 @@ internal sealed partial class ScheduledWork
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        ThrowIfMalformed(key);
         MustBeCommand(message);
         if (!ShouldSkipChange("started"))
             AddTimer(key, Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
