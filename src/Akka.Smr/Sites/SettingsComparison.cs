@@ -30,8 +30,9 @@ internal static class SettingsComparison
             if (nodes.Count == 1 && (inForce is null || nodes.Contains(inForce)))
                 continue;
             var values = nodes.Select(static one => $"{(one.Key.Length > 0 ? $"\"{one.Key}\"" : "not set")} on {SitePicture.List(one)}");
-            yield return $"akka.smr.site.{key.Key} is {string.Join(", and is ", values)}. Give all nodes of both sites the same value."
-                + (inForce is null ? "" : $" The lease keeps the agreed \"{inForce}\" until they have it, and a majority of each is up.");
+            yield return $"akka.smr.site.{key.Key} is {string.Join(", and is ", values)}."
+                + (nodes.Count > 1 ? " Give all nodes of both sites the same value." : "")
+                + (inForce is null ? "" : $" The lease keeps the agreed \"{inForce}\" until both sites have agreed on a change.");
         }
     }
 

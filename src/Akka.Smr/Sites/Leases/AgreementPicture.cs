@@ -21,8 +21,8 @@ internal sealed class AgreementPicture(IReadOnlyList<SiteReport> reports)
         if (Agreement.Next is not null)
         {
             return "The lease's terms are being changed. That needs a majority of the nodes of each site, and also either the previous "
-                + "third site or a majority of each previous list of nodes. Start them. If they are lost, call SiteClient.Promote at "
-                + $"{primary} with PromotionOptions.OtherSiteIsStopped, and then SiteClient.Rejoin at {standby}.";
+                + "third site, with version 1.2.0 or later, or a majority of each previous list of nodes. Start them. If they are lost, "
+                + $"call SiteClient.Promote at {primary} with PromotionOptions.OtherSiteIsStopped, then SiteClient.Rejoin at {standby}.";
         }
 
         if (Agreement.Current is not { HasLease: true } terms)
