@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Raft.Tests;
 using Xunit;
@@ -38,6 +39,7 @@ public sealed class HandoverProperties(OneSystem one)
     public void No_slice_is_served_twice_and_each_aggregate_has_one_history(int seed)
     {
         var random = new Random(seed);
+        var keys = AddKeys(perSlice: seed % 2 * 5);
         StartHandover(random);
         for (var step = 0; _handover.Number < 25; step++)
         {
@@ -48,6 +50,9 @@ public sealed class HandoverProperties(OneSystem one)
 
         Assert.InRange(_moved, 10, int.MaxValue);
         Assert.All(Ids, id => Assert.Equal(_written[id], _shards[_plan[Slices.Of(id)] - 1].Ask(id, new GetBalance())));
+        Assert.All(_shards, shard => Assert.Equal(
+            keys.Where(key => _plan[key.Slice] == shard.Number).Order().Select(key => key.Cursor),
+            shard.Parts().OfType<KeyPart>().SelectMany(part => part.Rows).Order().Select(key => key.Cursor)));
         foreach (var wanted in new[] { Ids, Ids[..1], Ids[2..4] })
         {
             var events = MergeFeeds(random, wanted).ToLookup(read => read.Happened.AggregateId);
@@ -59,6 +64,19 @@ public sealed class HandoverProperties(OneSystem one)
     }
 
     private static T Pick<T>(Random random, IReadOnlyList<T> all) => all[random.Next(all.Count)];
+
+    private List<KeyRow> AddKeys(int perSlice)
+    {
+        List<KeyRow> keys =
+        [
+            .. from slice in _plan.Keys
+               from id in Enumerable.Range(1, perSlice)
+               select new KeyRow(slice, KeyRowKind.Key, expiresAt: id, (uint)id, new byte[100]),
+        ];
+        if (keys.Count > 0)
+            _shards[0].Inner.Load([_shards[0].Inner.Encode(new KeyPart(keys))]);
+        return keys;
+    }
 
     private List<int> Servers(int slice) =>
         [.. _shards.Where(shard => shard.Tell(new GetSliceOwner(slice)) is WrongShard said && said.Shard == shard.Number)

@@ -122,21 +122,6 @@ public sealed class TransactionSessionTests
         });
 
     [Fact]
-    public void Session_does_not_store_the_first_key_of_a_shard_while_a_member_is_down() => SimulatedWorld.Run(5, world =>
-    {
-        var bank = new AccountRegions(world);
-        bank.Fill(10, Ann);
-        bank.Nodes.Kill("n3");
-        world.RunFor(TimeSpan.FromSeconds(10));
-
-        Assert.All([Ann, Bob], session => Assert.True(Pay(bank, session, 1).IsDone));
-
-        // Only a client session, which does not know the amount, answers this with the first result.
-        Assert.All([Ann, Bob], session => bank.Commit(bank.Transfer(Ann, Bob, 2, bank.On().Transaction(session, 1))));
-        Assert.Equal([8, 2], bank.Balances(Ann, Bob));
-    });
-
-    [Fact]
     public void Caller_without_keys_gets_the_outcome_that_is_stored_under_a_key() => SimulatedWorld.Run(6, world =>
     {
         var bank = new AccountRegions(world);

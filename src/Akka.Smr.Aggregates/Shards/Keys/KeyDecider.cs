@@ -157,9 +157,9 @@ internal sealed class KeyDecider(
                 others.Add((KeyCheck.TargetOf(row.Slice, row.Id), row));
         }
 
-        // A transaction in a session can do without keys, so it must not stop an old member that is down at the moment.
+        // A transaction in a session can do without keys, so it must not stop an old standby, or an old member that is down.
         var required = key.Number > 0 && !shard.Keys.IsInUse
-            ? new RequiredMessage(typeof(RequestKey), Sample) { NeedsEveryMember = true }
+            ? new RequiredMessage(typeof(RequestKey), Sample) { NeedsUpgradedReplicas = true }
             : new RequiredMessage(typeof(KeyChange), Sample);
         var change = new KeyChange(rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change) { Staged = draft.Staged };
         return draft with { Change = change.Encode(), Staged = change, Others = others, Required = [.. draft.Required, required] };

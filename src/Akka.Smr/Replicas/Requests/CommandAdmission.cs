@@ -162,8 +162,8 @@ internal sealed class CommandAdmission
             }
 
             objection = signature.Objection;
-            if (messages[i].NeedsEveryMember && !signature.IsConfirmedByAll(_incarnation.Core))
-                objection ??= "A member has not confirmed that it can run it.";
+            if (messages[i].NeedsUpgradedReplicas && !CommandKinds.AreStrict(_incarnation))
+                objection ??= "A member or a standby may run a version before 1.2.0.";
             signature.IsSettled = objection is null;
         }
 

@@ -46,15 +46,10 @@ internal sealed class CommandSignature(long number, byte[] head)
         return HasMajority(static member => member.IsIncomingVoter) && HasMajority(static member => member.IsOutgoingVoter);
 
         bool HasMajority(Predicate<Member> votes) => Array.FindAll(members, votes) is var voters
-            && (voters.Length == 0 || 2 * voters.Count(member => CanRun(member, leader)) > voters.Length);
+            && (voters.Length == 0 || 2 * voters.Count(CanRun) > voters.Length);
+
+        bool CanRun(Member member) => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "";
     }
-
-    /// <summary>Returns true if every member has said that it can run the commands.</summary>
-    public bool IsConfirmedByAll(RaftReplica leader) =>
-        Array.TrueForAll(leader.Configuration?.Members.ToArray() ?? [], member => CanRun(member, leader));
-
-    private bool CanRun(Member member, RaftReplica leader) =>
-        member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "";
 
     /// <summary>One member's answer, and when to ask again.</summary>
     internal sealed class MemberAnswer
