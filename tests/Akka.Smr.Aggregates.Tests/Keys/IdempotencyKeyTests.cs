@@ -16,7 +16,7 @@ public sealed class IdempotencyKeyTests
     [Hazard(107)]
     public void Command_with_a_key_runs_once_and_keeps_its_outcome_until_the_key_expires() => SimulatedWorld.Run(1, world =>
     {
-        var bank = new AccountRegions(world, "group.idempotency-key-retention = 10 s");
+        var bank = new AccountRegions(world, "state = disk, group.idempotency-key-retention = 10 s");
         object Send(object command, string key) => bank.Await(bank.Send(Ann, new SmrKeyedCommand(command, key)));
         Assert.Equal(SmrKeyOutcome.NotFound, LookUp(bank, Ann, "in"));
         Assert.Equal("only 0 left", Assert.IsType<SmrCommandFailedException>(Send(new Withdraw(5), "out")).Message);
@@ -32,7 +32,7 @@ public sealed class IdempotencyKeyTests
         Assert.Equal(SmrRejection.InvalidKey, Assert.IsType<SmrRejectedException>(Send(new Deposit(1), "")).Reason);
         Assert.Equal(7, bank.Nodes.Ask<int>(Abe, new SmrKeyedCommand(new Deposit(7), "in")));
         world.RunFor(TimeSpan.FromSeconds(11));
-        Assert.Equal(20, Send(new Deposit(10), "in"));
+        Assert.Equal([20, 20], [Send(new Deposit(10), "in"), Send(new Deposit(10), "in")]);
         Assert.Equal(SmrKeyOutcome.NotFound, bank.Nodes.Ask<SmrKeyOutcome>(Ann, new SmrKeyLookup("out")));
         bank.AssertHealthy();
     });

@@ -21,10 +21,10 @@ internal sealed class DiskKeyRows(StateMachineApi shard) : IKeyRows
         ? new KeyRow([.. position.Span, .. shard.Rows.Find(BodyKey(position.Span))!.Value.Value.Span])
         : null;
 
-    public void Put(KeyRow row)
+    public void Put(KeyRow row, bool isNew)
     {
         var idKey = IdKey(row.Slice, row.Id);
-        if (shard.Rows.Find(idKey) is { Value: var position })
+        if (!isNew && shard.Rows.Find(idKey) is { Value: var position })
             shard.Rows.RemoveUnbuffered(BodyKey(position.Span));
         shard.Rows.PutUnbuffered(idKey, row.Position, Index);
         shard.Rows.PutUnbuffered(BodyKey(row.Position), row.Body.Span, Index);

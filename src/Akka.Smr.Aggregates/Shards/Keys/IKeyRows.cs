@@ -8,7 +8,9 @@ internal interface IKeyRows
     KeyRow? Find(int slice, UInt128 id);
 
     /// <summary>Adds a row, or replaces the slice's row with its id.</summary>
-    void Put(KeyRow row);
+    /// <param name="row">The row.</param>
+    /// <param name="isNew">True if there is certainly no such row, which saves a read.</param>
+    void Put(KeyRow row, bool isNew);
 
     void Remove(KeyRow row);
 

@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 /// <code>
 /// message KeyChange {
 ///   uint32 marker = 12;  // 126, and always first
-///   repeated bytes rows = 1; uint64 cluster_time_ticks = 2; uint32 swept_slice = 3; bytes change = 4;
+///   repeated bytes rows = 1; uint64 cluster_time_ticks = 2; uint32 swept_slice = 3; bytes change = 4; bool has_only_new_keys = 5;
 /// }
 /// </code>
 /// </summary>
@@ -24,6 +24,9 @@ internal sealed record KeyChange(List<KeyRow> Rows, long Time, int SweptSlice, R
     private const int MarkerField = 12;
     private const int MarkerValue = 126;
 
+    /// <summary>True if the leader has found no row for any of the keys, not even an expired one.</summary>
+    public bool HasOnlyNewKeys { get; init; }
+
     /// <summary>The staged result of <see cref="Change"/>; null if there is nothing to apply.</summary>
     public object? Staged { get; set; }
 
@@ -31,7 +34,7 @@ internal sealed record KeyChange(List<KeyRow> Rows, long Time, int SweptSlice, R
 
     public static KeyChange Decode(ReadOnlyMemory<byte> bytes)
     {
-        var (rows, time, slice, change) = (new List<KeyRow>(1), 0L, 0, ReadOnlyMemory<byte>.Empty);
+        var (rows, time, slice, change, areNew) = (new List<KeyRow>(1), 0L, 0, ReadOnlyMemory<byte>.Empty, false);
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             if (reader.Field == 1)
@@ -42,9 +45,11 @@ internal sealed record KeyChange(List<KeyRow> Rows, long Time, int SweptSlice, R
                 slice = reader.Small(Slices.Count - 1);
             else if (reader.Field == 4)
                 change = reader.Bytes();
+            else if (reader.Field == 5)
+                areNew = reader.Bool();
         }
 
-        return new KeyChange(rows, time, slice, change);
+        return new KeyChange(rows, time, slice, change) { HasOnlyNewKeys = areNew };
     }
 
     public byte[] Encode()
@@ -56,6 +61,7 @@ internal sealed record KeyChange(List<KeyRow> Rows, long Time, int SweptSlice, R
         writer.Int64(2, Time);
         writer.Int64(3, SweptSlice);
         writer.Bytes(4, Change.Span);
+        writer.Bool(5, HasOnlyNewKeys);
         return writer.ToArray();
     }
 }

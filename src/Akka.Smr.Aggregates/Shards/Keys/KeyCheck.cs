@@ -39,6 +39,9 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     /// <summary>The rows that the decision must store.</summary>
     public List<KeyRow> Rows { get; } = new(1);
 
+    /// <inheritdoc cref="KeyChange.HasOnlyNewKeys" />
+    public bool HasOnlyNewKeys { get; private set; } = true;
+
     private long Retention => (key.Number > 0 ? context.Options.NumberRetention : context.Options.KeyRetention).Ticks;
 
     /// <summary>Returns the entity for a key's row. It starts with an unpaired surrogate, which no aggregate's id has.</summary>
@@ -139,8 +142,12 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     private void Add(int slice, KeyEntry entry) =>
         Rows.Add(new KeyRow(slice, KeyRowKind.Key, NowIn(slice) + Retention, key.Id, entry.Write()));
 
-    private KeyEntry? Find(int slice) => ShardKeys.EntryIn(
-        pending?.Of(TargetOf(slice, key.Id).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, key.Id), NowIn(slice));
+    private KeyEntry? Find(int slice)
+    {
+        var row = pending?.Of(TargetOf(slice, key.Id).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, key.Id);
+        HasOnlyNewKeys &= row is null;
+        return ShardKeys.EntryIn(row, NowIn(slice));
+    }
 
     private long NowIn(int slice) => time + context.Slices.OffsetsOf(slice).Ticks;
 }

@@ -58,14 +58,14 @@ internal sealed class KeyDecider(
         var (time, utc) = ((started as SkippedHandler)?.Time ?? apply.ClusterTime.Ticks, apply.UtcNow.UtcTicks);
         var check = CheckOf(command, key, prepared, time);
         if ((command is ClaimKey ? check.Claim(utc) : check.Check()) is { } reply)
-            return WithRows(new DecisionDraft([], reply, prepared), check.Rows, key, time);
+            return WithRows(new DecisionDraft([], reply, prepared), check, key, time);
 
         var draft = command is AggregateCommand ? Run(command, prepared, started) : inner.Decide(command, prepared, started, out refusal)!;
 
         // A conflict leaves an idempotency key unused, so that its caller can read again and still use the key.
         if (draft.Reply is TransactionReply { IsFinal: true } outcome && (outcome.Status != ReplyStatus.Conflict || key.Number > 0))
             check.Record(outcome, utc);
-        return WithRows(draft, check.Rows, key, time);
+        return WithRows(draft, check, key, time);
     }
 
     public byte[] ChangeOfFailure(object command) => inner.ChangeOfFailure(command);
@@ -90,7 +90,7 @@ internal sealed class KeyDecider(
         if (keyed.Staged is { } change)
             inner.Commit(change);
         foreach (var row in keyed.Rows)
-            shard.Keys.Apply(row, keyed.Time + shard.Slices.OffsetsOf(row.Slice).Ticks);
+            shard.Keys.Apply(row, keyed.Time + shard.Slices.OffsetsOf(row.Slice).Ticks, keyed.HasOnlyNewKeys);
         if (shard.Slices.Serves(keyed.SweptSlice))
             shard.Keys.Expire(keyed.SweptSlice, keyed.Time + shard.Slices.OffsetsOf(keyed.SweptSlice).Ticks);
     }
@@ -146,12 +146,12 @@ internal sealed class KeyDecider(
         return new DecisionDraft([], StepRunner.Failure(ReplyStatus.Refused, 0, refusal), prepared);
     }
 
-    private DecisionDraft WithRows(DecisionDraft draft, List<KeyRow> rows, RequestKey key, long time)
+    private DecisionDraft WithRows(DecisionDraft draft, KeyCheck check, RequestKey key, long time)
     {
-        if (rows.Count == 0)
+        if (check.Rows.Count == 0)
             return draft;
         List<(CommandTarget, object)> others = [.. draft.Others ?? []];
-        foreach (var row in rows)
+        foreach (var row in check.Rows)
         {
             if (row.Kind == KeyRowKind.Key)
                 others.Add((KeyCheck.TargetOf(row.Slice, row.Id), row));
@@ -161,7 +161,11 @@ internal sealed class KeyDecider(
         var required = key.Number > 0 && !shard.Keys.IsInUse
             ? new RequiredMessage(typeof(RequestKey), Sample) { NeedsUpgradedReplicas = true }
             : new RequiredMessage(typeof(KeyChange), Sample);
-        var change = new KeyChange(rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change) { Staged = draft.Staged };
+        var change = new KeyChange(check.Rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change)
+        {
+            Staged = draft.Staged,
+            HasOnlyNewKeys = check.HasOnlyNewKeys,
+        };
         return draft with { Change = change.Encode(), Staged = change, Others = others, Required = [.. draft.Required, required] };
     }
 

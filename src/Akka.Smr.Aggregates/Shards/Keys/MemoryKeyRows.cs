@@ -15,7 +15,7 @@ internal sealed class MemoryKeyRows : IKeyRows
     public KeyRow? Find(int slice, UInt128 id) =>
         _slices.TryGetValue(slice, out var rows) && rows.ById.TryGetValue(id, out var row) ? row : null;
 
-    public void Put(KeyRow row)
+    public void Put(KeyRow row, bool isNew)
     {
         var rows = CollectionsMarshal.GetValueRefOrAddDefault(_slices, row.Slice, out _) ??= new SliceRows();
         ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(rows.ById, row.Id, out var exists);

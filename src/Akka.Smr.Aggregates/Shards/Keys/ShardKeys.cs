@@ -41,11 +41,11 @@ internal sealed class ShardKeys(IKeyRows disk)
     /// <summary>Returns the latest <see cref="KeyEntry.ClaimedAt"/> of the outcomes that were removed from a slice.</summary>
     public long HorizonOf(int slice) => SummaryOf(slice).Horizon;
 
-    /// <summary>Stores a row as it is.</summary>
-    public void Put(KeyRow row)
+    /// <inheritdoc cref="IKeyRows.Put" />
+    public void Put(KeyRow row, bool isNew = false)
     {
         IsInUse = true;
-        Rows.Put(row);
+        Rows.Put(row, isNew);
         if (row.Kind == KeyRowKind.Key && _nextExpiry.TryGetValue(row.Slice, out var next) && row.ExpiresAt < next)
             _nextExpiry[row.Slice] = row.ExpiresAt;
     }
@@ -53,11 +53,12 @@ internal sealed class ShardKeys(IKeyRows disk)
     /// <summary>Applies a row of a decision. That of a session only creates the session or extends its life.</summary>
     /// <param name="row">The row.</param>
     /// <param name="now">The time in the row's slice.</param>
-    public void Apply(KeyRow row, long now)
+    /// <param name="isNew">See <see cref="KeyChange.HasOnlyNewKeys"/>.</param>
+    public void Apply(KeyRow row, long now, bool isNew = false)
     {
         if (row.Kind == KeyRowKind.Key)
         {
-            Put(row);
+            Put(row, isNew);
             Expire(row.Slice, now);
         }
         else if (Find(row.Slice, row.Id) is not { } session)
@@ -106,7 +107,7 @@ internal sealed class ShardKeys(IKeyRows disk)
     /// <summary>Continues with the rows on disk, and adds those that are in memory.</summary>
     public void MoveToDisk()
     {
-        Array.ForEach(_memory.View(), disk.Put);
+        Array.ForEach(_memory.View(), row => disk.Put(row, isNew: true));
         (_memory, _isOnDisk) = (new MemoryKeyRows(), true);
     }
 
