@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Akka.Smr.Aggregates;
 
 /// <summary>The result of a transaction, or of a read of several aggregates. Expected failures are returned as values.</summary>
@@ -69,16 +67,12 @@ public sealed record TransactionResult
         };
     }
 
-    // Prints only the members that apply to the outcome. The others have defaults, such as NoLeader, that would mislead.
-    private bool PrintMembers(StringBuilder builder)
+    /// <summary>Prints only the members that apply to the outcome.</summary>
+    public override string ToString() => $"TransactionResult {{ Outcome = {Outcome}, Id = {Id}, " + Outcome switch
     {
-        builder.Append("Outcome = ").Append(Outcome).Append(", Id = ").Append(Id).Append(Outcome switch
-        {
-            SmrOutcome.Done => $", Stamp = {Stamp}, Replies = [{string.Join(", ", Replies)}]",
-            SmrOutcome.Failed => $", FailedStep = {FailedStep}, IsConflict = {IsConflict}, Detail = {Detail}",
-            SmrOutcome.Rejected => $", Rejection = {Rejection}, Detail = {Detail}",
-            _ => $", Unknown = {Unknown}, Detail = {Detail}",
-        });
-        return true;
-    }
+        SmrOutcome.Done => $"Stamp = {Stamp}, Replies = [{string.Join(", ", Replies)}] }}",
+        SmrOutcome.Failed => $"FailedStep = {FailedStep}, IsConflict = {IsConflict}, Detail = {Detail} }}",
+        SmrOutcome.Rejected => $"Rejection = {Rejection}, Detail = {Detail} }}",
+        _ => $"Unknown = {Unknown}, Detail = {Detail} }}",
+    };
 }
