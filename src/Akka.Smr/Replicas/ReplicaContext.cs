@@ -57,6 +57,10 @@ internal sealed class ReplicaContext
     public bool OtherSiteReads(int version) =>
         SiteSettings.OtherNodes.All(node => _sites.EntryVersions.GetValueOrDefault(node.Address) >= version);
 
+    /// <summary>True if a node of the other site has answered, and does not read this entry version.</summary>
+    public bool OtherSiteReportsLessThan(int version) =>
+        SiteSettings.OtherNodes.Any(node => _sites.EntryVersions.GetValueOrDefault(node.Address, version) < version);
+
     /// <summary>True if the site, or for a shard its region's plan, allows this group to be bootstrapped.</summary>
     public bool MayBootstrap => Site.TakesCommands && !AwaitsPlan && SiteObstacle is null;
 

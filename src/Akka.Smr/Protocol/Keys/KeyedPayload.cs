@@ -13,7 +13,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
     public const int HeadBytes = RetentionAt + sizeof(long);
 
     /// <summary>The reason why a group refuses keys during a rolling upgrade.</summary>
-    public const string NeedsUpgrade = "Idempotency keys need Akka.Smr 1.2.0 or later on every member.";
+    public const string NeedsUpgrade = "Idempotency keys need Akka.Smr 1.2.0 or later on every member and standby.";
 
     private const byte CommandTag = 16;
     private const byte LookupTag = 17;

@@ -240,8 +240,7 @@ internal sealed class CommandAdmission
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
-            // A member that cannot read vetted entries would skip a command with a key, and its state would differ.
-            var keyObjection = !isVetted && candidate.Signature is { HasKey: true } ? KeyedPayload.NeedsUpgrade : null;
+            var keyObjection = candidate.Signature is { HasKey: true } ? CommandKinds.ObjectionToKeys(_incarnation) : null;
             if ((candidate.Objection ?? keyObjection ?? candidate.Signature?.Objection) is { } objection)
             {
                 var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Replicas.Requests;
@@ -8,6 +9,15 @@ internal static class CommandKinds
     /// <summary>True if the leader logs strict entries. The first one also waits for the standby, whose replicas are not members.</summary>
     public static bool AreStrict(IReplicaIncarnation leader) => leader.Core.CommonVersion >= EntryCodec.StrictVersion
         && (leader.Core.VersionSeen >= EntryCodec.StrictVersion || leader.Host.OtherSiteReads(EntryCodec.StrictVersion));
+
+    /// <summary>
+    /// Returns the reason to refuse idempotency keys for a replica that cannot object itself, or null. A member that does not read vetted
+    /// entries would skip the command, and an older standby would stop at it. A node that is merely down does not block keys.
+    /// </summary>
+    public static string? ObjectionToKeys(IReplicaIncarnation leader) => AreStrict(leader)
+        || (leader.Core.CommonVersion >= EntryCodec.VettedVersion && !leader.Host.OtherSiteReportsLessThan(EntryCodec.StrictVersion))
+            ? null
+            : KeyedPayload.NeedsUpgrade;
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
         AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;
