@@ -40,6 +40,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private static readonly TimeSpan StartExpectedWithin = TimeSpan.FromMinutes(1);
 
     private readonly SortedDictionary<string, string> _notStarted = SettingsWarnings.ExpectedGroups(Context.System.Settings.Config);
+    private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, GroupStarted> _groups = new(StringComparer.Ordinal);
     private readonly HashSet<IActorRef> _handingOver = [];
@@ -71,6 +72,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 Add(started);
                 break;
             case CheckStorage check:
+                // The check may wait for a busy database, so groups that share their plugins are checked once.
+                if (!_checkedStorage.Add((check.Settings.JournalPluginId, check.Settings.SnapshotPluginId)))
+                    break;
                 foreach (var warning in SqliteLogCheck.Warnings(Context.System.Settings.Config, check.Settings))
                     _log.Warning(warning);
                 break;

@@ -9,14 +9,15 @@ namespace Akka.Smr.Node;
 /// </summary>
 /// <remarks>
 /// It never opens the file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109). It looks for the log instead,
-/// which exists while a connection is open. The pool keeps the connections of a replica's recovery open for minutes.
+/// which exists while a connection is open. The pool keeps the connections of a replica's recovery open for minutes. Without a pool,
+/// it asks the plugin's own SQLite library, which keeps the locks of its other connections.
 /// </remarks>
 internal static class SqliteLogCheck
 {
-    /// <summary>
-    /// Checks the files of a group's journal and snapshot store. Returns a warning for each file that may lose a commit, and none if that
-    /// cannot be determined.
-    /// </summary>
+    private const string MicrosoftProvider = "SQLite.MS";
+    private const string MicrosoftConnection = "Microsoft.Data.Sqlite.SqliteConnection, Microsoft.Data.Sqlite";
+
+    /// <summary>Checks the files of a group's journal and snapshot store. Returns a warning for each file that may lose a commit.</summary>
     public static IEnumerable<string> Warnings(Config config, GroupSettings settings)
     {
         var plugins = new[]
@@ -28,27 +29,51 @@ internal static class SqliteLogCheck
         };
         foreach (var plugin in plugins)
         {
-            if (plugin.Length > 0 && FileOf(config, plugin) is { } file && HasNoLog(file))
-                yield return $"{plugin}: {file} has no write-ahead log, so a power cut may lose SQLite's last commit, which was already "
-                    + $"acknowledged. Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA "
-                    + $"journal_mode = WAL once.";
+            if (plugin.Length == 0 || FileOf(config, plugin) is not var (file, isPooled) || !HasNoLog(file))
+                continue;
+            var usesLog = isPooled ? false : UsesLog(config.GetConfig(plugin));
+            if (usesLog == true)
+                continue;
+            var finding = usesLog is null ? "may have no write-ahead log (its mode could not be read)" : "has no write-ahead log";
+            yield return $"{plugin}: {file} {finding}, so a power cut may lose SQLite's last commit, which was already acknowledged. "
+                + "Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA journal_mode = WAL "
+                + "once.";
         }
     }
 
-    /// <summary>Returns the file of a plugin that uses SQLite and keeps its connections open.</summary>
-    private static string? FileOf(Config config, string plugin)
+    /// <summary>Asks SQLite for the journal mode. Returns null if the database is busy, or the plugin uses another library.</summary>
+    private static bool? UsesLog(Config plugin)
+    {
+        if (plugin.GetString("provider-name") != MicrosoftProvider || Type.GetType(MicrosoftConnection) is not { } type)
+            return null;
+        try
+        {
+            using var connection = (DbConnection)Activator.CreateInstance(type)!;
+            connection.ConnectionString = $"{plugin.GetString("connection-string")};Mode=ReadWrite;Default Timeout=1";
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = "PRAGMA journal_mode";
+            return command.ExecuteScalar() is "wal";
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the file of a plugin that uses SQLite, and whether the plugin keeps its connections open.</summary>
+    private static (string File, bool IsPooled)? FileOf(Config config, string plugin)
     {
         if (!config.GetString($"{plugin}.provider-name", "").StartsWith("SQLite", StringComparison.OrdinalIgnoreCase))
             return null;
         try
         {
             var connection = new DbConnectionStringBuilder { ConnectionString = config.GetString($"{plugin}.connection-string", "") };
-            if (connection.TryGetValue("Pooling", out var pooling) && bool.TryParse(pooling.ToString(), out var isPooled) && !isPooled)
-                return null;
+            var isPooled = !connection.TryGetValue("Pooling", out var pooling) || !bool.TryParse(pooling.ToString(), out var isOn) || isOn;
             foreach (var key in new[] { "Data Source", "DataSource", "Filename" })
             {
                 if (connection.TryGetValue(key, out var file))
-                    return file.ToString();
+                    return ($"{file}", isPooled);
             }
         }
         catch (ArgumentException)

@@ -93,13 +93,16 @@ public sealed class DurableSqliteTests : IDisposable
     }
 
     [Fact]
-    public void Database_without_a_connection_pool_causes_no_warning_while_its_log_is_closed()
+    public void Database_without_a_connection_pool_causes_a_warning_only_if_it_uses_no_log()
     {
         var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File};Pooling=False\"").WithFallback(
             DeployedNodes.Read("sqlite"));
         using (var connection = new SqliteConnection($"Data Source={File};Pooling=False"))
         {
             connection.Open();
+            Run(connection, "CREATE TABLE record (number INTEGER)");
+            var warning = Assert.Single(SqliteLogCheck.Warnings(config, GroupSettings.Create("accounts", config)));
+            Assert.Contains("has no write-ahead log", warning, StringComparison.Ordinal);
             DurableSqlite.Prepare(connection);
         }
 
