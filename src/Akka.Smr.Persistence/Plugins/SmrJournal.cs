@@ -151,6 +151,13 @@ internal sealed class SmrJournal : WriteJournalBase
             _foreignSnapshots.Check(id, request.FromSequenceNr - 1, stream.Value);
 
         // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load a later snapshot.
+        var snapshot = Math.Max(request.FromSequenceNr - 1, 0);
+        if (loaded is null && Math.Min(stream.Value.DeletedTo, request.ToSequenceNr) > snapshot && request.Max > 0
+            && await ForeignSnapshotLoader.HasLater(_client.System, request.PersistentActor, snapshot).ConfigureAwait(false))
+        {
+            throw DeletedDuringRecovery(id);
+        }
+
         if (loaded is not null && stream.Value.DeletedTo > loaded.SequenceNr
             && (await new SnapshotClient(_client).Find(loaded.Range).ConfigureAwait(false)).Value?.SequenceNr > loaded.SequenceNr)
         {
@@ -192,7 +199,8 @@ internal sealed class SmrJournal : WriteJournalBase
 
     // The actor's state would lack the deleted events, although its snapshot does not cover them.
     private static InvalidOperationException DeletedDuringRecovery(string persistenceId) =>
-        new($"Events of \"{persistenceId}\" were deleted while this actor was recovering. Start the actor again.");
+        new($"Events of \"{persistenceId}\" were deleted while this actor was recovering, or it has not handled the snapshot that covers "
+            + "them. Start the actor again.");
 
     private void Send(EventRow row, IActorRef target)
     {

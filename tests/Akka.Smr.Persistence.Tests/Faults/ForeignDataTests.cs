@@ -70,6 +70,61 @@ public sealed class ForeignDataTests
         },
         """akka.smr.persistence.trusted-snapshots = ["imported-*", b]""");
 
+    [Theory]
+    [InlineData(0, 2, true)]
+    [InlineData(1, 2, true)]
+    [InlineData(0, 0, false)]
+    [InlineData(1, 1, false)]
+    public void Recovery_over_deleted_events_fails_only_if_the_other_store_has_a_later_snapshot(int loaded, int latest, bool fails) =>
+        JournalWorld.Run(
+            journal =>
+            {
+                var writer = journal.Start("p1", "a");
+                journal.Await(writer.Persist("first", "second", "third"));
+                journal.Await(writer.DeleteEvents(2));
+                var received = new List<object>();
+
+                journal.World["p2"].System.ActorOf(Props.Create<Reader>(received), "a");
+
+                journal.Until(() => received is [.., RecoveryCompleted or Exception]);
+                Assert.Equal(fails, received[^1] is Exception);
+                Assert.Equal(fails, $"{received[^1]}".Contains("were deleted", StringComparison.Ordinal));
+            },
+            $$"""
+            scripted {
+              class = "{{typeof(ScriptedStore).AssemblyQualifiedName}}"
+              plugin-dispatcher = akka.actor.default-dispatcher
+              numbers = [{{loaded}}, {{latest}}]
+            }
+            """);
+
+    /// <summary>A snapshot store that offers the next of the configured numbers for each request. Zero means no snapshot.</summary>
+    private sealed class ScriptedStore(Akka.Configuration.Config section) : UntypedActor
+    {
+        private readonly Queue<int> _numbers = new(section.GetIntList("numbers"));
+
+        protected override void OnReceive(object message)
+        {
+            var metadata = new SnapshotMetadata("a", _numbers.Dequeue(), DateTime.UnixEpoch);
+            Sender.Tell(new LoadSnapshotResult(metadata.SequenceNr == 0 ? null : new SelectedSnapshot(metadata, "state"), long.MaxValue));
+        }
+    }
+
+    private sealed class Reader : UntypedPersistentActor
+    {
+        private readonly List<object> _received;
+
+        public Reader(List<object> received) => (_received, SnapshotPluginId) = (received, "scripted");
+
+        public override string PersistenceId => Context.Self.Path.Name;
+
+        protected override void OnRecover(object message) => _received.Add(message);
+
+        protected override void OnCommand(object message) => Unhandled(message);
+
+        protected override void OnRecoveryFailure(Exception reason, object? message = null) => _received.Add(reason);
+    }
+
     private sealed class Collector(List<object> received) : UntypedActor
     {
         protected override void OnReceive(object message) => received.Add(message);

@@ -1,0 +1,62 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Persistence.Plugins;
+
+/// <summary>Repeats the request with which a recovering actor has loaded its snapshot from another store.</summary>
+internal sealed class ForeignSnapshotLoader : ReceiveActor
+{
+    // A replay request names neither the snapshot store nor the criteria. Only the actor's instance has them.
+    private static readonly PropertyInfo? Instance =
+        typeof(ActorCell).GetProperty("Actor", BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public);
+
+    public ForeignSnapshotLoader(IActorRef actor, IActorRef store, LoadSnapshot request, TaskCompletionSource<long> result)
+    {
+        Receive<LoadSnapshotResult>(loaded => Stop(() => result.SetResult(loaded.Snapshot?.Metadata.SequenceNr ?? 0)));
+        Receive<LoadSnapshotFailed>(failed => Stop(() => result.SetException(failed.Cause)));
+
+        // If the store does not reply, the actor stops after its recovery-event-timeout.
+        Receive<Terminated>(_ => Stop(result.SetCanceled));
+        Context.Watch(actor);
+        store.Tell(request, Self);
+    }
+
+    /// <summary>Returns true if a new recovery of a persistent actor would start from a snapshot after this number.</summary>
+    public static async Task<bool> HasLater(ExtendedActorSystem system, IActorRef actor, long sequenceNr)
+    {
+        if (RequestOf(actor) is not var (store, request))
+            return false;
+        var result = new TaskCompletionSource<long>(Continuations.In(system));
+        system.SystemActorOf(Props.Create<ForeignSnapshotLoader>(actor, store, request, result).WithDeploy(Deploy.Local));
+        try
+        {
+            return await result.Task.ConfigureAwait(false) > sequenceNr;
+        }
+        catch (Exception) when (sequenceNr == 0)
+        {
+            // With snapshot-is-optional, the actor has already accepted the same failure.
+            return false;
+        }
+    }
+
+    private static (IActorRef Store, LoadSnapshot Request)? RequestOf(IActorRef actor)
+    {
+        if (actor is not ActorRefWithCell { Underlying: ActorCell cell } || Instance?.GetValue(cell) is not Eventsourced instance)
+            return null;
+
+        // An id is often computed from Context.Self, so the properties need the actor's context. The actor is waiting for its replay.
+        (IActorRef, LoadSnapshot)? request = null;
+        cell.UseThreadContext(() => request = (
+            instance.SnapshotStore,
+            new LoadSnapshot(instance.SnapshotterId, instance.Recovery.FromSnapshot, instance.Recovery.ToSequenceNr)));
+        return request;
+    }
+
+    private void Stop(Action complete)
+    {
+        Context.Stop(Self);
+        complete();
+    }
+}
