@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Protocol;
@@ -24,6 +25,7 @@ public sealed class ActorMigration
     private readonly IPastAdapter _adapter;
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
+    private readonly ILoggingAdapter _log;
 
     // For each actor, the sequence number of the last event that its aggregate has imported.
     private readonly ConcurrentDictionary<string, long> _lastImported = new(StringComparer.Ordinal);
@@ -70,7 +72,20 @@ public sealed class ActorMigration
         (_region, _adapter) = (region, adapter);
         _journal = new JournalReader(system, journal, journalPlugin ?? JournalPlugins.FindAdapting(system, journal));
         _snapshots = new SnapshotReader(system, snapshotPlugin);
+        _log = Logging.GetLogger(system, typeof(ActorMigration));
     }
+
+    /// <summary>
+    /// If true, the migration throws <see cref="MissingPastException"/> if an actor has deleted events that follow the imported ones, even
+    /// if a snapshot covers them. By default it logs a warning and imports the snapshot, and the region's feed lacks those events.
+    /// </summary>
+    public bool FailOnFeedGap { get; set; }
+
+    /// <summary>
+    /// If true, an import is finished with the copied state although the actor has deleted that data since. By default that throws
+    /// <see cref="MissingPastException"/>, because the aggregate would have a state that the actor no longer has.
+    /// </summary>
+    public bool KeepDeletedActors { get; set; }
 
     /// <summary>
     /// Copies the data that an actor has persisted and that is not imported yet. Its aggregate then answers queries but refuses commands.
@@ -143,6 +158,8 @@ public sealed class ActorMigration
 
         if (!isLast)
             return _lastImported[persistenceId] = lastImported;
+        if (lastImported > 0 && !KeepDeletedActors)
+            await ThrowIfDeleted(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
 
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
@@ -158,7 +175,7 @@ public sealed class ActorMigration
     private async Task<long?> FindEnded(string persistenceId, string id, CancellationToken cancellationToken)
     {
         var query = new SmrQuery(GetEndedImport.Instance, ReadConsistency.Linearizable);
-        var imported = await AskWithRetry(id, query, cancellationToken).ConfigureAwait(false);
+        var imported = await AskWithRetry<long>(id, query, cancellationToken).ConfigureAwait(false);
         if (imported == 0)
             return null;
         if (await _journal.ReadAfter(persistenceId, imported, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)
@@ -173,11 +190,42 @@ public sealed class ActorMigration
         return _lastImported[persistenceId] = imported;
     }
 
-    private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken) =>
-        found is null
-        ? lastImported
-        : await SendImport(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) },
-            cancellationToken).ConfigureAwait(false);
+    /// <summary>A deletion of all events leaves no later event that would reveal the gap.</summary>
+    private async Task ThrowIfDeleted(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)
+    {
+        if (await _journal.ReadAfter(persistenceId, lastImported - 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)
+            || await _snapshots.FindAfter(persistenceId, lastImported - 1, cancellationToken).ConfigureAwait(false) is not null)
+        {
+            return;
+        }
+
+        // The old data may be deleted once the import is finished.
+        var query = new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable);
+        if ((await AskWithRetry<AggregateReport>(id, query, cancellationToken).ConfigureAwait(false)).IsImporting)
+        {
+            throw new MissingPastException(
+                $"{persistenceId} was copied up to event {lastImported}, but has deleted that event and any later ones since, and no "
+                + $"snapshot covers them. To finish {id} with the copied state, set {nameof(KeepDeletedActors)}. Then end or correct it "
+                + "with a command.");
+        }
+    }
+
+    private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken)
+    {
+        if (found is null)
+            return lastImported;
+        if (lastImported > 0)
+        {
+            var gap = $"{found.Metadata.PersistenceId} has deleted events before they were copied. Its snapshot gives {id} the complete "
+                + $"state, but leaves the events {lastImported + 1} to {found.Metadata.SequenceNr} out of the region's feed.";
+            if (FailOnFeedGap)
+                throw new MissingPastException($"{gap} To accept that, migrate this actor without {nameof(FailOnFeedGap)}.");
+            _log.Warning("{0} To fail instead, set {1}.", gap, nameof(FailOnFeedGap));
+        }
+
+        var import = new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) };
+        return await SendImport(id, import, cancellationToken).ConfigureAwait(false);
+    }
 
     private async Task<long> ImportJournalEvents(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)
     {
@@ -231,7 +279,7 @@ public sealed class ActorMigration
         try
         {
             object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;
-            return await AskWithRetry(id, command, cancellationToken).ConfigureAwait(false);
+            return await AskWithRetry<long>(id, command, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge && import.Events.Count > 1)
         {
@@ -249,13 +297,13 @@ public sealed class ActorMigration
     }
 
     /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
-    private async Task<long> AskWithRetry(string id, object message, CancellationToken cancellationToken)
+    private async Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                return await _region.Ask<long>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken).ConfigureAwait(false);
+                return await _region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception transient)
                 when (transient is SmrUnknownOutcomeException

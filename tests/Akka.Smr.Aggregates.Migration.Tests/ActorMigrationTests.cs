@@ -85,6 +85,10 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await Ask(bob, new CleanUp());
         await PutIn(eve, times: 1);
         await Ask(eve, new CleanUp());
+        _migration.FailOnFeedGap = true;
+        var gap = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Copy("account-bob"));
+        Assert.Contains("events 6 to 9", gap.Message, StringComparison.Ordinal);
+        _migration.FailOnFeedGap = false;
         Assert.Equal(10, await _migration.Copy(ids));
 
         await PutIn(ann, times: 1);
@@ -144,6 +148,22 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await Ask(ann, new LoseEvents());
         var missing = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Copy("account-ann"));
         Assert.StartsWith("Events 1 to 3 of account-ann", missing.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Actor_that_deletes_all_its_events_after_a_copy_is_finished_only_on_request()
+    {
+        var ann = Start("ann");
+        await PutIn(ann, times: 2);
+        await _migration.Copy("account-ann");
+        await PutIn(ann, times: 1);
+        await Ask(ann, new LoseEvents(Kept: 0));
+
+        await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-ann"));
+
+        _migration.KeepDeletedActors = true;
+        Assert.Equal(2, await _migration.Finish("account-ann"));
+        Assert.Equal(2, await Moving.Of(_new, _accounts).Finish("account-ann"));
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;

@@ -11,7 +11,7 @@ public sealed record SavedBalance(int Cents);
 public sealed record CleanUp;
 
 /// <summary>Deletes events that no snapshot covers.</summary>
-public sealed record LoseEvents;
+public sealed record LoseEvents(int Kept = 1);
 
 /// <summary>A typical persistent actor.</summary>
 public sealed class OldAccount : ReceivePersistentActor
@@ -35,10 +35,10 @@ public sealed class OldAccount : ReceivePersistentActor
             asker = Sender;
             SaveSnapshot(new SavedBalance(_balance));
         });
-        Command<LoseEvents>(_ =>
+        Command<LoseEvents>(lose =>
         {
             asker = Sender;
-            DeleteMessages(LastSequenceNr - 1);
+            DeleteMessages(LastSequenceNr - lose.Kept);
         });
         Command<SaveSnapshotSuccess>(saved => DeleteMessages(saved.Metadata.SequenceNr));
         Command<DeleteMessagesSuccess>(_ => asker.Tell(_balance));
