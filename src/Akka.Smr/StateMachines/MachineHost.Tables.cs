@@ -162,7 +162,7 @@ internal sealed partial class MachineHost
     {
         if (_versions.Newest.Machine is not TableStateMachine machine)
             return;
-        foreach (var name in StoredTables.Undeclared(RequiredRows, machine.Definition.Tables))
+        foreach (var name in StoredTables.Undeclared(RequiredRows, machine))
         {
             _log.Warning(
                 "Group {0} has rows in the table \"{1}\", which {2} does not declare. If the table was renamed, restore its name: rows do "
@@ -192,6 +192,8 @@ internal sealed partial class MachineHost
             IsTableRoot = true,
         };
         Apply(restorer, new SnapshotRead(at, 0, root, IsLast: true));
+        if (StoredTables.FindRename(RequiredRows, restorer.Header.Tables, _versions.Current.Machine) is { } rename)
+            throw new UnknownVersionException(rename);
         Adopt(restorer);
     }
 }

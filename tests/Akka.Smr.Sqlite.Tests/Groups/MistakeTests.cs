@@ -75,8 +75,8 @@ public sealed class MistakeTests
 
     [Theory]
     [InlineData("prices", 0)]
-    [InlineData("renamed", 1)]
-    public void Rows_of_an_undeclared_table_are_reported(string table, int expected) => TableGroup.Run(
+    [InlineData("other", 1)]
+    public void Rows_of_an_omitted_table_only_cause_a_warning_if_no_table_is_added(string table, int expected) => TableGroup.Run(
         group =>
         {
             group.Execute<int>(new SetPrice("tea", 3));
@@ -88,7 +88,51 @@ public sealed class MistakeTests
             group.AssertConverged();
             Assert.Equal(expected, warnings.Count(static text => text.Contains("rows in the table \"prices\"", StringComparison.Ordinal)));
         },
+        members: 1, machine: Props.Create<TwoTables>());
+
+    [Fact]
+    public void Renamed_table_stops_the_replica_unless_the_old_one_is_marked_as_dropped() => TableGroup.Run(
+        static group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+            group.Snapshot();
+
+            Restart(group, Props.Create(() => new Prices("renamed")));
+            AwaitFault(group, "[DroppedTable(\"prices\")]");
+
+            Restart(group, Props.Create(() => new Prices("prices")));
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+
+            Restart(group, Props.Create<Replaced>());
+            Assert.Equal("0 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+        },
         members: 1, machine: Props.Create(() => new Prices("prices")));
+
+    [Fact]
+    public void Version_that_renames_a_table_is_not_activated_unless_the_old_one_is_marked_as_dropped() => TableGroup.Run(
+        static group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+
+            Restart(group, Props.Create<RenamedInVersion2>());
+            group.Until(() => group.Status("n1").UpgradeWarning?.Contains("DroppedTable", StringComparison.Ordinal) == true);
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+
+            Restart(group, Props.Create<ReplacedInVersion2>());
+            group.Until(() => group.Status("n1").StateMachineVersion == 2);
+        },
+        members: 1, machine: Props.Create(() => new Prices("prices")));
+
+    [Fact]
+    public void Version_that_replaces_an_empty_table_is_activated() => TableGroup.Run(
+        static group =>
+        {
+            group.Until(() => group.Status("n1").StateMachineVersion == 2);
+
+            group.Execute<int>(new SetPrice("tea", 3));
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+        },
+        machine: Props.Create<RenamedInVersion2>());
 
     private static void Restart(TableGroup group, Props machine)
     {
@@ -113,7 +157,7 @@ public sealed class MistakeTests
         protected override void OnReceive(object message) => warnings.Add($"{((Warning)message).Message}");
     }
 
-    private sealed class Prices : TableStateMachine
+    private class Prices : TableStateMachine
     {
         public Prices(string table)
         {
@@ -122,6 +166,25 @@ public sealed class MistakeTests
             Query<GetPrice>(get => $"{prices.Get(get.Item)} euros");
         }
     }
+
+    private sealed class TwoTables : Prices
+    {
+        public TwoTables()
+            : base("prices") => Table<string, int>("other");
+    }
+
+    [DroppedTable("prices")]
+    private sealed class Replaced() : Prices("renamed");
+
+    [StateMachineVersion(2)]
+    private class RenamedInVersion2 : Prices
+    {
+        public RenamedInVersion2()
+            : base("renamed") => Upgrade(Props.Create(() => new Prices("prices")));
+    }
+
+    [DroppedTable("prices")]
+    private sealed class ReplacedInVersion2 : RenamedInVersion2;
 
     [StateMachineVersion(2)]
     private sealed class PricesByNumber : TableStateMachine

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 
@@ -12,6 +13,7 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64),
 /// and flag 16 then adds all forks; see <see cref="ForkHistoryCodec"/>. Flag 32 then adds the numbers of keys in memory and on disk
 /// (int64 each).
+/// Flag 128 then adds the names of the declared tables in UTF-8, separated by commas and followed by a zero.
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
@@ -23,6 +25,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte ForksFlag = 16;
     private const byte KeysFlag = 32;
     private const byte StrictFlag = 64;
+    private const byte TablesFlag = 128;
     private const int KeyCountsBytes = 2 * sizeof(long);
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
@@ -50,6 +53,9 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>The number of idempotency keys in the rows that belong to this snapshot.</summary>
     public long KeysOnDisk { get; init; }
 
+    /// <summary>The tables that the active version declared; empty if a reader may lack support for them.</summary>
+    public string[] Tables { get; init; } = [];
+
     /// <summary>The number of frames before the user's state.</summary>
     public long FramesBeforeState => (HasScheduledWork ? 3 : 2) + KeysInMemory;
 
@@ -58,9 +64,11 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var gap = Forks.LastGap;
         var hasKeys = KeysInMemory > 0 || KeysOnDisk > 0;
         var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0 || hasKeys || HasStrictEntries;
+        var tables = Tables.Length > 0 ? Encoding.UTF8.GetBytes($"{string.Join(',', Tables)}\0") : [];
+        isExtended |= tables.Length > 0;
         var forksAt = FixedBytes + (isExtended ? ExtensionBytes : 0) + (gap.AfterTerm != 0 ? sizeof(long) : 0);
         var keysAt = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
-        var head = keysAt + (hasKeys ? KeyCountsBytes : 0);
+        var head = keysAt + (hasKeys ? KeyCountsBytes : 0) + tables.Length;
         var bytes = new byte[head + Chain.Length];
         bytes[0] = isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
@@ -96,6 +104,12 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(keysAt + sizeof(long)), KeysOnDisk);
         }
 
+        if (tables.Length > 0)
+        {
+            bytes[FixedBytes] |= TablesFlag;
+            tables.CopyTo(bytes, head - tables.Length);
+        }
+
         Chain.CopyTo(bytes, head);
         return bytes;
     }
@@ -113,7 +127,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag | KeysFlag | StrictFlag)) != 0)
+        if ((rest[0] & ~(ScheduledWorkFlag | ReceiptsFlag | GapTermFlag | ForksFlag | KeysFlag | StrictFlag | TablesFlag)) != 0)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
         var forksAt = ExtensionBytes + ((rest[0] & GapTermFlag) != 0 ? sizeof(long) : 0);
         if (rest.Length < forksAt)
@@ -127,8 +141,14 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var hasKeys = (rest[0] & KeysFlag) != 0;
         if (hasKeys && afterForks.Length < KeyCountsBytes)
             throw new InvalidDataException("The snapshot's header is truncated.");
-        return new SnapshotHeader(position, afterForks[(hasKeys ? KeyCountsBytes : 0)..].ToArray())
+        var afterKeys = afterForks[(hasKeys ? KeyCountsBytes : 0)..];
+        var hasTables = (rest[0] & TablesFlag) != 0;
+        var tablesEnd = hasTables ? afterKeys.IndexOf((byte)0) : -1;
+        if (hasTables && tablesEnd < 0)
+            throw new InvalidDataException("The snapshot's header is truncated.");
+        return new SnapshotHeader(position, afterKeys[(tablesEnd + 1)..].ToArray())
         {
+            Tables = hasTables ? Encoding.UTF8.GetString(afterKeys[..tablesEnd]).Split(',') : [],
             KeysInMemory = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks) : 0,
             KeysOnDisk = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks[sizeof(long)..]) : 0,
             HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,

@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Keys;
+using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Snapshots;
@@ -44,6 +45,7 @@ internal sealed class SnapshotTaker
             MachineVersion = versions.ActiveVersion,
             KeysInMemory = runner.Keys.InMemory.Count,
             KeysOnDisk = runner.Keys.CountOnDisk,
+            Tables = runner.HasStrictEntries ? StoredTables.NamesIn(versions.Current.Machine) : [],
             Forks = runner.Forks
         };
         var sessions = new ArrayBufferWriter<byte>();
