@@ -96,7 +96,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     /// <summary>Starts a <see cref="ShardDataCleaner"/> for the next shard that moved away long enough ago, if there is one.</summary>
     public void StartNextCleanup(IActorContext region, RegionPlan plan)
     {
-        if (_orphans.StartNext(Now) is { } shard)
+        if (groups.Addresses.Unconfirmed.Count == 0 && _orphans.StartNext(Now) is { } shard)
             region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard, isStandby: _site is not null));
     }
 

@@ -65,6 +65,16 @@ internal sealed class RecoveryCalls(SmrClient coordinator, RegionGroups groups, 
 
     public Task<T> Query<T>(int group, object query) => Ask<T>(group, new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query);
 
+    /// <summary>Describes a survivor that may belong to the source of a clone, because an inspection follows stored addresses.</summary>
+    public string? UnconfirmedSurvivorIn(IEnumerable<RecoveryPlan> groupPlans) => (
+        from inspected in groupPlans
+        from other in inspected.Survivors
+        where Plan.HasMovedNodes && Plan.Find(other.Name) is { } node
+            && (node.UnconfirmedSince is not null || node.Address != other.Address)
+        select $"{other.Name} answers for {inspected.Group} at {other.Address}, but has sent no heartbeat from there since a node changed "
+            + "its address. If this region runs on copies of another's storage, separate their networks. Otherwise let that node reach "
+            + "group 0, or stop it.").FirstOrDefault();
+
     public SmrRejectedException Unavailable(string why) =>
         new(SmrRejection.Unavailable, $"The recovery of the region \"{Settings.Name}\" has not finished: {why}");
 

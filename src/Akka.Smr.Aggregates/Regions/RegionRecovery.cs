@@ -97,8 +97,10 @@ internal sealed partial class RegionRecovery(
             [.. shards.Except(recoverer.Shards.Keys).Except(begun.AbandonedShards).Where(static shard => shard > 0).Order()];
     }
 
-    private static IEnumerable<string> WarningsOf(RecoveryPlan first, ShardRecoveryPlan[] shards, bool isInterrupted)
+    private IEnumerable<string> WarningsOf(RecoveryPlan first, ShardRecoveryPlan[] shards, bool isInterrupted)
     {
+        if (_calls.UnconfirmedSurvivorIn(shards.Select(static shard => shard.Plan).Prepend(first)) is { } problem)
+            yield return $"This plan may count replicas of another cluster. {problem}";
         if (isInterrupted)
             yield return "An earlier recovery has not finished. Recover again to return all shards to service.";
         if (first.NeedsRecovery)

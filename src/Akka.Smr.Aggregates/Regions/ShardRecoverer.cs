@@ -50,7 +50,8 @@ internal sealed class ShardRecoverer(
         {
             var plans = await Task.WhenAll(shards.Select(
                 shard => calls.ClientOf(shard, _addresses).InspectSurvivors(_addresses, cancellationToken))).ConfigureAwait(false);
-            Array.ForEach(plans, ThrowIfSourceAnswered);
+            if (calls.UnconfirmedSurvivorIn(plans) is { } problem)
+                throw calls.Unavailable($"{problem} Then recover again.");
             foreach (var (shard, plan) in shards.Zip(plans))
                 Shards[shard] = plan;
             var placements = shards.Select(WiderPlacementOf).OfType<ShardPlacement>().ToList();
@@ -61,21 +62,6 @@ internal sealed class ShardRecoverer(
             else if (shards.Count > 0 && calls.Now >= end)
                 throw calls.Unavailable($"shard {shards[0]}: {ReasonToWait(shards[0])}");
         }
-    }
-
-    /// <summary>An inspection follows stored addresses. A clone must not take the members of its source into its plan.</summary>
-    private void ThrowIfSourceAnswered(RecoveryPlan shard)
-    {
-        if (calls.Plan.HasMovedNodes && shard.Survivors.FirstOrDefault(IsUnconfirmed) is { } other)
-        {
-            throw calls.Unavailable(
-                $"{other.Name} answers for {shard.Group} at {other.Address}, but has sent no heartbeat from there since a node changed its "
-                + "address. If this region runs on copies of another's storage, separate their networks. Otherwise let that node reach "
-                + "group 0, or stop it. Then recover again.");
-        }
-
-        bool IsUnconfirmed(Survivor survivor) =>
-            calls.Plan.Find(survivor.Name) is { } node && (node.UnconfirmedSince is not null || node.Address != survivor.Address);
     }
 
     private string? ReasonToWait(int shard)

@@ -30,6 +30,12 @@ internal sealed class PlannedAddresses
         Unconfirmed = [.. present.Select(static node => node.Address).Where(address => !MayUse(address))];
     }
 
+    /// <summary>The version of the node's plan.</summary>
+    public long Version => _plan.Version;
+
+    /// <summary>True until the node has a plan with shards, by which it can judge their addresses.</summary>
+    public bool AwaitsPlan => !_plan.IsFounded && _usable is not null;
+
     /// <summary>The addresses that wait for a heartbeat of their nodes. Without one, the plan withholds them from all nodes.</summary>
     public IReadOnlyList<string> Unconfirmed { get; }
 

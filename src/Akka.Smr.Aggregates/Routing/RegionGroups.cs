@@ -17,7 +17,11 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
     private readonly string _address = smr.System.Provider.DefaultAddress.ToString();
-    private volatile string[] _former = [];
+    private readonly Lock _exclusions = new();
+    private string[] _former = [];
+
+    // The addresses that a client has taken from its own copy of the plan, before the region actor had one.
+    private string[] _unjudged = [];
     private volatile PlannedAddresses _addresses = new(new RegionPlan(), null, settings.Members.Select(static member => member.Address));
 
     public RegionSettings Settings => settings;
@@ -65,8 +69,14 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
                 static (address, index) => new MemberAddress($"{index + 1}", address))],
         });
-        if (ExcludedFrom(number) is [_, ..] excluded)
-            proxy.Exclude(excluded);
+        lock (_exclusions)
+        {
+            if (number > 0 && _addresses.AwaitsPlan)
+                _unjudged = [.. _unjudged.Union(addresses.Where(address => !_addresses.MayUse(address)))];
+            if (ExcludedFrom(number) is [_, ..] excluded)
+                proxy.Exclude(excluded);
+        }
+
         return proxy;
     }
 
@@ -79,7 +89,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             : null;
 
     /// <summary>Returns the state machine of group 0.</summary>
-    public Props CoordinatorProps() => Props.Create<PlacementCoordinator>((RegionPlan plan) => FormerAddressIn(plan) is not null);
+    /// <remarks>A new member replays plans from before its node's arrival, which in a clone are those of the source.</remarks>
+    public Props CoordinatorProps() => Props.Create<PlacementCoordinator>((RegionPlan plan) => FormerAddressIn(plan) is not null
+        || (plan.Version < _addresses.Version && plan.Find(settings.NodeName) is null && !Site.HasCopies));
 
     /// <summary>
     /// Keeps the region's proxies on this node from the addresses that nodes have left, that the plan withholds, or that are unconfirmed.
@@ -89,18 +101,25 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     {
         var listed = settings.Members.Select(static member => member.Address).Append(_address).ToList();
         var inUse = plan.Nodes.Where(static node => !node.IsAddressWithheld).Select(static node => node.Address);
-        var (former, unconfirmed) = (_former, _addresses.Unconfirmed);
-        _former =
-        [
-            .. before.Nodes.Where(node => node.IsAddressWithheld || plan.Find(node.Name) is not null).Concat(plan.Nodes)
-                .Select(static node => node.Address).Concat(former).Except(inUse).Except(listed).Take(MaxFormerAddresses),
-        ];
-        _addresses = new PlannedAddresses(plan, arrivedAt, listed);
-        if (former.SequenceEqual(_former) && unconfirmed.SequenceEqual(_addresses.Unconfirmed))
-            return;
-        foreach (var number in StartedNumbers())
-            smr.Client(NameOf(number)).Proxy.Exclude(ExcludedFrom(number));
-        if (unconfirmed.Except(_addresses.Unconfirmed).Any())
+        string[] waiting;
+        lock (_exclusions)
+        {
+            var (former, excluded) = (_former, ExcludedFrom(1));
+            waiting = [.. _unjudged, .. _addresses.Unconfirmed];
+            _former =
+            [
+                .. before.Nodes.Where(node => node.IsAddressWithheld || plan.Find(node.Name) is not null).Concat(plan.Nodes)
+                    .Select(static node => node.Address).Concat(former).Except(inUse).Except(listed).Take(MaxFormerAddresses),
+            ];
+            _addresses = new PlannedAddresses(plan, arrivedAt, listed);
+            _unjudged = [.. _unjudged.Where(address => !_addresses.MayUse(address))];
+            if (former.SequenceEqual(_former) && excluded.SequenceEqual(ExcludedFrom(1)))
+                return;
+            foreach (var number in StartedNumbers())
+                smr.Client(NameOf(number)).Proxy.Exclude(ExcludedFrom(number));
+        }
+
+        if (waiting.Any(_addresses.MayUse))
             Reconnect(plan);
     }
 
@@ -176,7 +195,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             : Of(number) with { Members = members, WantsDecisions = replicatesDecisions, Bootstrap = BootstrapMode.Join };
     }
 
-    private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _addresses.Unconfirmed];
+    private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _unjudged, .. _addresses.Unconfirmed];
 
     private IEnumerable<int> StartedNumbers() =>
         smr.Groups.Where(group => smr.Names.RegionOf(group.Name) == settings.Name).Select(group => NumberOf(group.Name)).OfType<int>();

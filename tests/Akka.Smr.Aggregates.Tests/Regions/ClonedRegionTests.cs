@@ -134,10 +134,24 @@ public sealed class ClonedRegionTests
         world.RunFor(TimeSpan.FromSeconds(3));
 
         var scope = world.RunUntil(participant.Describe(CancellationToken.None), Long);
-        world.RunUntil(smr.Region("orders").InspectSurvivors(), Long);
+        var inspected = world.RunUntil(smr.Region("orders").InspectSurvivors(), Long);
 
+        Assert.Contains(inspected.Warnings, static warning => warning.Contains("another cluster", StringComparison.Ordinal));
         Assert.DoesNotContain(SimulatedGroup.AddressOf("n4"), scope.Groups.SelectMany(static group => group.Addresses));
         AssertWritesStayInClone(world, region, copies[0]);
+    });
+
+    [Fact]
+    public void Client_uses_no_unlisted_address_before_its_node_has_a_plan() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Start(world);
+        var copied = region.RunAdmin(static client => client.Plan());
+        var system = world.AddNode("copy-proxy", ConfigurationFactory.ParseString(ClonesList).WithFallback(world["n4"].Given)).Start();
+        Smr.Get(system).StartAggregatesProxy("orders");
+
+        var shard = RegionExtension.Of(system).GroupsOf("orders").ClientOf(1, copied);
+
+        Assert.False(world.RunUntil(shard.TransferLeadership(""), Long).IsDone);
     });
 
     /// <summary>With the lower limit, the plan is read in pages.</summary>
