@@ -138,8 +138,8 @@ internal sealed partial class RegionActor : UntypedActor
                 _watch.Poll(Plan);
                 RecordOwnShards();
                 if (_groups.Addresses.Unconfirmed.Count == 0)
-                    _names.ReserveIfDue(Plan);
-                _reconciler?.StartIfDue(Plan, Now);
+                    _reconciler?.StartIfDue(Plan, Now);
+                _names.ReserveIfDue(Plan);
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
