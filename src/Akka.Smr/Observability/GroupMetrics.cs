@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Observability;
 
 /// <summary>The metrics of one group's replica or proxy on one node. The actor writes them, and listeners of the meter read them.</summary>
-internal sealed class GroupMetrics(string group, string node) : IDisposable
+internal sealed class GroupMetrics(string group, string node, string? owner = null) : IDisposable
 {
     private long _role;
     private long _term;
@@ -16,6 +16,9 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     public KeyValuePair<string, object?> GroupTag { get; } = new("smr.group", group);
 
     public KeyValuePair<string, object?> NodeTag { get; } = new("smr.node", node);
+
+    /// <summary>The group's region, or its own name outside regions.</summary>
+    public KeyValuePair<string, object?> OwnerTag { get; } = new("smr.owner", owner ?? group);
 
     public ReplicaRole Role
     {

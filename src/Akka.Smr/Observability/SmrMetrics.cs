@@ -31,8 +31,10 @@ internal static class SmrMetrics
 
     static SmrMetrics()
     {
-        Gauge(Replicas, "smr.replica.role", "{role}", "The Raft role: 0 none, 1 follower, 2 pre-candidate, 3 candidate, 4 leader.",
-            static group => (long)group.Role);
+        Replicas.Define(
+            "smr.replica.role", "{role}", "The Raft role: 0 none, 1 follower, 2 pre-candidate, 3 candidate, 4 leader.",
+            static groups => groups.Select(static group =>
+                new Measurement<long>((long)group.Role, group.GroupTag, group.NodeTag, group.OwnerTag)));
         Gauge(Replicas, "smr.replica.term", "{term}", "The current term.", static group => group.Term);
         Gauge(Replicas, "smr.replica.commit_index", "{entry}", "The last entry known to be committed.", static group => group.CommitIndex);
         Gauge(Replicas, "smr.replica.applied_index", "{entry}", "The last entry that the state machine has applied.", static group =>
@@ -123,10 +125,10 @@ internal static class SmrMetrics
         "smr.dropped", "{message}", "Messages dropped as invalid or misaddressed, by reason.");
 
     /// <summary>Creates the metrics of a group's replica on a node. They are reported until disposed.</summary>
-    public static GroupMetrics ForReplica(string group, string node) => Add(Replicas, group, node);
+    public static GroupMetrics ForReplica(string group, string node, string? owner = null) => Add(Replicas, new(group, node, owner));
 
     /// <summary>Creates the metrics of a group's proxy on a node. They are reported until disposed.</summary>
-    public static GroupMetrics ForProxy(string group, string node) => Add(Proxies, group, node);
+    public static GroupMetrics ForProxy(string group, string node) => Add(Proxies, new(group, node));
 
     /// <summary>Removes the metrics from the gauges.</summary>
     public static void Unregister(GroupMetrics metrics)
@@ -135,9 +137,8 @@ internal static class SmrMetrics
         Proxies.Remove(metrics);
     }
 
-    private static GroupMetrics Add(GaugeSet<GroupMetrics> registry, string group, string node)
+    private static GroupMetrics Add(GaugeSet<GroupMetrics> registry, GroupMetrics metrics)
     {
-        var metrics = new GroupMetrics(group, node);
         registry.Add(metrics);
         return metrics;
     }

@@ -39,7 +39,7 @@ internal sealed class ReplicaContext
         Random = RandomSource.For(system, $"replica-{settings.Name}");
         Address = system.Provider.DefaultAddress.ToString();
         Member = MemberNames.IdOf(settings.NodeName);
-        Metrics = SmrMetrics.ForReplica(settings.Name, settings.NodeName);
+        Metrics = SmrMetrics.ForReplica(settings.Name, settings.NodeName, settings.Owner);
         Health = new ReplicaHealth(this);
         Replies = new ReplySender(this);
         _sites = SiteContext.Of(system);
