@@ -56,7 +56,11 @@ public sealed record RegionSettings
     /// region, or 32 with <see cref="SmrSettings.LegacyDefaults"/>. An existing region keeps its shards; see
     /// <see cref="RegionClient.Plan"/>.
     /// </summary>
-    public int Shards { get => field != 0 ? field : HasLegacyShards ? LegacyShards : Math.Max(1, BootstrapNodes); init; }
+    public int Shards
+    {
+        get => ExplicitShards != 0 ? ExplicitShards : HasLegacyShards ? LegacyShards : Math.Max(1, BootstrapNodes);
+        init => ExplicitShards = value;
+    }
 
     /// <summary>The number of members of each shard.</summary>
     public int Replicas { get; init; } = 3;
@@ -93,6 +97,9 @@ public sealed record RegionSettings
 
     /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does.</summary>
     internal bool BootstrapsWithCommands { get; init; }
+
+    /// <summary><see cref="Shards"/> as it was set; zero for a default, which may have changed since the bootstrap.</summary>
+    internal int ExplicitShards { get; private init; }
 
     /// <summary>True if <see cref="Shards"/> has the default of version 1.0.0.</summary>
     internal bool HasLegacyShards { get; init; }

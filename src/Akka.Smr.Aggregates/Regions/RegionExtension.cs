@@ -122,8 +122,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         if (actors is not null && settings.State == AggregateStorage.Disk)
             smr.RequireTableStorage(settings.Group);
 
-        // The plan is not known yet, but the initial shards can already be refused. A proxy's settings need not have their number.
-        for (var number = 0; number <= (isProxy ? 0 : settings.Shards); number++)
+        // The plan is not known yet, so only the shards that the settings ask for are claimed. A proxy's settings may lack them.
+        for (var number = 0; number <= (isProxy ? 0 : Math.Max(1, settings.ExplicitShards)); number++)
             smr.Names.Claim(RegionGroups.NameOf(settings.Name, number), settings.Name);
 
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node

@@ -196,7 +196,7 @@ internal sealed partial class GroupProxy
 
     private void OnDescribed(GroupDescription description)
     {
-        if (description.Group != _settings.Name)
+        if (description.Group != _settings.Name || !_shardName.Admits(description, Sender))
             return;
         if (_routing.OnDescribed(description, Sender, Now))
             _description.Refresh(Now);

@@ -27,6 +27,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private readonly GroupSettings _settings;
     private readonly ProxyRouting _routing;
     private readonly GroupDescriptionCache _description;
+    private readonly ShardNameCheck _shardName;
     private readonly ProxyShutdown _shutdown;
     private readonly ProxySession _session;
     private readonly PendingTable _pending;
@@ -63,6 +64,7 @@ internal sealed partial class GroupProxy : UntypedActor
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
         _description = new GroupDescriptionCache(settings, _routing, NewBackoff(), UserJson.Of(Context.System.Serialization).BoundNameOf);
         _shutdown = new ProxyShutdown(settings, Self);
+        _shardName = new ShardNameCheck(settings, _routing, Context.System.Log);
         _pending = new PendingTable(settings.MaxPendingRequests, settings.MaxPendingBytes);
         _session = new ProxySession(settings.Sessions.WindowCommands);
         _commands = new CommandQueue(NewBackoff(), _session);
@@ -346,6 +348,6 @@ internal sealed partial class GroupProxy : UntypedActor
         if (request == _opening)
             OnOpeningEnded(result);
         else
-            request.Caller?.Answer(result);
+            request.Caller?.Answer(_shardName.Explain(result));
     }
 }

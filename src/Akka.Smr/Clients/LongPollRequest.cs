@@ -17,6 +17,9 @@ internal abstract record LongPollRequest(RequestCompletion Caller) : ILocalMessa
     /// <summary>The addresses of the healthy replicas in this node's zone. They follow this node's in <see cref="Replicas"/>.</summary>
     public IReadOnlyList<string> Nearby { get; init; } = [];
 
+    /// <inheritdoc cref="ReadEvents.IsOutsideRegions" />
+    public bool IsOutsideRegions { get; init; }
+
     /// <summary>Describes the operation, for the error message when no replica can serve it.</summary>
     public abstract string Purpose { get; }
 
@@ -40,7 +43,12 @@ internal sealed record EventsRequest(long After, RequestCompletion Caller) : Lon
     public string Subscription { get; init; } = "";
 
     public override ISmrMessage CreateMessage(long number, TimeSpan wait) =>
-        new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait) { ChecksPosition = true, Subscription = Subscription };
+        new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait)
+        {
+            ChecksPosition = true,
+            Subscription = Subscription,
+            IsOutsideRegions = IsOutsideRegions,
+        };
 }
 
 /// <summary>A long poll that completes when the applied index exceeds a value.</summary>

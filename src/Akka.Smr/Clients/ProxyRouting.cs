@@ -33,7 +33,11 @@ internal sealed class ProxyRouting
         (Replicas, Finder) = Locate(localReplica, settings.Members.Select(member => member.Address));
         _nearby = new NearbyReplicas(settings, address => Replicas.At(address)?.Tell(new DescribeGroup(settings.Name), _proxy));
         _isWitness = settings.OwnEntry is { IsWitness: true };
+        IsOutsideRegions = localReplica is not null && settings.Region.Length == 0;
     }
+
+    /// <summary>True if the group is known to belong to no region. A proxy that starts without a replica may be that of a shard.</summary>
+    public bool IsOutsideRegions { get; }
 
     /// <summary>The address of this node if it has a replica, otherwise null.</summary>
     public string? LocalAddress { get; private set; }
@@ -81,6 +85,7 @@ internal sealed class ProxyRouting
     {
         Replicas = [.. NearestFirst(now).Select(address => (address, Replicas.At(address)))],
         Nearby = [.. _nearby.Addresses],
+        IsOutsideRegions = IsOutsideRegions,
     };
 
     /// <summary>Handles a batch that has timed out or was refused, if it went to a replica in this zone.</summary>

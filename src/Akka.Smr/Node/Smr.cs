@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
@@ -278,6 +279,8 @@ public sealed class Smr : IExtension
         // An application may start a proxy of a shard, so a proxy outside regions claims no name.
         if (stateMachine is not null || settings.Region.Length > 0)
             Names.Claim(settings.Name, settings.Region);
+        else if (_running.ContainsKey(settings.Name) && Names.RegionOf(settings.Name) is { } region)
+            _system.Log.Warning("{0}", ShardNameCheck.Describe(settings.Name, region));
         var mine = new Lazy<RunningGroup>(() => RunningGroup.Start(_system, settings, stateMachine, effects, _guardian));
         var running = _running.GetOrAdd(settings.Name, mine);
         try

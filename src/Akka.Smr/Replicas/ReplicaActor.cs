@@ -261,7 +261,9 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(new AdministrationDone(false, false, UnavailableReason(state), null), Self);
                 break;
             case DescribeGroup request when request.Group == _settings.Name:
-                Sender.Tell(new GroupDescription(_settings.Name, [], [], null, 0) { Fault = UnavailableReason(state) }, Self);
+                Sender.Tell(
+                    new GroupDescription(_settings.Name, [], [], null, 0) { Fault = UnavailableReason(state), Region = _settings.Region },
+                    Self);
                 break;
             case PrepareToLeave:
                 _host.IsLeaving = true;

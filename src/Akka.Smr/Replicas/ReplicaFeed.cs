@@ -106,7 +106,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     {
         var isFollowing = incarnation.IsCopy || (incarnation.Leader is not null && incarnation.OwnGroup != default);
         var reader = new ServeEvents(request, _host.Sender, isFollowing);
-        if (incarnation.IsWitness)
+        if (incarnation.IsWitness || (request.IsOutsideRegions && _host.Settings.Region.Length > 0))
             RefuseRead(reader);
         else if (AwaitsReceipt(reader))
             Check(reader, _lastUpdateAt);

@@ -161,6 +161,7 @@ internal sealed partial class ReplicaIncarnation
             PayloadFormat = IsCopy || Core.Configuration?.Sessions is not null ? PayloadFormatVersion.Second : Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
             Zone = ReportZone(),
+            Region = Host.Settings.Region,
         };
     }
 }

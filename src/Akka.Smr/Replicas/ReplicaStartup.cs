@@ -97,7 +97,17 @@ internal sealed class ReplicaStartup
         switch (message)
         {
             case JournalRecovered found when _host.Sender.Equals(_journal):
-                OnRecovered(found);
+                if (found is { HasOwner: false, State: not null } && RegionDataCheck.AppliesTo(_host.Settings))
+                    _host.Context.Watch(_host.Context.ActorOnSameDispatcher(RegionDataCheck.Props(_host.Settings, found)));
+                else
+                    OnRecovered(found);
+                return true;
+            case RegionDataCheck.Completed check:
+                _host.Context.Stop(_host.Context.Unwatch(_host.Sender));
+                if (check.Refusal is { } refusal)
+                    _fail(ReplicaFault.DiskFault, refusal);
+                else
+                    OnRecovered(check.Found);
                 return true;
             case StorageOwnersFound found when _ownerCheck.IsFrom(_host.Sender):
                 OnOwnersFound(found);

@@ -1,10 +1,14 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Persistence;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Backups;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Aggregates.Tests.Transactions;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -117,6 +121,148 @@ public sealed class ShardNameTests : IDisposable
             world.RunUntil(sites.On(node).Client(group).Execute<int>(new Deposit(amount)), Minute).Value;
     });
 
+    [Fact]
+    [Hazard(114)]
+    public void Group_keeps_its_name_when_the_default_number_of_shards_grows() => SimulatedWorld.Run(7, world =>
+    {
+        var region = new SimulatedRegion(world, 1, $"{Members}, replicas = 1, shards = 0") { OnStart = _ => StartGroup(world, "orders.2") }
+            .StartAll();
+        Assert.Equal(7, AddSeven(world, "orders.2").Value);
+
+        world["n1"].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.regions.orders.members = {ListOf("n1", "n2")}"));
+        region.Start("n1");
+        Assert.Equal(14, AddSeven(world, "orders.2").Value);
+    });
+
+    [Theory]
+    [Hazard(114)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Storage_without_a_recorded_owner_opens_only_for_its_own_kind(bool logsCommands, bool isCompacted) =>
+        SimulatedWorld.Run(8, world =>
+        {
+            var region = new SimulatedRegion(world, 1, $"{Members}, replicas = 1, shards = 1")
+            {
+                Aggregate = Props.Create<Account>(),
+                BootstrapsWithCommands = logsCommands,
+                OnStart = _ => StartGroup(world, "orders.9"),
+            }.StartAll();
+            region.Ask<int>(AccountRegions.Abe, new Deposit(5));
+            AddSeven(world, "orders.9");
+            string[] groups = ["orders.0", "orders.1", "orders.9"];
+            foreach (var group in isCompacted ? groups : [])
+                Assert.True(world.RunUntil(On(world).Client(group).TakeSnapshot(), Minute).IsDone);
+            world.RunFor(TimeSpan.FromSeconds(1));
+
+            var system = world["n1"].Restart();
+            Array.ForEach(groups, group => system.ActorOf(Props.Create<OwnerRemover>(group)));
+            world.RunFor(TimeSpan.FromSeconds(1));
+            Array.ForEach(groups, group => StartGroup(world, group));
+            Assert.Equal(14, AddSeven(world, "orders.9").Value);
+            Assert.All(groups[..2], group => AssertNamesBoth(group, AddSeven(world, group).Detail));
+
+            region.Start("n1");
+            Assert.Equal(5, BalanceIn(region));
+        });
+
+    [Theory]
+    [Hazard(114)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Group_on_another_node_does_not_use_a_shard_of_its_name(bool hasReplica) => SimulatedWorld.Run(9, world =>
+    {
+        var list = $"akka.smr.groups.\"orders.1\".members = {ListOf("n1", "n2")}";
+        var region = new SimulatedRegion(world, 2, $"{Members}, replicas = 1, shards = 1", list) { Aggregate = Props.Create<Account>() };
+        region.Start("n1");
+        region.Until(static plan => plan.IsFounded, Minute);
+        region.Ask<int>(AccountRegions.Abe, new Deposit(5));
+
+        var other = Smr.Get(world["n2"].Start());
+        _ = hasReplica ? other.Start("orders.1", Props.Create<Application.Sum>()) : other.StartProxy("orders.1");
+        var read = other.Client("orders.1").ReadEvents(0);
+        Assert.Equal(!hasReplica, world.RunUntil(other.Client("orders.1").CommitEvents("mailer", 1), Minute).IsDone);
+        AssertNamesBoth("orders.1", AddSeven(world, "orders.1", "n2").Detail);
+        if (hasReplica)
+            Assert.Throws<SmrRejectedException>(() => world.RunUntil(read, Minute));
+
+        // After a rollback, the rebalancer moves the shard to the node.
+        region.Start("n2");
+        region.Until(static plan => plan.Find(1)!.Members is ["n2"], Minute);
+        Assert.Equal(5, BalanceIn(region));
+    });
+
+    [Fact]
+    [Hazard(114)]
+    public void Shard_neither_erases_nor_opens_the_storage_of_a_stopped_group() => SimulatedWorld.Run(10, world =>
+    {
+        Start(world, "", "orders.3");
+        AddSeven(world, "orders.3");
+
+        var system = world["n1"].Restart();
+        var shard = GroupSettings.Create("orders.3", system.Settings.Config) with
+        {
+            Region = "orders",
+            Members = [new MemberAddress("n1", "akka.tcp://sim@n1:2552")],
+        };
+        system.ActorOf(On(world).EraserOf(shard));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        On(world).Start(shard, Props.Create<Application.Sum>());
+        AssertNamesBoth("orders.3", AddSeven(world, "orders.3").Detail);
+
+        world["n1"].Restart();
+        StartGroup(world, "orders.3");
+        Assert.Equal(14, AddSeven(world, "orders.3").Value);
+    });
+
+    [Fact]
+    [Hazard(114)]
+    public void Table_machine_refuses_the_tables_of_a_shard_without_a_recorded_owner() => SimulatedWorld.Run(12, world =>
+    {
+        var region = Start(world, "akka.smr.regions.orders { shards = 1, state = disk }");
+        region.Ask<int>(AccountRegions.Abe, new Deposit(5));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.True(world.RunUntil(On(world).Client("orders.1").TakeSnapshot(), Minute).IsDone);
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        world["n1"].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.groups.\"orders.1\".{Members}"));
+        world["n1"].Restart().ActorOf(Props.Create<OwnerRemover>("orders.1"));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        Aggregates.Serialization.AggregateSerializer.Bind(world["n1"].System);
+        On(world).Start("orders.1", Props.Create<SumOnDisk>());
+        Assert.False(AddSeven(world, "orders.1").IsDone);
+        Assert.Contains("tables belong to the shard", region.StatusOf(1, "n1").Fault, StringComparison.Ordinal);
+
+        region.Start("n1");
+        Assert.Equal(5, BalanceIn(region));
+    });
+
+    [Fact]
+    public void Role_gauge_names_the_owner_of_each_group() => SimulatedWorld.Run(11, world =>
+    {
+        Start(world, "", "orders.2026");
+        var owners = new List<(object?, object?)>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, subscriber) =>
+        {
+            if (instrument.Name == "smr.replica.role")
+                subscriber.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, _, tags, _) =>
+            owners.Add((tags[0].Value, tags.ToArray().ToDictionary().GetValueOrDefault("smr.owner"))));
+        listener.Start();
+        listener.RecordObservableInstruments();
+
+        Assert.Contains(("orders.2", "orders"), owners);
+        Assert.Contains(("orders.2026", "orders.2026"), owners);
+    });
+
+    private static string ListOf(params string[] nodes) =>
+        $"[{string.Join(", ", nodes.Select(static node => $"\"{node}=akka.tcp://sim@{node}:2552\""))}]";
+
+    private static SmrResult<int> AddSeven(SimulatedWorld world, string group, string node = "n1") =>
+        world.RunUntil(Smr.Get(world[node].System).Client(group).Execute<int>(new Deposit(7)), Minute);
+
     private static SimulatedRegion Start(SimulatedWorld world, string settings = "", params string[] groups) =>
         new SimulatedRegion(world, 1, $"{Members}, replicas = 1", settings)
         {
@@ -145,4 +291,27 @@ public sealed class ShardNameTests : IDisposable
 
     private static void AssertNamesBoth(string group, string? text) =>
         Assert.All([$"group \"{group}\"", "region \"orders\""], part => Assert.Contains(part, text, StringComparison.Ordinal));
+
+    private sealed class SumOnDisk : StateMachines.TableStateMachine
+    {
+        public SumOnDisk()
+        {
+            var sums = Table<int, int>("sums");
+            Command<Deposit>(deposit => sums[0] = sums.Get(0) + deposit.Amount);
+        }
+    }
+
+    /// <summary>Writes a group's storage id again, in the format of version 1.1.0.</summary>
+    private sealed class OwnerRemover(string group) : UntypedPersistentActor
+    {
+        public override string PersistenceId => $"smr:{group}:n1";
+
+        protected override void OnRecover(object message)
+        {
+            if (message is byte[] stored)
+                Self.Tell(StorageEnvelope.Write(StorageIdentity.Of(group, ((StorageIdentity)StorageEnvelope.Read(stored)).Read().Self)));
+        }
+
+        protected override void OnCommand(object message) => Persist(message, static _ => { });
+    }
 }

@@ -19,6 +19,9 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
     /// <summary>True if the sender understands <see cref="EventsAnswer.BeyondEnd"/>. Version 1.0.0 neither sets nor reads it.</summary>
     public bool ChecksPosition { get; init; }
 
+    /// <summary>True if the sender has a replica of a group outside regions, so that a shard of that name must not serve it.</summary>
+    public bool IsOutsideRegions { get; init; }
+
     /// <summary>If not empty, the answer is <see cref="EventsAnswer.NotSubscribed"/> unless this subscription exists.</summary>
     public string Subscription { get; init; } = "";
 }

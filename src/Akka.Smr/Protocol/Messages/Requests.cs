@@ -60,6 +60,9 @@ internal sealed record GroupDescription(
     string? Leader,
     int MaxPayloadBytes) : ISmrMessage
 {
+    /// <summary>The region that the replica belongs to; empty for none, and before version 1.2.0.</summary>
+    public string Region { get; init; } = "";
+
     /// <summary>The reason why the replica cannot describe the group; null if it can.</summary>
     public string? Fault { get; init; }
 

@@ -16,6 +16,7 @@ internal static class DirectoryCodec
         var message = new Proto.GroupDescription
         {
             Group = description.Group,
+            Region = description.Region,
             Handled = { description.Handled.Select(h => new Proto.HandledType { TypeName = h.TypeName, IsQuery = h.IsQuery }) },
             Addresses = { description.Addresses },
             MaxPayloadBytes = (uint)description.MaxPayloadBytes,
@@ -40,6 +41,7 @@ internal static class DirectoryCodec
             message.HasLeader ? message.Leader : null,
             Small(message.MaxPayloadBytes, int.MaxValue))
         {
+            Region = message.Region,
             Fault = message.HasFault ? message.Fault : null,
             PayloadFormat = RequestCodec.FormatOf(Small(message.Form, int.MaxValue)),
             WindowCommands = Small(message.WindowCommands, int.MaxValue),

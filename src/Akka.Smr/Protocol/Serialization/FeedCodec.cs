@@ -81,6 +81,7 @@ internal static class FeedCodec
         After = request.After,
         WaitTicks = request.Wait.Ticks,
         ChecksPosition = request.ChecksPosition,
+        IsOutsideRegions = request.IsOutsideRegions,
         Subscription = request.Subscription,
     }.ToByteArray();
 
@@ -90,6 +91,7 @@ internal static class FeedCodec
         return new ReadEvents(message.Id, message.After, new TimeSpan(Count(message.WaitTicks)))
         {
             ChecksPosition = message.ChecksPosition,
+            IsOutsideRegions = message.IsOutsideRegions,
             Subscription = message.Subscription,
         };
     }

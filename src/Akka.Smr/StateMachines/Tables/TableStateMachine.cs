@@ -35,7 +35,7 @@ public abstract class TableStateMachine : StateMachineBase
     {
         Definition.DeclareRows();
         Definition.Add(new Handler<FeedCommand>(command => Definition.ScheduledWork.ExecuteFeedCommand(command), isQuery: false));
-        Definition.Declare(new SnapshotInParts<object>(static () => [], static () => { }, static _ => { }));
+        Definition.Declare(new SnapshotInParts<object>(static () => [], static () => { }, RefusePart));
         DeclareDigest(destination => Definition.Rows!.WriteDigest(destination));
     }
 
@@ -120,4 +120,8 @@ public abstract class TableStateMachine : StateMachineBase
 
         Definition.Declare(new DeclaredUpgrade(before, part => take((TOld)part!)));
     }
+
+    /// <summary>Only a shard stores parts beside its tables. Its storage records no owner before version 1.2.0.</summary>
+    private static void RefusePart(object part) => throw new InvalidOperationException(
+        "The stored tables belong to the shard of a region that has this group's name. The data is intact. Give the group another name.");
 }

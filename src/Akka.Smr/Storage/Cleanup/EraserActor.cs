@@ -123,7 +123,11 @@ internal sealed class EraserActor : UntypedActor
         yield return ToJournal(new ReplayMessages(1, long.MaxValue, long.MaxValue, identity, Self));
         if (_replayed is { } name)
         {
-            var own = As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage;
+            // A group that does not run now may have stored its data under the shard's name.
+            var stored = As<StorageIdentity>(StorageEnvelope.Read(name.Payload));
+            if (stored.ReadOwner() is { } owner && owner != _settings.Owner)
+                yield break;
+            var own = stored.Read().Self.Storage;
             foreach (var step in KeepIfInConflict(own))
                 yield return step;
             var note = new byte[sizeof(long)];

@@ -11,6 +11,7 @@ namespace Akka.Smr.Storage.Journal;
 internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 {
     private IActorRef _identity = ActorRefs.Nobody;
+    private bool _hasOwner;
     private bool _hasEnded;
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
@@ -25,10 +26,14 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     {
         switch (message)
         {
-            case JournalGrown or JournalRecovered:
+            case JournalRecovered recovered:
+                Context.Parent.Tell(recovered with { HasOwner = _hasOwner });
+                break;
+            case JournalGrown:
                 Context.Parent.Tell(message);
                 break;
             case StorageIdentified identified:
+                _hasOwner = identified.HasOwner;
                 Context.Unwatch(_identity);
                 Context.Stop(_identity);
                 Context.Watch(Context.ActorOnSameDispatcher(RecordsActor.Props(settings, identified.Self, Context.Parent), "records"));

@@ -20,6 +20,9 @@ namespace Akka.Smr.Storage.Journal;
 internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef RecordsActor)
     : ILocalMessage
 {
+    /// <summary>True if the storage records whether a group or a region owns it.</summary>
+    public bool HasOwner { get; init; }
+
     /// <summary>The fence of the last record.</summary>
     public RecoveryFence Fence { get; init; }
 

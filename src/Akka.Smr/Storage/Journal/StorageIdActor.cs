@@ -9,7 +9,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Tells the journal actor the durable storage id that its <see cref="StorageIdActor"/> has read or created.</summary>
-internal sealed record StorageIdentified(Identity Self) : ILocalMessage;
+internal sealed record StorageIdentified(Identity Self, bool HasOwner) : ILocalMessage;
 
 /// <summary>
 /// Reads the storage id, or creates it as the first record of empty storage. It has its own persistence id, because the persistence id of
@@ -17,12 +17,16 @@ internal sealed record StorageIdentified(Identity Self) : ILocalMessage;
 /// </summary>
 internal sealed class StorageIdActor : UntypedPersistentActor
 {
+    // A replica that waits to be added writes one record at each start.
+    private const int MaxBlankRecords = 256;
+
     private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly MemberId _member;
     private readonly RecordReader _reader;
     private Identity? _self;
     private string? _owner;
+    private int _blankRecords;
 
     public StorageIdActor(GroupSettings settings)
     {
@@ -38,25 +42,32 @@ internal sealed class StorageIdActor : UntypedPersistentActor
 
     public override Recovery Recovery => new(SnapshotSelectionCriteria.None);
 
+    private bool HasOtherOwner => _owner is not null && _owner != _settings.Owner;
+
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageIdActor(settings));
+
+    /// <summary>Describes the refusal of another owner's storage. It is not corruption, whose remedy is to wipe the storage.</summary>
+    public static string DescribeOtherOwner(GroupSettings settings, string owner)
+    {
+        return $"The storage of {settings.Name} belongs to {Describe(owner)}, so {Describe(settings.Owner)} cannot use it. "
+            + "The data is intact. Give the newer of the two another name.";
+
+        string Describe(string name) => $"the {(name == settings.Name ? "group" : "region")} \"{name}\"";
+    }
 
     protected override void OnRecover(object message)
     {
         switch (message)
         {
-            case RecoveryCompleted when _owner is { } owner && owner != _settings.Owner:
-                // This is not reported as corruption, whose remedy is to wipe the storage.
-                Context.Parent.Tell(new JournalFailed(
-                    $"The storage of {_settings.Name} belongs to {Describe(owner)}, so {Describe(_settings.Owner)} cannot use it. "
-                    + "The data is intact. Give the newer of the two another name."));
+            case RecoveryCompleted when HasOtherOwner:
+                var records = JournalIds.Records(_settings, _self!.Value.Storage);
+                Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
                 break;
             case RecoveryCompleted when _self is not null:
                 ReportResult(null);
                 break;
             case RecoveryCompleted:
-                // Read the first record back before anything relies on this journal.
-                var identity = StorageIdentity.Of(_settings.Name, CreateIdentity(), _settings.Owner);
-                Persist(StorageEnvelope.Write(identity), _ => _reader.ReadOne(LastSequenceNr));
+                Store(CreateIdentity());
                 break;
             default:
                 OnStoredIdentity(message);
@@ -68,7 +79,9 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         try
         {
-            if (_timers.Admit(ref message) && !_reader.TryHandle(message))
+            if (HasOtherOwner)
+                OnRecordsOfOtherOwner(message);
+            else if (_timers.Admit(ref message) && !_reader.TryHandle(message))
                 Unhandled(message);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
@@ -88,9 +101,30 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Context.Parent.Tell(new JournalFailed($"The journal rejects the storage id: {cause.Message}"));
 
+    private static bool IsBlank(object stored) =>
+        StorageEnvelope.Read(stored) is JournalRecord record && record.Read().Record is { Snapshot: null, Entries.IsEmpty: true };
+
+    /// <summary>Takes over storage without data, which a group leaves on a node where it was started by mistake.</summary>
+    private void OnRecordsOfOtherOwner(object reply)
+    {
+        if (reply is ReplayedMessage replayed && IsBlank(replayed.Persistent.Payload))
+            _blankRecords++;
+        else if (reply is RecoverySuccess read && read.HighestSequenceNr == _blankRecords)
+            Store(_self!.Value);
+        else
+            Context.Parent.Tell(new JournalFailed(DescribeOtherOwner(_settings, _owner!)));
+    }
+
+    /// <summary>Writes the storage id, and reads it back before anything relies on this journal.</summary>
+    private void Store(Identity self)
+    {
+        (_self, _owner) = (null, null);
+        Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, self, _settings.Owner)), _ => _reader.ReadOne(LastSequenceNr));
+    }
+
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
-            ? new StorageIdentified(self)
+            ? new StorageIdentified(self, _owner is not null)
             : new JournalFailed(
                 $"The journal acknowledged the write of the storage id, but does not return it: "
                 + $"{failure?.Message ?? "no record was found."}"));
@@ -107,8 +141,6 @@ internal sealed class StorageIdActor : UntypedPersistentActor
             throw new CorruptJournalException($"The journal contains two storage identities, {_self} and {self}: it had two writers.");
         (_self, _owner) = (self, identity.ReadOwner());
     }
-
-    private string Describe(string owner) => $"the {(owner == _settings.Name ? "group" : "region")} \"{owner}\"";
 
     private Identity CreateIdentity()
     {
