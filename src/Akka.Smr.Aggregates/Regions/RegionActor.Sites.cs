@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -17,7 +17,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
     private readonly string _address = smr.System.Provider.DefaultAddress.ToString();
+#pragma warning disable RS0030 // Clients create proxies on their own threads, and must not send an older list after a newer one.
     private readonly Lock _exclusions = new();
+#pragma warning restore RS0030
     private string[] _former = [];
 
     // The addresses that a client has taken from its own copy of the plan, before the region actor had one.

@@ -2,7 +2,6 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Tests.StateMachines.Fidelity;

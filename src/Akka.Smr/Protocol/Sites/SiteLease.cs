@@ -31,7 +31,9 @@ internal sealed class SiteLease(SiteContext site, ActorSystem system)
         + "standby's nodes has renewed it, so the standby may have been promoted. This site serves again when one of them grants it.";
 
     private readonly IScheduler _scheduler = DedicatedThreadScheduler.Of(system);
+#pragma warning disable RS0030 // Two actors change the terms and the end, which must match. Readers take no lock.
     private readonly Lock _lock = new();
+#pragma warning restore RS0030
     private volatile SiteTerms _terms = SiteTerms.Of(site.Settings);
     private volatile StoredAgreement? _stored;
     private volatile ThirdSiteProxy? _thirdSite;
