@@ -34,11 +34,15 @@ public sealed class StrictEntryTests
     {
         sites.Until(() => sites["e1"].Execute<int>("publish"), static result => result.IsDone);
         sites.World.RunFor(TimeSpan.FromSeconds(1));
-        return sites.Await(sites["e1"].ReadEvents(0))[^1].Event is Probe { Ignored: null };
+        return sites.Await(sites["e1"].ReadEvents(0))[^1].Event is Probe { Included: not null };
     }
 
-    /// <summary>An event whose member only the earlier formats store.</summary>
-    public sealed record Probe([property: JsonIgnore] string? Ignored);
+    /// <summary>An event whose member the earlier formats do not store.</summary>
+    public sealed record Probe
+    {
+        [JsonInclude]
+        internal string? Included { get; init; }
+    }
 
     public sealed class Machine : StateMachineActor
     {
@@ -46,7 +50,7 @@ public sealed class StrictEntryTests
         {
             Command<string>(text =>
             {
-                Publish(new Probe(text));
+                Publish(new Probe { Included = text });
                 return 0;
             });
             Snapshot(() => 0, _ => { });

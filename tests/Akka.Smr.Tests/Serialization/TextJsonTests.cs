@@ -13,16 +13,19 @@ public sealed class TextJsonTests : ChangedTypesTest
 
     private static readonly Card Filled = new("737", "note", "hash");
 
-    [Fact]
-    public void Ignored_member_is_not_stored()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void Ignored_member_survives_the_next_write_and_is_reported_by_name(int format)
     {
-        Assert.DoesNotContain("737", Json(Write(Filled, 4)), StringComparison.Ordinal);
-        Assert.Equal(Filled with { Code = null }, Load<Card>(Save(Filled, 4)));
+        var warnings = WarningsOf(() => Assert.Equal(Filled, Load<Card>(Save(Load<Card>(Save(Filled, format)), 4))));
+
+        Assert.Contains("Card.Code is sent and stored", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Ignored_member_of_an_earlier_format_is_read_with_a_warning() => Assert.Contains(
-        "Card.Code", Assert.Single(WarningsOf(() => Assert.Equal(Filled, Load<Card>(Save(Filled, 2))))), StringComparison.Ordinal);
+    public void Remedy_for_an_ignored_member_discards_its_values() => Assert.Equal(
+        new Discarding(null, "note", "hash"), Load<Discarding>(Save(Load<Discarding>(Retype<Card, Discarding>(Save(Filled, 4))), 4)));
 
     [Fact]
     public void Included_field_marked_constructor_and_required_member_apply()
@@ -56,6 +59,9 @@ public sealed class TextJsonTests : ChangedTypesTest
         [property: JsonIgnore] string? Code,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Note,
         [property: JsonIgnore, Newtonsoft.Json.JsonProperty] string? Hash);
+
+    [DroppedMember("Code")]
+    public sealed record Discarding([property: JsonIgnore, Newtonsoft.Json.JsonIgnore] string? Code, string? Note, string? Hash);
 
     public sealed record Named([property: JsonPropertyName("first_name")] string FirstName, [property: JsonPropertyName("id")] string Id);
 

@@ -15,7 +15,6 @@ internal sealed class CompleteContracts(
     ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool isCompared = false)
     : UserContracts(system, converters, isGraph, sorts: isCompared)
 {
-    private readonly ExtendedActorSystem _system = system;
     private readonly bool _isCompared = isCompared;
 
     // A contract does not reveal the constructor that Json.NET has chosen.
@@ -26,13 +25,6 @@ internal sealed class CompleteContracts(
 
     protected override JsonConverter? ResolveContractConverter(Type objectType) =>
         base.ResolveContractConverter(objectType) ?? (JsonDomConverter.Instance.CanConvert(objectType) ? JsonDomConverter.Instance : null);
-
-    protected override JsonObjectContract CreateObjectContract(Type objectType)
-    {
-        var contract = base.CreateObjectContract(objectType);
-        TextJsonAttributes.ReportUnsupported(contract, Nullable.GetUnderlyingType(objectType) ?? objectType, _system);
-        return contract;
-    }
 
     protected override List<MemberInfo> GetSerializableMembers(Type objectType)
     {

@@ -13,6 +13,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>
 /// Applies the attributes of System.Text.Json that select what is stored, in <see cref="PayloadFormatVersion.Fourth"/>. Json.NET's own
 /// attributes take precedence. Names and converters are only reported, because nodes of earlier versions could not read their output.
+/// So is <c>[JsonIgnore]</c>: earlier versions stored such members, and programs use it to hide stored values from HTTP responses.
 /// </summary>
 internal static class TextJsonAttributes
 {
@@ -30,10 +31,9 @@ internal static class TextJsonAttributes
     public static ConstructorInfo? ConstructorOf(Type type) =>
         Array.Find(type.GetConstructors(Declared), static one => one.IsDefined(typeof(TextJson.JsonConstructorAttribute)));
 
-    /// <summary>Applies <c>[JsonIgnore]</c>, <c>[JsonInclude]</c> and <c>[JsonRequired]</c>.</summary>
+    /// <summary>Applies <c>[JsonInclude]</c> and <c>[JsonRequired]</c>.</summary>
     public static void Apply(JsonProperty property, MemberInfo member)
     {
-        property.Ignored |= IsIgnored(property);
         if (member.IsDefined(typeof(TextJson.JsonIncludeAttribute)))
             property.Readable = member is not PropertyInfo { CanRead: false };
         if (member.IsDefined(typeof(TextJson.JsonRequiredAttribute)) && !property.IsRequiredSpecified
@@ -49,6 +49,15 @@ internal static class TextJsonAttributes
         List<string> unsupported = type.IsDefined(typeof(TextJson.JsonConverterAttribute)) ? [$"[JsonConverter] on {type.Name}"] : [];
         foreach (var member in contract.Properties.Where(static member => !member.Ignored))
         {
+            if (IsIgnored(member))
+            {
+                Warn(
+                    system,
+                    $"{type}.{member.UnderlyingName} is sent and stored, although it has System.Text.Json's [JsonIgnore]. If that is "
+                    + "intended, add [Newtonsoft.Json.JsonProperty]. Otherwise add [Newtonsoft.Json.JsonIgnore], and put "
+                    + $"[DroppedMember(\"{member.PropertyName}\")] on the type to discard the stored values.");
+            }
+
             // Names are read without regard to case, and enums are stored by name anyway.
             if (Find<TextJson.JsonPropertyNameAttribute>(member) is { } named && !member.HasMemberAttribute
                 && contract.Properties.GetClosestMatchProperty(named.Name) != member)
@@ -64,17 +73,6 @@ internal static class TextJsonAttributes
                 system,
                 $"These attributes of System.Text.Json do not apply when {type} is stored: {string.Join(", ", unsupported)}. The members "
                 + "are stored unconverted, under their own names. To change that, use [FormerName] or a converter of Newtonsoft.Json.");
-        }
-    }
-
-    /// <summary>Makes a contract of the earlier formats warn when it reads a member that will not be stored again.</summary>
-    public static void ReportIgnored(JsonObjectContract contract, ActorSystem system)
-    {
-        foreach (var member in contract.Properties.Where(static one => one is { Ignored: false, Writable: true } && IsIgnored(one)))
-        {
-            var warning = $"{contract.UnderlyingType}.{member.UnderlyingName} has System.Text.Json's [JsonIgnore]. Earlier versions of "
-                + "Akka.Smr stored its value, and this version does not. To keep the value, add [Newtonsoft.Json.JsonProperty].";
-            contract.OnDeserializedCallbacks.Add((_, _) => Warn(system, warning));
         }
     }
 

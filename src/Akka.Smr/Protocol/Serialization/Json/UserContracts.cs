@@ -52,6 +52,7 @@ internal class UserContracts(
         SelectMembers(contract);
         FormerMemberNames.Apply(contract);
         UnknownMembers.Detect(contract, isFirstFormat: false);
+        TextJsonAttributes.ReportUnsupported(contract, Nullable.GetUnderlyingType(objectType) ?? objectType, _system);
         return contract;
     }
 
@@ -63,7 +64,6 @@ internal class UserContracts(
             LeaveOutDefault(property);
         if (omitsUnset)
             UnsetMembers.Omit(contract, IsMadeOfParts(contract));
-        TextJsonAttributes.ReportIgnored(contract, _system);
     }
 
     /// <summary>True if a reader passes members to a constructor.</summary>
