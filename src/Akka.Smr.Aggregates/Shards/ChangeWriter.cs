@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
@@ -47,7 +48,7 @@ internal sealed class ChangeWriter(
                 Follows = offsets.PreviousFeedOffsets,
             }));
         change.Events.Add(published);
-        var type = read.Event.GetType();
+        var type = CheckedTypeOf(read.Event, read.Body);
         if (!eventSamples.TryGetValue(type, out var sample))
             eventSamples.Add(type, sample = new RequiredMessage(type, Encode(new EventSample(change.Id, read.Event))));
         if (Required is not [.., var last] || last.Type != type)
@@ -67,7 +68,7 @@ internal sealed class ChangeWriter(
                 if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
                     throw new InvalidOperationException(
                         $"The timer message {message.GetType()} is deserialized as {read}, which has no command handler.");
-                Required.Add(new RequiredMessage(message.GetType(), command));
+                Required.Add(new RequiredMessage(CheckedTypeOf(message, command), command));
             }
 
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
@@ -87,6 +88,13 @@ internal sealed class ChangeWriter(
         ReadBack(state, bytes, "imported state");
         return bytes;
     }
+
+    /// <summary>
+    /// Members are asked once about each type. An earlier version may read a type only without <see cref="ExtendedContent"/>, so a message
+    /// with such content is checked under a second type, which no message can have.
+    /// </summary>
+    private static Type CheckedTypeOf(object message, byte[] bytes) =>
+        ExtendedContent.IsIn(bytes) ? message.GetType().MakeByRefType() : message.GetType();
 
     private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
 

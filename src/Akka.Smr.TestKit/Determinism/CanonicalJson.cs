@@ -38,14 +38,14 @@ internal static class CanonicalJson
         var serialization = machine.System.Serialization;
         var bytes = UserPayload.Encode(serialization, value, PayloadUse.Reply, PayloadFormatVersion.Fourth);
         if (bytes is [Json, UserJson.CompleteMark, .. var json])
-            return Encoding.UTF8.GetString(json);
+            return WithoutMark(json);
         if (value is null)
             return "null";
 
         // The value has a custom serializer, whose bytes are unreadable and may contain a set in any order.
         try
         {
-            var members = Encoding.UTF8.GetString(UserJson.Of(serialization).Write(value, PayloadUse.Reply, Json).AsSpan(2));
+            var members = WithoutMark(UserJson.Of(serialization).Write(value, PayloadUse.Reply, Json).AsSpan(2));
             if (members != "{}")
                 return members;
         }
@@ -56,6 +56,9 @@ internal static class CanonicalJson
 
         return JsonSerializer.Serialize($"{value} {Convert.ToHexStringLower(bytes)}");
     }
+
+    private static string WithoutMark(ReadOnlySpan<byte> json) =>
+        Encoding.UTF8.GetString(json).Replace(ExtendedContent.Mark, "", StringComparison.Ordinal);
 
     private static string Sorted(JsonElement value) => value.ValueKind switch
     {

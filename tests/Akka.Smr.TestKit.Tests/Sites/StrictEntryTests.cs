@@ -17,10 +17,13 @@ public sealed class StrictEntryTests
             sites.Machine = Props.Create<Machine>();
             sites.Start([.. East, "w1", "w2"]);
             Assert.False(IsStrict(sites));
+            var probe = new Probe { Included = "sent" };
+            Assert.Contains("need version 1.2.0", sites.Await(sites["e1"].Execute<Probe>(probe)).Detail, StringComparison.Ordinal);
 
             sites.Start("w3");
             sites.World.RunFor(TimeSpan.FromSeconds(5));
             Assert.True(IsStrict(sites));
+            Assert.Equal(probe, sites.Await(sites["e1"].Execute<Probe>(probe)).Value);
 
             sites.World.RunFor(TimeSpan.FromSeconds(5));
             Assert.All(East, node => Assert.True(sites.Await(sites[node].TakeSnapshot()).IsDone));
@@ -53,6 +56,7 @@ public sealed class StrictEntryTests
                 Publish(new Probe { Included = text });
                 return 0;
             });
+            Command<Probe>(static probe => probe);
             Snapshot(() => 0, _ => { });
         }
     }

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Tables;
 using Xunit;
 
@@ -37,6 +39,20 @@ public sealed class TextJsonTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Content_that_an_earlier_version_would_misread_is_unreadable_for_it() => Assert.All(
+        new object[] { new Counter("a", 3), new Tree(JsonNode.Parse(Raw)) },
+        value =>
+        {
+            var (stored, plain) = (Write(value, 4), Write(new Tree(null), 4));
+            using var scope = EarlierFormatScope.ForReading(true);
+
+            Assert.Contains("need version 1.2.0", Assert.ThrowsAny<Exception>(() => Read(stored)).Message, StringComparison.Ordinal);
+            Assert.EndsWith("}\t/*4*/", Json(stored), StringComparison.Ordinal);
+            Assert.EndsWith("}", Json(ComparisonForm.Of(stored.AsMemory())), StringComparison.Ordinal);
+            Assert.Equal(new Tree(null), Read(plain));
+        });
+
+    [Fact]
     public void Attribute_without_effect_is_reported_by_name() => Assert.Contains(
         "stored: [JsonPropertyName] on FirstName.",
         Assert.Single(WarningsOf(() => Load<Named>(Save(new Named("a", "b"), 4)))),
@@ -64,6 +80,8 @@ public sealed class TextJsonTests : ChangedTypesTest
     public sealed record Discarding([property: JsonIgnore, Newtonsoft.Json.JsonIgnore] string? Code, string? Note, string? Hash);
 
     public sealed record Named([property: JsonPropertyName("first_name")] string FirstName, [property: JsonPropertyName("id")] string Id);
+
+    public sealed record Tree(JsonNode? Root);
 
     public sealed record Documents(
         JsonElement Element, JsonNode Node, List<object> Others, JsonElement? Absent = null, JsonElement Undefined = default);

@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -307,7 +308,8 @@ internal sealed class CommandAdmission
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
-            using var scope = EarlierFormatScope.ForReading(isFromClient && !_isStrict && !_requests.Decisions.IsActive);
+            using var scope = EarlierFormatScope.ForReading(
+                !_isStrict && !_requests.Decisions.IsActive && (isFromClient || ExtendedContent.IsIn(body.Span)));
             return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
                 ? new Candidate(
                     proposal,

@@ -28,13 +28,18 @@ internal sealed class JsonDomConverter : JsonConverter
         objectType == typeof(TextJson.JsonElement) || objectType == typeof(TextJson.JsonElement?)
         || objectType == typeof(TextJson.JsonDocument) || typeof(JsonNode).IsAssignableFrom(objectType);
 
-    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => writer.WriteValue(value switch
+    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer)
     {
-        TextJson.JsonElement { ValueKind: TextJson.JsonValueKind.Undefined } => "",
-        TextJson.JsonElement element => element.GetRawText(),
-        TextJson.JsonDocument document => document.RootElement.GetRawText(),
-        _ => ((JsonNode?)value)?.ToJsonString(),
-    });
+        var json = value switch
+        {
+            TextJson.JsonElement { ValueKind: TextJson.JsonValueKind.Undefined } => "",
+            TextJson.JsonElement element => element.GetRawText(),
+            TextJson.JsonDocument document => document.RootElement.GetRawText(),
+            _ => ((JsonNode?)value)?.ToJsonString(),
+        };
+        ExtendedContent.IsWritten |= json is not null;
+        writer.WriteValue(json);
+    }
 
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
     {

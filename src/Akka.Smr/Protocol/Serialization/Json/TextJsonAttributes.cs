@@ -34,8 +34,12 @@ internal static class TextJsonAttributes
     /// <summary>Applies <c>[JsonInclude]</c> and <c>[JsonRequired]</c>.</summary>
     public static void Apply(JsonProperty property, MemberInfo member)
     {
-        if (member.IsDefined(typeof(TextJson.JsonIncludeAttribute)))
-            property.Readable = member is not PropertyInfo { CanRead: false };
+        if (!property.Readable && member.IsDefined(typeof(TextJson.JsonIncludeAttribute)) && member is not PropertyInfo { CanRead: false })
+        {
+            property.Readable = true;
+            property.ValueProvider = new IncludedValue(property.ValueProvider!);
+        }
+
         if (member.IsDefined(typeof(TextJson.JsonRequiredAttribute)) && !property.IsRequiredSpecified
             && property is { NullValueHandling: null, DefaultValueHandling: null })
             property.Required = Required.AllowNull;
@@ -88,5 +92,17 @@ internal static class TextJsonAttributes
     {
         if (Reported.GetOrCreateValue(system).TryAdd(warning, true))
             Logging.GetLogger(system, typeof(TextJsonAttributes)).Warning("{0}", warning);
+    }
+
+    /// <summary>Accesses a member that earlier versions do not store, and marks the JSON that has it.</summary>
+    private sealed class IncludedValue(IValueProvider member) : IValueProvider
+    {
+        public object? GetValue(object target)
+        {
+            ExtendedContent.IsWritten = true;
+            return member.GetValue(target);
+        }
+
+        public void SetValue(object target, object? value) => member.SetValue(target, value);
     }
 }

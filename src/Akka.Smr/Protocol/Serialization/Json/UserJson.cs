@@ -190,11 +190,16 @@ internal sealed class UserJson
 
     private object? Parse(ReadOnlySpan<byte> json)
     {
+        if (EarlierFormatScope.AppliesToReading && ExtendedContent.IsIn(json))
+            throw ExtendedContent.NeedsUpgrade();
         using var reader = new PayloadReader(Encoding.UTF8.GetString(json));
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, IsReadAsComplete(json) ? _completeTrees : _trees);
-        return reader.Read() ? throw new SerializationException("The payload has extra content after the JSON value.") : value;
+        var hasMore = reader.Read();
+        if (reader.TokenType == JsonToken.Comment && ExtendedContent.IsIn(json))
+            hasMore = reader.Read();
+        return hasMore ? throw new SerializationException("The payload has extra content after the JSON value.") : value;
     }
 
     /// <summary>
@@ -231,7 +236,8 @@ internal sealed class UserJson
     private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte formatByte, int reservedBytes)
     {
         var text = _spare ?? new StringBuilder(1024);
-        _spare = null;
+        var outer = ExtendedContent.IsWritten;
+        (_spare, ExtendedContent.IsWritten) = (null, false);
         try
         {
             if (serializer.ContractResolver is CompleteContracts)
@@ -239,10 +245,13 @@ internal sealed class UserJson
             using (CanonicalOrder.Begin(text))
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
                 PolymorphicValueConverter.Write(writer, value, serializer);
+            if (ExtendedContent.IsWritten)
+                text.Append(ExtendedContent.Mark);
             return Bytes(text, formatByte, reservedBytes);
         }
         finally
         {
+            ExtendedContent.IsWritten = outer;
             if (text.Capacity <= MaxSpareCharacters)
                 _spare = text.Clear();
         }
