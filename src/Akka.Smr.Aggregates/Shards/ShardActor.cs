@@ -199,10 +199,10 @@ internal sealed partial class ShardActor : StateMachineBase
     private void ApplyAndPublish(string id, long sequence, object @event, DateTimeOffset at, bool isLast)
     {
         _definition.HandlingOf(@event).Apply(@event);
-        Publish(
-            new AggregateEvent(id, sequence,
-                @event)
-            { At = at, Tags = _definition.TagsOf(@event), IsLast = isLast, Follows = _offsets.PreviousFeedOffsets });
+        var tags = _definition.TagsOf(@event);
+        for (var i = 0; i < tags.Count; i++)
+            _api.ThrowIfMalformed(tags[i], "tag");
+        Publish(new AggregateEvent(id, sequence, @event) { At = at, Tags = tags, IsLast = isLast, Follows = _offsets.PreviousFeedOffsets });
     }
 
     private void EndAggregate(AggregateTurn turn)

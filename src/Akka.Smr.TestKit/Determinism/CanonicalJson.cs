@@ -58,7 +58,7 @@ internal static class CanonicalJson
     }
 
     private static string WithoutMark(ReadOnlySpan<byte> json) =>
-        Encoding.UTF8.GetString(json).Replace(ExtendedContent.Mark, "", StringComparison.Ordinal);
+        Encoding.UTF8.GetString(UnpairedSurrogates.Replace(json)).Replace(ExtendedContent.Mark, "", StringComparison.Ordinal);
 
     private static string Sorted(JsonElement value) => value.ValueKind switch
     {

@@ -146,6 +146,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void RedactReplies(Func<ReadOnlySpan<byte>, bool> isAffected, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> replace) =>
         Sessions.Redact(isAffected, recorded => RecordedOutcome.Redact(recorded, replace));
 
+    /// <inheritdoc cref="ScheduledWork.ThrowIfMalformed" />
+    public void ThrowIfMalformed(string key, string kind) => ScheduledWork.ThrowIfMalformed(key, kind);
+
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);
 

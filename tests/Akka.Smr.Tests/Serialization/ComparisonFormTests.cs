@@ -35,6 +35,19 @@ public sealed class ComparisonFormTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Unpaired_surrogates_are_stored_but_compared_as_an_earlier_version_reads_them()
+    {
+        var cut = new Before(0, "\ude00 \\uD83D \\\ud83d\ud83d\ude00 \ud83d");
+        var replaced = new Before(0, "\ufffd \\uD83D \\\ufffd\ud83d\ude00 \ufffd");
+
+        Assert.Equal(cut, Read(WriteOutput(cut)));
+        Assert.Equal(cut, Load<Before>(Save(cut, 4)));
+        Assert.Equal(Json(ComparisonForm.Of(WriteOutput(replaced).AsMemory())), Json(ComparisonForm.Of(WriteOutput(cut).AsMemory())));
+        using var scope = EarlierFormatScope.ForReading(true);
+        Assert.Equal(replaced, Read(WriteOutput(cut)));
+    }
+
+    [Fact]
     public void Feeds_have_the_same_chunks_and_accept_each_others_events()
     {
         var (before, after) = (Publish(new Before(1, "a")), Publish(new After(null, 1, default, "a")));

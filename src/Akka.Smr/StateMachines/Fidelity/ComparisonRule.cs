@@ -19,7 +19,7 @@ internal enum ComparisonRule
 
     /// <summary>
     /// Like <see cref="Output"/>, and an unpaired surrogate must survive too. An output cannot have this rule: its text may come from the
-    /// state, where only the replicas that have not read a snapshot still have the surrogate.
+    /// state, where only the replicas that have not read a snapshot of an earlier version still have the surrogate.
     /// </summary>
     Request,
 

@@ -1,5 +1,6 @@
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Newtonsoft.Json.Converters;
 
@@ -24,6 +25,9 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
     {
+        // The recipient of a request may run an earlier version.
+        if (rule == ComparisonRule.Request && UserPayload.HasAllMembers(payload.Span) && UnpairedSurrogates.AreIn(payload.Span))
+            payload = UnpairedSurrogates.Replace(payload.Span);
         var model = TypeModel.Of(message.GetType());
         if (model.PlainData.IsOwn || serialization.FindSerializerFor(message) is not NewtonSoftJsonSerializer json
             || json.GetType() != typeof(NewtonSoftJsonSerializer) || (IsOrdinary(json, payload.Span) && model.PlainData.Covers(message))

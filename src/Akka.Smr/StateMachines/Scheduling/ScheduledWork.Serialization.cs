@@ -81,11 +81,11 @@ internal sealed partial class ScheduledWork
         }
     }
 
-    /// <summary>Keys are stored as UTF-8. Earlier versions accept any text, so only a strict command fails.</summary>
-    private void ThrowIfMalformed(string key)
+    /// <summary>Keys and tags are stored as UTF-8. Earlier versions accept any text, so only a strict command fails.</summary>
+    public void ThrowIfMalformed(string key, string kind = "timer key")
     {
         if (_isStrict && _phase == Phase.Command)
-            Identifiers.ThrowIfMalformed(key, "timer key");
+            Identifiers.ThrowIfMalformed(key, kind);
     }
 
     public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(

@@ -19,6 +19,9 @@ internal static class ComparisonForm
     /// <summary>Returns JSON without its marked members.</summary>
     public static ReadOnlyMemory<byte> OfJson(ReadOnlySpan<byte> json)
     {
+        // A replica whose state was stored by an earlier version has U+FFFD instead.
+        if (UnpairedSurrogates.AreIn(json))
+            json = UnpairedSurrogates.Replace(json);
         var (result, length) = (new byte[json.Length], 0);
         for (int mark; (mark = json.IndexOf(UnsetMark)) >= 0;)
         {

@@ -95,7 +95,7 @@ internal sealed class SkippedMembers
 
     private static JContainer Parse(ReadOnlySpan<byte> json)
     {
-        using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
+        using var reader = new JsonTextReader(new StringReader(UserJson.TextOf(json)));
         (reader.DateParseHandling, reader.MaxDepth) = (DateParseHandling.None, null);
         return JToken.ReadFrom(reader) as JContainer ?? new JObject();
     }

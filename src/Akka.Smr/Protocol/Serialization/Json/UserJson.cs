@@ -188,11 +188,15 @@ internal sealed class UserJson
     /// <summary>True if the rules of the fourth format apply to reading this JSON.</summary>
     public static bool IsReadAsComplete(ReadOnlySpan<byte> json) => json is [CompleteMark, ..] && !EarlierFormatScope.AppliesToReading;
 
+    /// <summary>Returns the text that a reader parses.</summary>
+    public static string TextOf(ReadOnlySpan<byte> json) =>
+        IsReadAsComplete(json) ? UnpairedSurrogates.Unescape(json) : Encoding.UTF8.GetString(json);
+
     private object? Parse(ReadOnlySpan<byte> json)
     {
         if (EarlierFormatScope.AppliesToReading && ExtendedContent.IsIn(json))
             throw ExtendedContent.NeedsUpgrade();
-        using var reader = new PayloadReader(Encoding.UTF8.GetString(json));
+        using var reader = new PayloadReader(TextOf(json));
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, IsReadAsComplete(json) ? _completeTrees : _trees);
@@ -262,6 +266,8 @@ internal sealed class UserJson
         // Most payloads are in the builder's first chunk, and need no copy as a string.
         var chunks = text.GetChunks();
         var json = chunks.MoveNext() && chunks.Current.Length == text.Length ? chunks.Current.Span : text.ToString();
+        if (json is [(char)CompleteMark, ..])
+            json = UnpairedSurrogates.Escape(json);
         var bytes = new byte[reservedBytes + 1 + Encoding.UTF8.GetByteCount(json)];
         bytes[reservedBytes] = formatByte;
         Encoding.UTF8.GetBytes(json, bytes.AsSpan(reservedBytes + 1));
