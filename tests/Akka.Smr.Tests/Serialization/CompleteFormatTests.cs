@@ -28,6 +28,17 @@ public sealed class CompleteFormatTests : ChangedTypesTest
     }
 
     [Fact]
+    public void State_of_an_earlier_format_keeps_its_meaning_and_reports_the_defaults_that_it_ignores()
+    {
+        var stored = Retype<OldWallet, Wallet>(Save(new OldWallet(7), 2));
+        Assert.Empty(WarningsOf(() => Load<Wallet>(Save(new Wallet(7, Rate: 0), 2))));
+
+        var warnings = WarningsOf(() => Assert.Equal(new Wallet(7, false, 0, null, null), Load<Wallet>(stored)));
+
+        Assert.Equal(["IsActive", "Rate", "Currency", "Day"], warnings.Select(static warning => warning.Split('"')[1]));
+    }
+
+    [Fact]
     public void Stored_null_and_zero_are_not_replaced_by_declared_defaults() => Assert.All(
         new object[] { new Wallet(0, false, 0, null, null), new Money(0, null), new Omitting(null, 0) },
         value => Assert.All([2, 3, 4], format => Assert.Equal(value, Read(Write(value, format)))));

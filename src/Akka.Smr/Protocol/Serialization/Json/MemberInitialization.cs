@@ -46,7 +46,7 @@ internal static class MemberInitialization
     }
 
     /// <summary>Returns the field of a field or of an auto-property that cannot be overridden; null for any other member.</summary>
-    private static FieldInfo? StorageOf(JsonProperty property) =>
+    public static FieldInfo? StorageOf(JsonProperty property) =>
         property.DeclaringType?.GetMember(property.UnderlyingName!, MemberTypes.Field | MemberTypes.Property, Declared) switch
         {
             [FieldInfo field] => field,

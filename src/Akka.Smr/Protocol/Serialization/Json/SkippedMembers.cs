@@ -24,6 +24,9 @@ internal sealed class SkippedMembers
     /// <summary>The first value that lost content in a conversion to its member's type; see <see cref="LossyConversions"/>.</summary>
     public (Type Type, string Path, string Loss)? Conversion { get; set; }
 
+    /// <summary>See <see cref="IgnoredDefaults"/>. <c>IsOmitted</c> is false if the format also writes an unset value.</summary>
+    public HashSet<(Type Type, string Member, bool IsOmitted)> Defaults { get; } = [];
+
     public void Add(JsonObjectContract contract, string name, JToken? value, bool isDropped)
     {
         var type = Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Newtonsoft.Json;
@@ -75,6 +76,10 @@ internal sealed class UnknownMembers(ActorSystem system)
         _findings.Conversion = (type, path.Length <= MaxPathCharacters ? path : path[..MaxPathCharacters], loss);
     }
 
+    /// <summary>Records one of the <see cref="IgnoredDefaults"/>.</summary>
+    public static void AddIgnoredDefault(Type type, string member, bool isOmitted) =>
+        (_findings ??= new SkippedMembers()).Defaults.Add((type, member, isOmitted));
+
     /// <summary>Runs a deserialization of <paramref name="json"/>, and reports the members that it skipped.</summary>
     public object? Read<TReader>(ReadOnlySpan<byte> json, TReader reader, Func<TReader, ReadOnlySpan<byte>, object?> read)
     {
@@ -117,6 +122,10 @@ internal sealed class UnknownMembers(ActorSystem system)
             }
         }
 
+        // A state of version 1.0.0 has no mark, but it has reference ids.
+        if (json is [.., StateMark] || json.StartsWith("{\"$id\":"u8))
+            ReportDefaults(findings, json);
+
         if (findings.Conversion is var (type, path, loss))
         {
             var problem = $"\"{path}\" does not fit the type {type}: {loss}. {ConversionRemedy}";
@@ -138,6 +147,15 @@ internal sealed class UnknownMembers(ActorSystem system)
                     "Serialized data of {0} has the member \"{1}\", which the type does not have, so its value is ignored. {2}",
                     lost.Type, lost.Member, Remedy(lost.Member));
             }
+        }
+    }
+
+    private void ReportDefaults(SkippedMembers findings, ReadOnlySpan<byte> json)
+    {
+        foreach (var (type, member, isOmitted) in findings.Defaults)
+        {
+            if ((isOmitted || json.IndexOf(Encoding.UTF8.GetBytes($"\"{member}\":")) < 0) && _reported.TryAdd((type, member), true))
+                Logging.GetLogger(system, typeof(UnknownMembers)).Warning("{0}", IgnoredDefaults.WarningFor(type, member));
         }
     }
 

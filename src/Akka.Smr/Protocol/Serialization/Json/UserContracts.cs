@@ -64,6 +64,8 @@ internal class UserContracts(
             LeaveOutDefault(property);
         if (omitsUnset)
             UnsetMembers.Omit(contract, IsMadeOfParts(contract));
+        if (IsMadeOfParts(contract) || contract.UnderlyingType.IsValueType)
+            IgnoredDefaults.Detect(contract);
     }
 
     /// <summary>True if a reader passes members to a constructor.</summary>
