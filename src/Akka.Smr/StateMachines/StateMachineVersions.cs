@@ -75,16 +75,11 @@ internal sealed class StateMachineVersions
             : $"supports only versions from {_instances[^1].Definition.Since}. Declare Upgrade or Since for the older version."));
 
     /// <summary>
-    /// The first version whose activation needs a trial, because it converts the whole state or may omit a table; null if there is none.
-    /// Rows and aggregates are converted one at a time, when they are read.
+    /// The first version whose activation converts the whole state; null if there is none. Rows and aggregates are converted one at a time,
+    /// when they are read.
     /// </summary>
     public int? NextConversion =>
-        CurrentOrNull is { Definition: { HostedType: null } active } && CurrentOrNull != Newest && (active.Rows is null || OmitsTable)
-            ? active.Version + 1
-            : null;
-
-    private bool OmitsTable => _instances.TakeWhile(later => later != Current)
-        .Any(later => StoredTables.Omitted(StoredTables.NamesIn(Current.Machine), later.Machine).Any());
+        CurrentOrNull is { Definition: { Rows: null, HostedType: null } active } && CurrentOrNull != Newest ? active.Version + 1 : null;
 
     /// <summary>Gives the state machines of all versions their runner.</summary>
     public void SetRunner(EntryRunner runner)
@@ -159,14 +154,6 @@ internal sealed class StateMachineVersions
     {
         if (!(NextConversion <= version))
             return null;
-        if (Current.Definition.Rows is { } rows)
-        {
-            return IndexOf(version) is { } target
-                && StoredTables.FindRename(rows, StoredTables.NamesIn(Current.Machine), _instances[target].Machine) is { } rename
-                    ? $"{rename} The group keeps running version {ActiveVersion}."
-                    : null;
-        }
-
         Newest.Definition.Watch.EnterAs(HandlerKind.Upgrade);
         try
         {

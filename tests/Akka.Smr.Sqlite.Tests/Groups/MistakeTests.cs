@@ -109,24 +109,10 @@ public sealed class MistakeTests
         members: 1, machine: Props.Create(() => new Prices("prices")));
 
     [Fact]
-    public void Version_that_renames_a_table_is_not_activated_unless_the_old_one_is_marked_as_dropped() => TableGroup.Run(
+    public void Version_that_replaces_a_table_is_activated_in_a_new_group() => TableGroup.Run(
         static group =>
         {
-            group.Execute<int>(new SetPrice("tea", 3));
-
-            Restart(group, Props.Create<RenamedInVersion2>());
-            group.Until(() => group.Status("n1").UpgradeWarning?.Contains("DroppedTable", StringComparison.Ordinal) == true);
-            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
-
-            Restart(group, Props.Create<ReplacedInVersion2>());
-            group.Until(() => group.Status("n1").StateMachineVersion == 2);
-        },
-        members: 1, machine: Props.Create(() => new Prices("prices")));
-
-    [Fact]
-    public void Version_that_replaces_an_empty_table_is_activated() => TableGroup.Run(
-        static group =>
-        {
+            group.Execute<int>(new SetPrice("coffee", 4));
             group.Until(() => group.Status("n1").StateMachineVersion == 2);
 
             group.Execute<int>(new SetPrice("tea", 3));
@@ -177,14 +163,11 @@ public sealed class MistakeTests
     private sealed class Replaced() : Prices("renamed");
 
     [StateMachineVersion(2)]
-    private class RenamedInVersion2 : Prices
+    private sealed class RenamedInVersion2 : Prices
     {
         public RenamedInVersion2()
             : base("renamed") => Upgrade(Props.Create(() => new Prices("prices")));
     }
-
-    [DroppedTable("prices")]
-    private sealed class ReplacedInVersion2 : RenamedInVersion2;
 
     [StateMachineVersion(2)]
     private sealed class PricesByNumber : TableStateMachine

@@ -14,7 +14,7 @@ internal static class StoredTables
             .Where(name => HasRows(rows, name));
 
     /// <summary>Returns those of the names that a state machine neither declares nor drops.</summary>
-    public static IEnumerable<string> Omitted(IEnumerable<string> names, StateMachineBase machine) => names
+    private static IEnumerable<string> Omitted(IEnumerable<string> names, StateMachineBase machine) => names
         .Except(NamesIn(machine))
         .Except(machine.GetType().GetCustomAttributes<DroppedTableAttribute>().Select(static dropped => dropped.Name));
 
