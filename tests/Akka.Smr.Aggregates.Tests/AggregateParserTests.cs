@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
@@ -86,6 +87,16 @@ public sealed class AggregateParserTests
 
     private static readonly Gen<RegionPlan> RegionPlans =
         Gen.Select(Natural, Nodes.Array[0, 3], static (version, nodes) => new RegionPlan { Version = version, Nodes = [.. nodes] });
+
+    // The rows of keys have spans, which System.Text.Json refuses.
+    private static readonly JsonSerializerOptions WithoutKeys = new()
+    {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver().WithAddedModifier(static type =>
+        {
+            if (type.Type == typeof(TransferPayload))
+                type.Properties.Remove(type.Properties.Single(static member => member.Name == nameof(TransferPayload.Keys)));
+        }),
+    };
 
     private readonly ExtendedActorSystem _system;
     private readonly AggregateSerializer _serializer;
@@ -177,7 +188,7 @@ public sealed class AggregateParserTests
         AggregateEnvelope envelope => $"{envelope.GetType()} {Json(envelope with { Payload = default })}",
         AggregateEvent happened => Json(happened) + Json(happened.Follows),
         ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Record }).ToList()),
-        TransferPayload payload => Json(payload) + Describe(payload.Aggregates),
+        TransferPayload payload => Json(payload) + Describe(payload.Aggregates) + Json(payload.Keys?.Write() ?? []),
         AggregateRecord stored =>
             Json(stored with
             {
@@ -187,5 +198,5 @@ public sealed class AggregateParserTests
         _ => Json(value),
     };
 
-    private static string Json(object value) => JsonSerializer.Serialize(value, value.GetType());
+    private static string Json(object value) => JsonSerializer.Serialize(value, value.GetType(), WithoutKeys);
 }
