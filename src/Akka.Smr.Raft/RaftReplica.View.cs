@@ -68,6 +68,20 @@ public sealed partial class RaftReplica
     /// <summary>The newest entry version that this replica knows to have been in its log.</summary>
     public int VersionSeen => _state.VersionSeen;
 
+    /// <summary>True if a member has last reported an earlier entry version to this leader, even if that member is down now.</summary>
+    public bool HasMemberBefore(int version)
+    {
+        if (_role is not Leader leader)
+            return false;
+        foreach (var follower in leader.Followers.All)
+        {
+            if (follower.SupportedVersion > 0 && follower.SupportedVersion < version)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
     public long DroppedMessages => _state.Dropped;
 

@@ -17,7 +17,7 @@ internal enum KeyVerdict
     /// <summary>The sequence number may have been used, and its outcome has expired.</summary>
     Stale = 3,
 
-    /// <summary>A client session records this transaction, as in version 1.1.0. The caller must continue in it.</summary>
+    /// <summary>A client session records this transaction, or must do so, as in version 1.1.0. The caller continues in it.</summary>
     InSession = 4,
 
     /// <summary>The shard does not serve the key's owner. The caller must send a <see cref="ClaimKey"/> first.</summary>

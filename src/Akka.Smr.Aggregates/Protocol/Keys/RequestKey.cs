@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Protocol.Keys;
 /// <code>
 /// message RequestKey {
 ///   bytes id = 1; bytes fingerprint = 2; string owner = 3; string session = 4; uint64 number = 5; fixed64 claimed_at = 6;
-///   bool was_claimed = 7; repeated fixed64 subjects = 8;
+///   bool was_claimed = 7; repeated fixed64 subjects = 8; bool assumes_upgrade = 9;
 /// }
 /// </code>
 /// </summary>
@@ -38,6 +38,9 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 
     /// <summary>True if an earlier call has made that claim.</summary>
     public bool WasClaimed { get; init; }
+
+    /// <summary>True if a sequence number may be a shard's first key although some replica's version is unknown.</summary>
+    public bool AssumesUpgrade { get; init; }
 
     /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
@@ -86,6 +89,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                 5 => key with { Number = reader.Count() },
                 6 => key with { ClaimedAt = (long)reader.Fixed64() },
                 7 => key with { WasClaimed = reader.Bool() },
+                9 => key with { AssumesUpgrade = reader.Bool() },
                 _ => key,
             };
         }
@@ -105,6 +109,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
         writer.Bool(7, WasClaimed);
         foreach (var subject in Subjects)
             writer.Fixed64(8, subject);
+        writer.Bool(9, AssumesUpgrade);
         writer.End(start);
     }
 

@@ -14,6 +14,11 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// Version 1.1.0 records a transaction in a client session of its own. That way is still used if the session exists, or if a shard cannot
 /// store keys. Every call then uses that session's numbers from 1 upwards, and goes on only after a recorded reply that is not final.
 /// </para>
+/// <para>
+/// A shard refuses a sequence number as its first key while a replica's version is unknown. If the home has other transactions in client
+/// sessions, an upgrade is under way, and that replica may be old. Otherwise the call is repeated with
+/// <see cref="RequestKey.AssumesUpgrade"/>, so that a node that is merely down does not weaken the guarantees.
+/// </para>
 /// </remarks>
 internal sealed class HomeChannel(ITransactionHost host, TransactionRequest request, AggregateAddress home)
 {
@@ -56,7 +61,8 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
                 _key = _key with { Owner = "" };
                 Claim(() => Send(message, onResult), onResult);
             }
-            else if (TryFallBack(result) || (session is not null && reply is { IsFinal: false } && reply.Attempt != message.Attempt))
+            else if (TryAssumeUpgrade(result) || TryFallBack(result)
+                || (session is not null && reply is { IsFinal: false } && reply.Attempt != message.Attempt))
             {
                 Send(message, onResult);
             }
@@ -67,9 +73,13 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
         });
     }
 
+    // An outcome that is not final is not recorded, so this only reads the stored one.
+    private static RecordOutcome ReadOutcome(AggregateAddress at, RequestKey? key) =>
+        new(at.Id, TransactionReply.Of(KeyVerdict.None)) { Key = key };
+
     private void Claim(Action proceed, Action<SmrResult<object?>> end)
     {
-        if (_key is not { } key || !_unclaimed.TryDequeue(out var owner))
+        if (_key is not { } key || !_unclaimed.TryPeek(out var owner))
         {
             proceed();
             return;
@@ -81,7 +91,12 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
             {
                 if (owner.Region == home.Region)
                     _key = key with { ClaimedAt = claim.Stamp, WasClaimed = reply.Verdict == KeyVerdict.ClaimedAgain };
+                _unclaimed.Dequeue();
                 Claim(proceed, end);
+            }
+            else if (TryAssumeUpgrade(result))
+            {
+                ClaimIfHomeAgrees(proceed, end);
             }
             else if (TryFallBack(result))
             {
@@ -101,6 +116,24 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
         });
     }
 
+    private void ClaimIfHomeAgrees(Action proceed, Action<SmrResult<object?>> end) =>
+        host.Send(home.Region, ReadOutcome(home, _key! with { Owner = "" }), session: null, result =>
+        {
+            if (TryFallBack(result) || result.IsDone || result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply })
+                Claim(proceed, end);
+            else
+                end(result);
+        });
+
+    private bool TryAssumeUpgrade(in SmrResult<object?> result)
+    {
+        if (_key is not { Number: > 0, AssumesUpgrade: false }
+            || result is not { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotYetHandled })
+            return false;
+        _key = _key with { AssumesUpgrade = true };
+        return true;
+    }
+
     private bool TryFallBack(in SmrResult<object?> result)
     {
         var fallsBack = _key is { Number: > 0 } && result
@@ -114,8 +147,7 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
     {
         if (result.Value is TransactionReply { Verdict: KeyVerdict.Elsewhere, Tickets: [{ Aggregate: var first }] })
         {
-            // An outcome that is not final is not recorded, so this only reads the first one.
-            var read = new RecordOutcome(first.Id, TransactionReply.Of(KeyVerdict.None)) { Key = request.Key };
+            var read = ReadOutcome(first, request.Key);
             host.Send(first.Region, read, session: null, answer => onResult(Mismatch(answer.Value as TransactionReply)));
         }
         else if (result.Value is TransactionReply { IsFinal: true, Fingerprint: not 0 } recorded && recorded.Fingerprint != _shape)

@@ -157,10 +157,10 @@ internal sealed class KeyDecider(
                 others.Add((KeyCheck.TargetOf(row.Slice, row.Id), row));
         }
 
-        // A transaction in a session can do without keys, so it must not stop an old standby, or an old member that is down.
-        var required = key.Number > 0 && !shard.Keys.IsInUse
-            ? new RequiredMessage(typeof(RequestKey), Sample) { NeedsUpgradedReplicas = true }
-            : new RequiredMessage(typeof(KeyChange), Sample);
+        // The leader remembers its verdict by type, so each condition has its own.
+        var required = shard.Keys.IsInUse ? new RequiredMessage(typeof(KeyChange), Sample)
+            : key is { Number: > 0, AssumesUpgrade: false } ? new(typeof(RequestKey), Sample) { NeedsUpgradedReplicas = true }
+            : new RequiredMessage(typeof(KeyEntry), Sample) { NeedsKeys = true };
         var change = new KeyChange(check.Rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change)
         {
             Staged = draft.Staged,

@@ -162,9 +162,7 @@ internal sealed class CommandAdmission
                 return false;
             }
 
-            objection = signature.Objection;
-            if (messages[i].NeedsUpgradedReplicas && !CommandKinds.AreStrict(_incarnation))
-                objection ??= "A member or a standby may run a version before 1.2.0.";
+            objection = signature.Objection ?? CommandKinds.ObjectionTo(messages[i], _incarnation);
             signature.IsSettled = objection is null;
         }
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -18,6 +19,14 @@ internal static class CommandKinds
         || (leader.Core.CommonVersion >= EntryCodec.VettedVersion && !leader.Host.OtherSiteReportsLessThan(EntryCodec.StrictVersion))
             ? null
             : KeyedPayload.NeedsUpgrade;
+
+    /// <summary>Returns the reason why the replicas' versions rule out a message in a decision, or null.</summary>
+    public static string? ObjectionTo(in RequiredMessage message, IReplicaIncarnation leader) => message switch
+    {
+        { NeedsUpgradedReplicas: true } when !AreStrict(leader) => "A member or a standby may run a version before 1.2.0.",
+        { NeedsKeys: true } => leader.Core.HasMemberBefore(EntryCodec.StrictVersion) ? KeyedPayload.NeedsUpgrade : ObjectionToKeys(leader),
+        _ => null,
+    };
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
         AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;
