@@ -40,16 +40,25 @@ public sealed class ShardKeysRules
     }
 
     [Fact]
-    public void Expired_numbers_have_a_bounded_size_and_never_lose_one()
+    public void Expired_numbers_are_exact_in_small_rows_and_end_with_their_session()
     {
         var random = new Random(1);
-        long[] numbers = [long.MaxValue, .. Enumerable.Range(0, 500).Select(_ => random.NextInt64(1, 2000))];
+        (UInt128 Session, long Number)[] used =
+            [(1, long.MaxValue), .. Enumerable.Range(0, 3000).Select(i => ((UInt128)(1 + (i % 2)), random.NextInt64(1, 3000)))];
 
-        var body = numbers.Aggregate(Array.Empty<byte>(), static (before, number) => ExpiredNumbers.Add(before, number));
+        foreach (var (session, number) in used)
+            _keys.Apply(new KeyRow(7, KeyRowKind.Key, 1, 9, new KeyEntry { Session = session, Number = number }.Write()), now: 1);
 
-        Assert.All(numbers, number => Assert.True(ExpiredNumbers.Contains(body, number)));
-        Assert.False(ExpiredNumbers.Contains(body, 2000));
-        Assert.InRange(body.Length, 1, 16 * ExpiredNumbers.MaxRanges);
+        var known =
+            from session in new UInt128[] { 1, 2 }
+            from number in Enumerable.Range(1, 3000).Select(static one => (long)one).Append(long.MaxValue)
+            where _keys.HasExpired(7, session, number)
+            select (session, number);
+        Assert.Equal(used.Distinct().Order(), known);
+        Assert.All(_keys.Scan([7], KeyRow.StartOf(0)), static row => Assert.InRange(row.Body.Length, 1, 300));
+        for (var session = 10U; session < ShardKeys.IdleSessionsPerSlice + 30; session++)
+            _keys.Apply(new KeyRow(7, KeyRowKind.Session, expiresAt: 10, session, []), now: 2);
+        Assert.Equal(0, Count(KeyRowKind.Numbers));
     }
 
     [Fact]

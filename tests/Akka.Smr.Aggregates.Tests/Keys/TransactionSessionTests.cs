@@ -122,6 +122,58 @@ public sealed class TransactionSessionTests
         });
 
     [Fact]
+    public void Scattered_numbers_pay_once_after_many_have_expired() => SimulatedWorld.Run(7, world =>
+    {
+        var bank = new AccountRegions(
+            world, "state = disk\ngroup { idempotency-key-retention = 1 s, request-timeout = 2 s, sessions.expire-after = 8 s }");
+        long[] numbers = [.. Enumerable.Range(1, 200).Select(static i => (i * 37L % 211) << 40)];
+        bank.Fill(1000, Ann);
+        Assert.All(numbers, number => Assert.True(Pay(bank, Abe, number, to: Abe).IsDone));
+        world.RunFor(TimeSpan.FromSeconds(9));
+
+        Assert.All(numbers[..70], number => Assert.True(Pay(bank, Abe, number + 2, to: Abe).IsDone));
+        bank.Nodes.RunAdmin(static admin => admin.Split(1));
+        bank.Nodes.Until(static plan => !plan.IsMoving, Long);
+
+        Assert.All(numbers[..30], number => Assert.Equal(UnknownReason.StaleSequence, Pay(bank, Abe, number, to: Abe).Unknown));
+        Assert.Equal([270], bank.Balances(Abe));
+        bank.AssertHealthy();
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Hazard(107)]
+    public void Fresh_shard_detects_a_changed_amount_although_its_leader_has_not_heard_a_member(bool claimsAtHome) =>
+        SimulatedWorld.Run(5, world =>
+        {
+            var (bank, session) = (new AccountRegions(world), claimsAtHome ? Bob : Ann);
+            bank.Fill(10, Ann);
+            ElectLeadersWithout(world, bank, "n3");
+
+            Assert.True(Pay(bank, session, 1).IsDone);
+
+            var changed = bank.Await(bank.Transfer(Ann, Bob, 2, bank.On().Transaction(session, 1)).Commit());
+            Assert.Equal(SmrRejection.KeyReused, changed.Rejection);
+        });
+
+    [Fact]
+    public void Shard_with_transactions_in_client_sessions_stores_no_key_until_it_has_heard_every_member() => SimulatedWorld.Run(8, world =>
+    {
+        var bank = new AccountRegions(world);
+        Restart(world, bank, "n3", typeof(SerializerWithoutKeys));
+        bank.Fill(10, Ann);
+        Assert.True(Pay(bank, Ann, 1).IsDone);
+        ElectLeadersWithout(world, bank, "n3");
+
+        Assert.All([Ann, Bob], session => Assert.True(Pay(bank, session, 2).IsDone));
+
+        // Only a client session, which does not know the amount, answers this with the first result.
+        Assert.All([Ann, Bob], session => bank.Commit(bank.Transfer(Ann, Bob, 2, bank.On().Transaction(session, 2))));
+        Assert.Equal([7, 3], bank.Balances(Ann, Bob));
+    });
+
+    [Fact]
     public void Caller_without_keys_gets_the_outcome_that_is_stored_under_a_key() => SimulatedWorld.Run(6, world =>
     {
         var bank = new AccountRegions(world);
@@ -144,6 +196,13 @@ public sealed class TransactionSessionTests
     // Each failure counts as 4 KiB.
     private static void EvictReplies(AccountRegions bank) => Assert.All(Enumerable.Range(1, 20), number =>
         Assert.IsType<SmrCommandFailedException>(bank.Await(bank.Send(Bea, new SmrCommand(new Withdraw(1), "sale", number)))));
+
+    private static void ElectLeadersWithout(SimulatedWorld world, AccountRegions bank, string node)
+    {
+        bank.Nodes.Kill(node);
+        bank.Nodes.RestartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+    }
 
     private static void Restart(SimulatedWorld world, AccountRegions bank, string node, Type serializer)
     {

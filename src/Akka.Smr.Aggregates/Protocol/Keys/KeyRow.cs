@@ -15,6 +15,9 @@ internal enum KeyRowKind : byte
 
     /// <summary>The counters of a slice. Its id is zero.</summary>
     Summary = 2,
+
+    /// <summary>Further expired numbers of a session. It has a part of the session's id instead of an expiry.</summary>
+    Numbers = 3,
 }
 
 /// <summary>
@@ -61,7 +64,7 @@ internal readonly record struct KeyRow(byte[] Bytes) : IComparable<KeyRow>
     public static KeyRow At(string cursor) => cursor.Length == 0 ? StartOf(0) : Read(Convert.FromHexString(cursor));
 
     public static KeyRow Read(ReadOnlyMemory<byte> bytes) =>
-        bytes.Length >= PositionBytes && new KeyRow(bytes.ToArray()) is { Slice: < Slices.Count, Kind: <= KeyRowKind.Summary } row
+        bytes.Length >= PositionBytes && new KeyRow(bytes.ToArray()) is { Slice: < Slices.Count, Kind: <= KeyRowKind.Numbers } row
             ? row
             : throw ProtoReader.Malformed("the row of a key has no valid position");
 

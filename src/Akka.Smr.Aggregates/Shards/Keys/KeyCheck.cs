@@ -113,9 +113,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     {
         if ((_claim = claim) is { } found)
             return found.Home is null ? Repeat(found) : found.Home == home ? null : found.AsReply();
-        return _session != 0 && context.Keys.Find(slice, _session) is { } session && ExpiredNumbers.Contains(session.Body.Span, key.Number)
-            ? TransactionReply.Of(KeyVerdict.Stale)
-            : null;
+        return _session != 0 && context.Keys.HasExpired(slice, _session, key.Number) ? TransactionReply.Of(KeyVerdict.Stale) : null;
     }
 
     private TransactionReply Repeat(KeyEntry entry)

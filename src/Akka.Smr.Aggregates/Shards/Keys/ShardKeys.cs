@@ -38,6 +38,10 @@ internal sealed class ShardKeys(IKeyRows disk)
 
     public KeyRow? Find(int slice, UInt128 id) => IsInUse ? Rows.Find(slice, id) : null;
 
+    /// <summary>Returns true if the claim of a session's number was removed.</summary>
+    public bool HasExpired(int slice, UInt128 session, long number) =>
+        Find(slice, session) is { } row && ExpiredNumbers.Contains(Rows, row, number);
+
     /// <summary>Returns the latest <see cref="KeyEntry.ClaimedAt"/> of the outcomes that were removed from a slice.</summary>
     public long HorizonOf(int slice) => SummaryOf(slice).Horizon;
 
@@ -148,20 +152,21 @@ internal sealed class ShardKeys(IKeyRows disk)
             PutSummary(row.Slice, entry.ClaimedAt, sessions);
         if (entry.Number == 0)
             return;
-        if (Find(row.Slice, entry.Session) is { } session)
-            Put(session.WithBody(ExpiredNumbers.Add(session.Body.Span, entry.Number)));
-        else
-            AddSession(new KeyRow(row.Slice, KeyRowKind.Session, row.ExpiresAt, entry.Session, ExpiredNumbers.Add([], entry.Number)), now);
+        if (Find(row.Slice, entry.Session) is not { } session)
+            AddSession(session = new KeyRow(row.Slice, KeyRowKind.Session, row.ExpiresAt, entry.Session, []), now);
+        ExpiredNumbers.Add(Rows, session, entry.Number);
     }
 
     private void AddSession(KeyRow session, long now)
     {
         var (horizon, sessions) = SummaryOf(session.Slice);
-        for (var i = 0; i < ExpiredAtOnce && sessions >= IdleSessionsPerSlice; i++, sessions--)
+        for (var i = 0; i < ExpiredAtOnce && sessions >= IdleSessionsPerSlice; i++)
         {
             if (First(session.Slice, KeyRowKind.Session, from: 0) is not { } oldest || oldest.ExpiresAt > now)
                 break;
-            Rows.Remove(oldest);
+            var page = ExpiredNumbers.PageOf(Rows, oldest, number: 0);
+            Rows.Remove(page);
+            sessions -= page.Kind == KeyRowKind.Session ? 1 : 0;
         }
 
         Put(session);
