@@ -61,7 +61,10 @@ internal static class RetryDecision
                 result = Results.Failed(Text(reply), reply.At);
                 return NextStep.Finish;
             case ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten:
-                result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply));
+                result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply)) with
+                {
+                    IsReplyEvicted = reply.Kind == ReplyKind.ReplyForgotten,
+                };
                 return NextStep.Finish;
             case ReplyKind.KeyRecord:
                 var first = FirstOutcome(reply, decode);

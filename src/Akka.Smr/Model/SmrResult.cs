@@ -46,6 +46,9 @@ public readonly record struct SmrResult<T>
     /// <summary>True if <see cref="Outcome"/> is <see cref="SmrOutcome.Done"/>.</summary>
     public bool IsDone => Outcome == SmrOutcome.Done;
 
+    /// <summary>True for <see cref="UnknownReason.UnreadableReply"/> if the group no longer has the reply.</summary>
+    internal bool IsReplyEvicted { get; init; }
+
     /// <summary>Returns the members that apply to the outcome. The others have defaults that would mislead.</summary>
     public override string ToString()
     {

@@ -51,8 +51,7 @@ internal static class TransactionResults
     /// refusal.
     /// </summary>
     public static SmrResult<object?> WithoutAssumedOutcome(in SmrResult<object?> result, bool hasKey) =>
-        result is not { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply, Detail: { } detail }
-        || !detail.Contains("sessions.max-reply-bytes", StringComparison.Ordinal) ? result
+        !result.IsReplyEvicted ? result
         : hasKey ? Results.Unknown(UnknownReason.TimedOut, "The reply was lost. Send the request again to get its outcome.")
         : Results.Unknown(
             UnknownReason.SessionExpired,
