@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
@@ -46,7 +47,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
 
     public static UInt128 IdOf(string region, string owner, string key) =>
-        KeyText.Hash(FormattableString.Invariant($"k{region} {owner.Length} {owner}{key}"));
+        KeyText.Hash(string.Create(CultureInfo.InvariantCulture, $"k{region} {owner.Length} {owner}{key}"));
 
     public static UInt128 IdOfSession(string session) => Hash($"s{session}");
 
@@ -74,27 +75,52 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 
     public static RequestKey Read(ProtoReader reader)
     {
-        var subjects = new List<ulong>(1);
-        var key = new RequestKey(0, default) { Subjects = subjects };
+        var (id, fingerprint, owner, session) = (UInt128.Zero, default(RequestFingerprint), "", "");
+        var (number, claimedAt, wasClaimed, assumesUpgrade, subjects) = (0L, 0L, false, false, new List<ulong>(1));
         while (reader.Next())
         {
-            if (reader.Field == 8)
-                subjects.Add(reader.Fixed64());
-            key = reader.Field switch
+            switch (reader.Field)
             {
-                1 => key with { Id = ReadId(reader.Bytes()) },
-                2 => key with { Fingerprint = RequestFingerprint.Read(reader.Bytes().Span) },
-                3 => key with { Owner = reader.String() },
-                4 => key with { Session = reader.String() },
-                5 => key with { Number = reader.Count() },
-                6 => key with { ClaimedAt = (long)reader.Fixed64() },
-                7 => key with { WasClaimed = reader.Bool() },
-                9 => key with { AssumesUpgrade = reader.Bool() },
-                _ => key,
-            };
+                case 1:
+                    id = ReadId(reader.Bytes());
+                    break;
+                case 2:
+                    fingerprint = RequestFingerprint.Read(reader.Bytes().Span);
+                    break;
+                case 3:
+                    owner = reader.String();
+                    break;
+                case 4:
+                    session = reader.String();
+                    break;
+                case 5:
+                    number = reader.Count();
+                    break;
+                case 6:
+                    claimedAt = (long)reader.Fixed64();
+                    break;
+                case 7:
+                    wasClaimed = reader.Bool();
+                    break;
+                case 8:
+                    subjects.Add(reader.Fixed64());
+                    break;
+                case 9:
+                    assumesUpgrade = reader.Bool();
+                    break;
+            }
         }
 
-        return key.Id != 0 ? key : throw ProtoReader.Malformed("a key has no id");
+        return new RequestKey(id != 0 ? id : throw ProtoReader.Malformed("a key has no id"), fingerprint)
+        {
+            Owner = owner,
+            Session = session,
+            Number = number,
+            ClaimedAt = claimedAt,
+            WasClaimed = wasClaimed,
+            AssumesUpgrade = assumesUpgrade,
+            Subjects = subjects,
+        };
     }
 
     public void Write(ref ProtoWriter writer, int field)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Model;
@@ -99,6 +100,6 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
             ? TransactionResults.Rejected(SmrRejection.InvalidKey, invalid)
         : null;
 
-    private string DescribeSteps() => string.Concat(Steps.Select(static step => FormattableString.Invariant(
-        $"{(int)step.Step.Kind} {step.Aggregate.Region} {step.Aggregate.Id.Length} {step.Aggregate.Id}")));
+    private string DescribeSteps() => string.Concat(Steps.Select(static step => string.Create(
+        CultureInfo.InvariantCulture, $"{(int)step.Step.Kind} {step.Aggregate.Region} {step.Aggregate.Id.Length} {step.Aggregate.Id}")));
 }

@@ -33,6 +33,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     private readonly int _homeSlice = Slices.Of(home.Id);
     private readonly int? _ownerSlice = key.Owner.Length > 0 ? Slices.Of(key.Owner) : null;
     private readonly UInt128 _session = key is { Number: > 0, Owner.Length: > 0 } ? RequestKey.IdOfSession(key.Session) : 0;
+    private CommandTarget? _homeTarget;
     private KeyEntry? _atHome;
     private KeyEntry? _claim;
 
@@ -55,6 +56,9 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
 
     /// <summary>Returns the entity that stands for a transaction's client session while a decision in it is not applied.</summary>
     public static CommandTarget SessionTargetOf(int slice, UInt128 id) => TargetOf(slice, ~id);
+
+    /// <summary>Returns the entity for this key's row in a slice.</summary>
+    public CommandTarget TargetIn(int slice) => slice == _homeSlice ? _homeTarget ??= TargetOf(slice, key.Id) : TargetOf(slice, key.Id);
 
     /// <summary>Returns the outcome that the home has for the key, whatever its request was; null for none.</summary>
     public TransactionReply? Outcome() => Find(_homeSlice) is { Home: null } entry ? entry.AsReply() : null;
@@ -146,7 +150,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
 
     private KeyEntry? Find(int slice)
     {
-        var row = pending?.Of(TargetOf(slice, key.Id).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, key.Id);
+        var row = pending?.Of(TargetIn(slice).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, key.Id);
         HasOnlyNewKeys &= row is null;
         return ShardKeys.EntryIn(row, NowIn(slice));
     }

@@ -150,11 +150,12 @@ internal sealed class KeyDecider(
     {
         if (check.Rows.Count == 0)
             return draft;
-        List<(CommandTarget, object)> others = [.. draft.Others ?? []];
+        var others = new List<(CommandTarget, object)>((draft.Others?.Count ?? 0) + check.Rows.Count);
+        others.AddRange(draft.Others ?? []);
         foreach (var row in check.Rows)
         {
             if (row.Kind == KeyRowKind.Key)
-                others.Add((KeyCheck.TargetOf(row.Slice, row.Id), row));
+                others.Add((check.TargetIn(row.Slice), row));
         }
 
         // The leader remembers its verdict by type, so each condition has its own.
@@ -166,7 +167,8 @@ internal sealed class KeyDecider(
             Staged = draft.Staged,
             HasOnlyNewKeys = check.HasOnlyNewKeys,
         };
-        return draft with { Change = change.Encode(), Staged = change, Others = others, Required = [.. draft.Required, required] };
+        RequiredMessage[] messages = [.. draft.Required, required];
+        return draft with { Change = change.Encode(), Staged = change, Others = others, Required = messages };
     }
 
     /// <summary>Stands for the asynchronous handler of a request whose key did not let it run at the given time.</summary>

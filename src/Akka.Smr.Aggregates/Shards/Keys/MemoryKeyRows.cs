@@ -20,16 +20,16 @@ internal sealed class MemoryKeyRows : IKeyRows
         var rows = CollectionsMarshal.GetValueRefOrAddDefault(_slices, row.Slice, out _) ??= new SliceRows();
         ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(rows.ById, row.Id, out var exists);
         if (exists)
-            rows.Ordered.Remove(stored);
+            rows.Ordered.Remove(new(stored));
         rows.Bytes += row.Bytes.Length - (exists ? stored.Bytes.Length : 0);
-        rows.Ordered.Add(stored = row);
+        rows.Ordered.Add(new(stored = row));
     }
 
     public void Remove(KeyRow row)
     {
         var rows = _slices[row.Slice];
         rows.ById.Remove(row.Id);
-        rows.Ordered.Remove(row);
+        rows.Ordered.Remove(new(row));
         rows.Bytes -= row.Bytes.Length;
         if (rows.ById.Count == 0)
             Drop(row.Slice);
@@ -42,9 +42,9 @@ internal sealed class MemoryKeyRows : IKeyRows
             return found;
 
         // Asking a view for its count would walk all of it.
-        foreach (var row in rows.Ordered.GetViewBetween(from, KeyRow.StartOf(from.Slice + 1)))
+        foreach (var ordered in rows.Ordered.GetViewBetween(new(from), OrderedRow.End))
         {
-            found.Add(row);
+            found.Add(ordered.Row);
             if (found.Count == limit)
                 break;
         }
@@ -67,11 +67,24 @@ internal sealed class MemoryKeyRows : IKeyRows
         return view;
     }
 
+    /// <summary>A row with a copy of its kind and the start of its expiry. Most comparisons then need not load the row.</summary>
+    private readonly record struct OrderedRow(ulong Prefix, KeyRow Row) : IComparable<OrderedRow>
+    {
+        public OrderedRow(KeyRow row)
+            : this(((ulong)row.Kind << 56) | ((ulong)row.ExpiresAt >> 8), row)
+        {
+        }
+
+        public static OrderedRow End { get; } = new(ulong.MaxValue, KeyRow.StartOf(0));
+
+        public int CompareTo(OrderedRow other) => Prefix != other.Prefix ? Prefix.CompareTo(other.Prefix) : Row.CompareTo(other.Row);
+    }
+
     private sealed class SliceRows
     {
         public Dictionary<UInt128, KeyRow> ById { get; } = [];
 
-        public SortedSet<KeyRow> Ordered { get; } = [];
+        public SortedSet<OrderedRow> Ordered { get; } = [];
 
         public long Bytes { get; set; }
     }
