@@ -31,6 +31,13 @@ public static class BankApplication
         app.MapHealthChecks("/healthz/live", new HealthCheckOptions { Predicate = check => check.Tags.Contains("live") });
         app.MapHealthChecks("/healthz/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
 
+        MapRequests(app);
+        MapRequests(app.MapGroup(Counter.SecondVersion));
+        return app;
+    }
+
+    private static void MapRequests(IEndpointRouteBuilder app)
+    {
         app.MapPost("/accounts/{name}", (string name, Counter counter, HttpRequest request) => counter.Send(new Open(name), request));
         app.MapGet("/accounts/{name}", (string name, Counter counter, HttpRequest request) => counter.Send(new GetBalance(name), request));
         app.MapPost("/accounts/{name}/deposits", (string name, Sum sum, Counter counter, HttpRequest request) =>
@@ -38,7 +45,6 @@ public static class BankApplication
         app.MapPost("/accounts/{name}/withdrawals", (string name, Sum sum, Counter counter, HttpRequest request) =>
             counter.Send(new Withdraw(name, sum.Amount), request));
         app.MapPost("/transfers", (Transfer transfer, Counter counter, HttpRequest request) => counter.Send(transfer, request));
-        return app;
     }
 
     /// <summary>The request body of a deposit or a withdrawal.</summary>

@@ -7,6 +7,9 @@ namespace Accounts;
 /// <summary>Forwards HTTP requests to the ledger, and maps each outcome to an HTTP response.</summary>
 internal sealed class Counter(IRequiredActor<Ledger> ledger)
 {
+    /// <summary>The prefix of the routes that use idempotency keys.</summary>
+    public const string SecondVersion = "/v2";
+
     // Longer than the ledger's request-timeout, so that the ledger always replies before the Ask times out.
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);
 
@@ -18,7 +21,13 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
     {
         var key = request.Headers["Idempotency-Key"].ToString();
         if (key.Length > 0 && message is not GetBalance)
-            message = new SmrKeyedCommand(message, key);
+        {
+            // Keys and sessions do not know of each other. If a route changed between them, a retry across that deployment would pay twice.
+            message = request.Path.StartsWithSegments(SecondVersion, StringComparison.OrdinalIgnoreCase)
+                ? new SmrKeyedCommand(message, key)
+                : new SmrCommand(message, key, Sequence: 1);
+        }
+
         try
         {
             return Results.Ok(await ledger.ActorRef.Ask<Balance>(message, AskTimeout));

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using Accounts;
+using Akka.Actor;
 using Akka.Smr.Cluster.Tests;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
@@ -33,7 +35,13 @@ public sealed class AccountsExampleTests
             // A request sent through two nodes with the same idempotency key is applied once.
             foreach (var client in clients[..2])
                 Assert.Equal(
-                    new Accounts.Balance("ann", 60), await Post(client, "/transfers", new Transfer("ann", "bob", 30), key: "rent-may"));
+                    new Accounts.Balance("ann", 60), await Post(client, "/v2/transfers", new Transfer("ann", "bob", 30), key: "rent-may"));
+
+            // The routes without a version recognize a request that a node of version 1.1.0 has recorded in a session.
+            var ledger = Smr.Get(nodes[0].Services.GetRequiredService<ActorSystem>()).Client("ledger");
+            Assert.True((await ledger.Execute<Accounts.Balance>(new Accounts.Open("eve"), "before", 1)).IsDone);
+            Assert.True((await ledger.Execute<Accounts.Balance>(new Accounts.Deposit("eve", 5), "gift", 1)).IsDone);
+            Assert.Equal(new Accounts.Balance("eve", 5), await Post(clients[1], "/accounts/eve/deposits", new { amount = 5 }, key: "gift"));
 
             using var refused = await clients[1].PostAsJsonAsync("/accounts/bob/withdrawals", new { amount = 1000 });
             Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
