@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
+using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Network;
@@ -75,7 +76,8 @@ public sealed class SimulatedNode
         _process = new Incarnation(this, _loop, ++_starts);
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
         var config = _releaseConfig ?? _config;
-        var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables));
+        var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
+            .And(new StoredIdsSetup(id => Disk.Snapshots.Rows.Of(id).Count > 0));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
         return System;
     }

@@ -26,6 +26,7 @@ internal sealed class ReplicaStartup
     private readonly IActorRef _journal;
     private readonly StorageOwnerCheck _ownerCheck;
     private readonly RestoreCheck _restoreCheck;
+    private readonly StoredRoleCheck _roleCheck;
     private readonly Action<StartupResult> _onStarted;
     private readonly Action<ReplicaFault, string> _fail;
     private IReadOnlyList<MemberAddress>? _expected;
@@ -52,6 +53,7 @@ internal sealed class ReplicaStartup
     {
         _host = host;
         _restoreCheck = new RestoreCheck(host);
+        _roleCheck = new StoredRoleCheck(host, detail => fail(ReplicaFault.DiskFault, detail));
         _expected = expected;
         _onStarted = onStarted;
         _fail = fail;
@@ -100,14 +102,14 @@ internal sealed class ReplicaStartup
                 if (found is { HasOwner: false, State: not null } && RegionDataCheck.AppliesTo(_host.Settings))
                     _host.Context.Watch(_host.Context.ActorOnSameDispatcher(RegionDataCheck.Props(_host.Settings, found)));
                 else
-                    OnRecovered(found);
+                    CheckRole(found);
                 return true;
             case RegionDataCheck.Completed check:
                 _host.Context.Stop(_host.Context.Unwatch(_host.Sender));
                 if (check.Refusal is { } refusal)
                     _fail(ReplicaFault.DiskFault, refusal);
                 else
-                    OnRecovered(check.Found);
+                    CheckRole(check.Found);
                 return true;
             case StorageOwnersFound found when _ownerCheck.IsFrom(_host.Sender):
                 OnOwnersFound(found);
@@ -116,7 +118,7 @@ internal sealed class ReplicaStartup
                 _fail(ReplicaFault.DiskFault, unknown.Detail);
                 return true;
             default:
-                return false;
+                return _roleCheck.Receive(message);
         }
     }
 
@@ -159,6 +161,8 @@ internal sealed class ReplicaStartup
                 return false;
         }
     }
+
+    private void CheckRole(JournalRecovered found) => _roleCheck.Start(hasData: found.State is not null, () => OnRecovered(found));
 
     private void OnRecovered(JournalRecovered found)
     {

@@ -50,7 +50,8 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
     public SiteState Refresh(SiteState state)
     {
         var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
-        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys)) };
+        var released = Settings.LocalGroups.Where(owner => MayBecomeLocal(owner, state)).SelectMany(SiteInventory.EntriesOf);
+        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys).Except(released)) };
         if (role == SiteRole.Primary)
         {
             var held = peers.OfOwnSite.SelectMany(static hello => hello.Held ?? []);
@@ -77,6 +78,17 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         return state.Inventory is null && inventory with { AtSite = [] } == new SiteInventory()
             ? state
             : state with { Inventory = inventory };
+    }
+
+    /// <summary>Returns true if the other site cannot continue a group without the confirmation, or runs it for itself too.</summary>
+    private bool MayBecomeLocal(string owner, SiteState state)
+    {
+        if (site.View.Role == SiteRole.Starting)
+            return false;
+        var terms = state.Agreement.Current is { HasLease: true } agreed ? agreed : SiteTerms.Of(Settings);
+        var up = Array.FindAll(terms.NodesOf(Settings.OtherName), peers.IsUp);
+        return SiteBinding.ReasonOf(state) is null || (terms.IsMajority(Settings.OtherName, up)
+            && up.All(node => peers.LastHelloOf(node)!.Vote?.LocalGroups.Contains(owner) == true));
     }
 
     private bool MustAsk(SiteState state) => state.Record.RoleOf(Settings.Name) == SiteRole.Primary

@@ -189,7 +189,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
 
         (_isNew, _fault) = (stored is null, null);
         _site.Lease!.Obey(stored?.Lease);
-        _state = stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary))
+        _site.Stored = _state = stored ?? new SiteState(SiteRecord.Initial(Settings.InitialPrimary))
         {
             Site = Settings.Name,
             Inventory = new SiteInventory { IsUnconfirmed = true },
@@ -297,6 +297,8 @@ internal sealed class SiteActor : UntypedActor, IDisposable
 
     private void OnStored(SiteState state)
     {
+        _site.Stored = state with { Record = state.Record.Merge(_site.View.Record) };
+
         // A hello promises that the node obeys what it has stored, so the lease follows first.
         var hasNewTerms = state.Lease?.Agreement != _site.Lease!.Stored?.Agreement;
         _site.Lease.Obey(state.Lease);

@@ -35,12 +35,13 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
 
     public void Record(string address, SiteHello hello)
     {
+        var site = SiteContext.Of(system);
         if (settings.OtherNodes.Any(node => node.Address == address))
-            SiteContext.Of(system).EntryVersions[address] = hello.EntryVersion;
+            site.EntryVersions[address] = hello.EntryVersion;
         if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
             _heard[address] = (hello, system.Scheduler.MonotonicClock);
         if (hello.Site == settings.Name && _heard.ContainsKey(address))
-            SiteContext.Of(system).Peers[address] = hello;
+            (site.Peers[address], site.PeersHeardAt[address]) = _heard[address];
     }
 
     /// <summary>Returns true if a node knows its role, and was heard from within <c>site.timeout</c>.</summary>

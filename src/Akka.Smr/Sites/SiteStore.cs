@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Sites;
@@ -18,8 +19,7 @@ internal sealed class SiteStore(
 {
     private const int MaxWaiters = 1024;
 
-    // No group's name can collide with this id.
-    private readonly string _id = $"smr:=site:{node}";
+    private readonly string _id = JournalIds.SiteRole(node);
     private readonly SnapshotStoreClient _store = new(context, settings);
     private List<Action<SiteState>> _waiters = [];
     private SiteState? _stored;

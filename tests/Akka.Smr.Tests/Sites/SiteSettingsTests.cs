@@ -41,6 +41,7 @@ public sealed class SiteSettingsTests
     [InlineData("nodes.east = [\"e1=akka.tcp://s@west:1\"]", "it appears twice")]
     [InlineData("nodes.east = [\"e1\"]", "is not a member")]
     [InlineData("nodes = [\"e1=akka.tcp://s@east:1\"]", "must be a section")]
+    [InlineData("ignore-stored-role = on", "must be off on a node that belongs to a site")]
     [InlineData("timeout = 1 s", "akka.smr.site.timeout")]
     [InlineData("cut-intervall = 1 s", "The closest valid key is cut-interval")]
     public void Invalid_setting_is_refused_with_its_key(string setting, string expected) =>

@@ -26,6 +26,7 @@ internal static class SiteSettingsParser
             Name = name,
             InitialPrimary = reader.Text("initial-primary"),
             BootstrapAlone = reader.Switch("bootstrap-alone"),
+            IgnoresStoredRole = reader.Switch("ignore-stored-role"),
             Nodes = sites.Contains(name) ? reader.Section("nodes").Members(name) : [],
             OtherName = other,
             OtherNodes = other.Length > 0 ? reader.Section("nodes").Members(other) : [],
@@ -81,6 +82,7 @@ internal static class SiteSettingsParser
         errors.Require(sites.Length == 2, "nodes", $"{{ {string.Join(", ", sites)} }}", "it must list the nodes of exactly two sites");
         errors.Require(sites.Contains(settings.Name), "name", settings.Name, choice);
         errors.Require(sites.Contains(settings.InitialPrimary), "initial-primary", settings.InitialPrimary, choice);
+        errors.Require(!settings.IgnoresStoredRole, "ignore-stored-role", "on", "it must be off on a node that belongs to a site");
         errors.Throw();
         foreach (var (site, nodes) in new[] { (settings.Name, settings.Nodes), (settings.OtherName, settings.OtherNodes) })
             errors.Require(nodes.Count is > 0 and <= MaxNodes, $"nodes.{site}", $"[{nodes.Count} nodes]",

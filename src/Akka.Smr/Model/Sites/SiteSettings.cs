@@ -50,4 +50,7 @@ public sealed record SiteSettings
 
     /// <summary>True if the deployment has two sites.</summary>
     public bool IsEnabled => Name.Length > 0;
+
+    /// <summary>Lets a node without sites run its groups whatever role it has stored.</summary>
+    internal bool IgnoresStoredRole { get; init; }
 }

@@ -34,6 +34,10 @@ internal sealed record StoredAgreement(LeaseAgreement Agreement, string Address)
 
     /// <summary>The nodes of the other site that have told this node that they obey the current terms in <see cref="Term"/>.</summary>
     public IReadOnlyList<string> ObeyedBy { get; init; } = [];
+
+    /// <summary>This node's local groups, for which those nodes need not obey the terms; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? LocalGroups { get; init; }
 }
 
 /// <summary>The part of a <see cref="SiteHello"/> that says what the sender's settings propose, and what the sender has stored.</summary>
@@ -51,4 +55,8 @@ internal sealed record LeaseVote(
 
     /// <summary>The term of its stored record; null if it has none, or if that record lets it serve without a lease.</summary>
     public long? LeasedTerm { get; init; }
+
+    /// <summary>The addresses in its list of its own site. Null unless the receiver is of that site, and has other settings.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Nodes { get; init; }
 }

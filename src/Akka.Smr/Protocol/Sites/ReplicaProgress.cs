@@ -34,6 +34,10 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong TermHash { get; init; }
 
+    /// <summary>The addresses of the members that can lead, and that the lease's terms do not list; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Unlisted { get; init; }
+
     public long Applied { get; init; }
 
     /// <summary>The primary's commit index at the last contact.</summary>

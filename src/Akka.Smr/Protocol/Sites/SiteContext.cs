@@ -36,6 +36,7 @@ internal sealed class SiteContext : IExtension
 {
     private readonly ExtendedActorSystem _system;
     private volatile SiteView _view;
+    private volatile SiteState? _stored;
 
     private SiteContext(ExtendedActorSystem system)
     {
@@ -48,6 +49,13 @@ internal sealed class SiteContext : IExtension
     public SiteSettings Settings { get; }
 
     public SiteView View => _view;
+
+    /// <summary>The node's state as it was last read or stored; null until then. It is known before the role is confirmed.</summary>
+    public SiteState? Stored
+    {
+        get => _stored;
+        set => _stored = value;
+    }
 
     /// <summary>This node's lease; null without sites. It is always held while the terms require none.</summary>
     public SiteLease? Lease { get; }
@@ -63,6 +71,9 @@ internal sealed class SiteContext : IExtension
 
     /// <summary>The last hello of each other node of this site, by address.</summary>
     public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The time of each of those hellos on the monotonic clock, by address.</summary>
+    public ConcurrentDictionary<string, TimeSpan> PeersHeardAt { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The groups and regions that a replica on this node has found or bootstrapped. The values are unused.</summary>
     public ConcurrentDictionary<string, bool> Joined { get; } = new(StringComparer.Ordinal);

@@ -9,7 +9,7 @@ internal sealed record SiteInventory
     /// <summary>True from a start with empty storage until the node has learned what exists elsewhere.</summary>
     public bool IsUnconfirmed { get; init; }
 
-    /// <summary>The groups and regions of which this node has had data, sorted.</summary>
+    /// <summary>The groups and regions of which this node has had data, sorted. One that becomes local is removed.</summary>
     public IReadOnlyList<string> Held { get; init; } = [];
 
     /// <summary>The groups and regions of which other nodes had data when this node last asked them, sorted.</summary>
@@ -23,6 +23,9 @@ internal sealed record SiteInventory
 
     /// <summary>Returns the entry of a group or of its region. A group and a region may have the same name.</summary>
     public static string EntryOf(string group, string owner) => group == owner ? group : $"region:{owner}";
+
+    /// <summary>Returns the entries of the group and of the region that have a name.</summary>
+    public static string[] EntriesOf(string name) => [name, EntryOf("", name)];
 
     public bool Lists(string owner) => Held.Contains(owner) || Elsewhere.Contains(owner);
 

@@ -6,6 +6,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Membership;
@@ -211,6 +212,13 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         if (index < 0 && introduced is null)
         {
             Refuse(requester, $"No member is called {change.Name}: choose one of {string.Join(", ", members.Select(MemberNames.NameOf))}.");
+            return;
+        }
+
+        if (change.Step is MembershipStep.Add or MembershipStep.Promote
+            && VotersWithoutLease.RefusalOf(introduced ?? members[index], _host) is { } unbound)
+        {
+            Refuse(requester, unbound);
             return;
         }
 

@@ -133,6 +133,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             IsCopying = Core.Configuration is null || (Core.Staging is not null && _isFetching),
             IsLoading = state is null,
             IsHolding = _isHolding,
+            Unlisted = VotersWithoutLease.In(Core.Configuration, _host),
             Problem = _conflict ?? _host.Health.Detail ?? (_isCutOff ? "No member at the primary has answered it." : null),
         };
     }

@@ -60,6 +60,8 @@ internal sealed class AgreementKeeper(IActorContext context, SiteContext site, S
         var vote = _rules.VoteOf(store.Stored);
         var lacksTerms = peers.LastHelloOf(receiver) is not { } last
             || last.Vote?.CurrentVersion < vote.CurrentVersion || last.Vote?.LatestVersion < vote.LatestVersion;
+        if (peers.LastHelloOf(receiver) is { Vote: { } theirs } peer && peer.Site == hello.Site && theirs.Fingerprint != vote.Fingerprint)
+            vote = vote with { Nodes = [.. site.Settings.Nodes.Select(static node => node.Address)] };
         return hello with { Vote = vote, Agreement = lacksTerms ? store.Stored?.Lease?.Agreement : null };
     }
 }

@@ -31,6 +31,14 @@ internal sealed class AgreementPicture(IReadOnlyList<SiteReport> reports)
                 + "1.2.0 or later, and the same akka.smr.site.lease and akka.smr.site.nodes. SiteClient.Status names the differences.";
         }
 
+        var unlisted = reports.Where(report => report.State.Site == standby).SelectMany(static report => report.Replicas)
+            .SelectMany(static replica => replica.Unlisted ?? []).Where(address => !terms.Lists(address)).Distinct().ToList();
+        if (unlisted.Count > 0)
+        {
+            return $"Groups have voting members on nodes that the lease's terms do not list: {SitePicture.List(unlisted)}. Add those "
+                + $"nodes to akka.smr.site.nodes.{primary} at both sites, or remove the members.";
+        }
+
         var term = reports.Max(static report => report.State.Lease?.Term);
         var observers = reports.Where(report => terms.NodesOf(standby).Contains(report.Address)
                 && report.State.Agreement.CurrentVersion == terms.Version && report.State.Lease!.Term == term)

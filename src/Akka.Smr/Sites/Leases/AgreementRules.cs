@@ -95,13 +95,17 @@ internal sealed class AgreementRules(SiteSettings settings, string address)
             || current.IsMajorityOfBothSites(stored.Values.Select(static vote => vote!.Address));
     }
 
-    /// <summary>Sets the agreement. The observations are void if it has changed, or if a change of the primary has completed.</summary>
+    /// <summary>
+    /// Sets the agreement. The observations are void if it or the local groups have changed, or if a change of the primary has completed.
+    /// </summary>
     private SiteState With(SiteState state, LeaseAgreement agreement)
     {
         var term = state.Record.IsComplete ? state.Record.Term : state.Lease?.Term ?? 0;
-        if (agreement == state.Agreement && (state.Lease is null || state.Lease.Term == term))
+        var local = settings.LocalGroups;
+        if (agreement == state.Agreement
+            && (state.Lease is null || (state.Lease.Term == term && local.ToHashSet().SetEquals(state.Lease.LocalGroups ?? []))))
             return state;
         var listedAs = state.Lease is { } own && own.Agreement.CurrentVersion == agreement.CurrentVersion ? own.Address : address;
-        return state with { Lease = new StoredAgreement(agreement, listedAs) { Term = term } };
+        return state with { Lease = new StoredAgreement(agreement, listedAs) { Term = term, LocalGroups = local is [] ? null : local } };
     }
 }

@@ -30,4 +30,11 @@ internal static class JournalIds
     /// a group name.
     /// </summary>
     public static string SharedMarks(GroupSettings settings) => $"smr:=marks:{settings.StorageName}:{settings.NodeName}";
+
+    /// <summary>The persistence id of the role of a node's site, in the snapshot store. It cannot collide with a group name.</summary>
+    public static string SiteRole(string node) => $"smr:=site:{node}";
+
+    /// <summary>The persistence id of the copy of that role in a group's snapshot store.</summary>
+    public static string SiteRoleCopy(GroupSettings settings) =>
+        $"smr:=site-copy:{(settings.StorageName.Length > 0 ? settings.StorageName : settings.Name)}:{settings.NodeName}";
 }

@@ -44,12 +44,15 @@ internal sealed class Deployment
     }
 
     /// <summary>Removes <c>akka.smr.site</c> from a node's next start on. An override cannot remove the lists of nodes.</summary>
-    public void RemoveSites(string name)
+    public void RemoveSites(string name, string settings = "")
     {
         var node = Sites.World[name];
         for (var layer = node.Given; layer is not null; layer = layer.Fallback)
             layer.GetValue("akka.smr.site.nodes")?.GetObject().Items.Clear();
-        node.Install("""akka.smr.site { name = "", initial-primary = "", lease.members = [] }""", Actor.Setup.ActorSystemSetup.Empty);
+        node.Install($$"""
+            akka.smr.site { name = "", initial-primary = "", lease.members = [] }
+            {{settings}}
+            """, Actor.Setup.ActorSystemSetup.Empty);
     }
 
     /// <summary>Separates some nodes from all others.</summary>

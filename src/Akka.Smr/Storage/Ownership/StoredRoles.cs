@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Ownership;
+
+/// <summary>Tells whether a simulated snapshot store has a persistence id. A call to the store would change the run of each seed.</summary>
+internal sealed class StoredIdsSetup(Func<string, bool> contains) : Setup
+{
+    public bool Contains(string id) => contains(id);
+}
+
+/// <summary>Starts the actors that keep the role of a node's site discoverable from its groups' storage, one for each storage.</summary>
+internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
+{
+    private readonly ConcurrentDictionary<string, Lazy<IActorRef>> _actors = new(StringComparer.Ordinal);
+    private readonly StoredIdsSetup? _ids = system.Settings.Setup.Get<StoredIdsSetup>() is { HasValue: true } ids ? ids.Value : null;
+    private int _count;
+
+    public static StoredRoles Of(ActorSystem system) => system.WithExtension<StoredRoles, Provider>();
+
+    /// <summary>On a node without sites: returns the reader for a group's storage; null if that is known to have no role.</summary>
+    public IActorRef? ReaderFor(GroupSettings settings) =>
+        _ids is null || _ids.Contains(JournalIds.SiteRole(settings.NodeName)) || _ids.Contains(JournalIds.SiteRoleCopy(settings))
+            ? Start(settings, Props.Create(() => new StoredRoleReader(settings)))
+            : null;
+
+    /// <summary>On a node of a site: ensures that a group's storage has the role or a copy of it.</summary>
+    public void KeepIn(GroupSettings settings)
+    {
+        if (_ids?.Contains(JournalIds.SiteRole(settings.NodeName)) != true)
+            Start(settings, Props.Create(() => new StoredRoleCopier(settings)));
+    }
+
+    private IActorRef Start(GroupSettings settings, Props props) => _actors.GetOrAdd(
+        JournalIds.SiteRoleCopy(settings),
+        _ => new(() => system.SystemActorOf(
+            props.OnDispatcher(SmrDispatchers.Replicas), $"smr-stored-role-{Interlocked.Increment(ref _count)}"))).Value;
+
+    private sealed class Provider : ExtensionIdProvider<StoredRoles>
+    {
+        public override StoredRoles CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}
