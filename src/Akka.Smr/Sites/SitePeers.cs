@@ -40,8 +40,8 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
             site.EntryVersions[address] = hello.EntryVersion;
         if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
             _heard[address] = (hello, system.Scheduler.MonotonicClock);
-        if (hello.Site == settings.Name && _heard.ContainsKey(address))
-            (site.Peers[address], site.PeersHeardAt[address]) = _heard[address];
+        if (hello.Site == settings.Name && _heard.TryGetValue(address, out var heard))
+            (site.Peers[address], site.PeersHeardAt[address]) = heard;
     }
 
     /// <summary>Returns true if a node knows its role, and was heard from within <c>site.timeout</c>.</summary>
