@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Sites.Leases;
 
@@ -58,6 +59,8 @@ internal sealed class AgreementKeeper(IActorContext context, SiteContext site, S
     public SiteHello Complete(SiteHello hello, string receiver)
     {
         var vote = _rules.VoteOf(store.Stored);
+        if (!StoredRoles.Of(context.System).AreBinding)
+            vote = vote with { LeasedTerm = null };
         var lacksTerms = peers.LastHelloOf(receiver) is not { } last
             || last.Vote?.CurrentVersion < vote.CurrentVersion || last.Vote?.LatestVersion < vote.LatestVersion;
         if (peers.LastHelloOf(receiver) is { Vote: { } theirs } peer && peer.Site == hello.Site && theirs.Fingerprint != vote.Fingerprint)

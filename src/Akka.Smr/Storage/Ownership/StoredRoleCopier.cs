@@ -18,6 +18,7 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
     private readonly SnapshotStoreClient _store = new(Context, settings);
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly string _id = JournalIds.SiteRoleCopy(settings);
+    private readonly StoredRoles _roles = StoredRoles.Of(Context.System);
     private SiteState? _copied;
     private bool _isBusy;
     private bool _isNeeded;
@@ -28,6 +29,7 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
 
     protected override void PreStart()
     {
+        _roles.Record(_id, isBinding: false);
         Context.System.EventStream.Subscribe(Self, typeof(SiteView));
         Context.System.EventStream.Subscribe(Self, typeof(LeaseTermsChanged));
         Advance();
@@ -67,9 +69,13 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
     private void Save(SiteState state, long number)
     {
         _number = number;
+        var isBinding = SiteBinding.ReasonOf(state) is not null;
+        if (!isBinding)
+            _roles.Record(_id, isBinding);
         _store.Save(_id, number, state, Then(_ =>
         {
             _copied = state;
+            _roles.Record(_id, isBinding);
             _store.DeleteUpTo(_id, number - 1, static _ => { });
         }));
     }
@@ -88,9 +94,13 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
 
         succeeded(outcome);
         if (_isNeeded)
+        {
             Advance();
-        else
-            Context.System.EventStream.Unsubscribe(Self);
+            return;
+        }
+
+        _roles.Record(_id, isBinding: true);
+        Context.System.EventStream.Unsubscribe(Self);
     };
 
     private sealed record RetryDue : ILocalMessage;

@@ -17,7 +17,11 @@ internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<IActorRef>> _actors = new(StringComparer.Ordinal);
     private readonly StoredIdsSetup? _ids = system.Settings.Setup.Get<StoredIdsSetup>() is { HasValue: true } ids ? ids.Value : null;
+    private readonly ConcurrentDictionary<string, bool> _isBinding = new(StringComparer.Ordinal);
     private int _count;
+
+    /// <summary>False while a group's storage lacks a durable copy that would keep the group from starting without sites.</summary>
+    public bool AreBinding => _isBinding.All(static copy => copy.Value);
 
     public static StoredRoles Of(ActorSystem system) => system.WithExtension<StoredRoles, Provider>();
 
@@ -33,6 +37,9 @@ internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
         if (_ids?.Contains(JournalIds.SiteRole(settings.NodeName)) != true)
             Start(settings, Props.Create(() => new StoredRoleCopier(settings)));
     }
+
+    /// <summary>Records the state of one copy for <see cref="AreBinding"/>.</summary>
+    public void Record(string id, bool isBinding) => _isBinding[id] = isBinding;
 
     private IActorRef Start(GroupSettings settings, Props props) => _actors.GetOrAdd(
         JournalIds.SiteRoleCopy(settings),

@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Storage.Ownership;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.Deployment;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
@@ -72,6 +73,21 @@ public sealed class StoredRoleTests
 
         it.Deploy(West, "akka.smr.site.local-groups = []");
         Assert.Null(it.Sites.Await(it.Sites.Site("w1").InspectPromotion()).LeaseWait);
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Promotion_relies_on_the_lease_only_if_the_copy_of_the_role_is_stored(bool isStored) => Run(it =>
+    {
+        var system = it.Sites.World["e1"].System;
+        var group = GroupSettings.Create("other", system.Settings.Config) with { NodeName = "other" };
+
+        StoredRoles.Of(system).KeepIn(isStored ? group : group with { SnapshotPluginId = "akka.persistence.no-snapshot-store" });
+        it.Sites.RunFor(3);
+        it.CutOff(East);
+
+        Assert.Equal(isStored, it.Sites.Await(it.Sites.Site("w1").InspectPromotion()).LeaseWait is not null);
     });
 
     private static void Leave(Deployment deployment, bool hasSites, string settings = "")
