@@ -128,6 +128,7 @@ public sealed class NodeTests : IDisposable
         public override string ToString() => $"{_hidden}";
     }
 
+    [DroppedTable("padding")]
     private sealed class Careless : TableStateMachine
     {
         public Careless()
