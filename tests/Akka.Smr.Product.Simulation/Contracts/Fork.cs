@@ -1,0 +1,42 @@
+namespace Akka.Smr.Product.Simulation.Contracts;
+
+/// <summary>The ways in which an operator starts a new history.</summary>
+internal enum ForkKind
+{
+    Restore,
+    Recovery,
+    Promotion,
+}
+
+/// <summary>
+/// A loss that an operator has accepted, with what the product has reported about it. A write that one fork has lost never returns: a
+/// backup is restored, once or several times, only if no other kind of fork has followed it.
+/// </summary>
+internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
+{
+    public ForkKind Kind => kind;
+
+    /// <summary>Every reply before this time came from the old history.</summary>
+    public TimeSpan StartedAt => startedAt;
+
+    /// <summary>Every write or linearizable read that is sent after this time reaches the new history. Null while unfinished.</summary>
+    public TimeSpan? EndedAt { get; set; }
+
+    /// <summary>
+    /// The fork loses no write that was acknowledged before this time: the call of the backup, the reported cut, or the last time at which
+    /// the survivors of a recovery had everything.
+    /// </summary>
+    public TimeSpan KeptBefore { get; set; }
+
+    /// <summary>
+    /// The reported end of the kept log of each group that has forked, such as "journal" or the shard "orders.2". The term is
+    /// <see cref="long.MaxValue"/> if the report has none. A recovery does not list the groups that stayed intact.
+    /// </summary>
+    public Dictionary<string, (long Index, long Term)> Kept { get; } = [];
+
+    /// <summary>
+    /// The parts for which the operator has accepted more than the loss of the last writes: lost shards, slices in doubt, partial
+    /// transactions or an inconsistent cut. Any earlier write to them may be missing.
+    /// </summary>
+    public HashSet<string> Damaged { get; } = [];
+}
