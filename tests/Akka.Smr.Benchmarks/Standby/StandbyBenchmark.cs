@@ -7,7 +7,7 @@ namespace Akka.Smr.Benchmarks.Standby;
 
 /// <summary>
 /// Measures what a distant standby costs its primary, how far it lags, and the bytes that it receives. Two primaries run at the same time
-/// and are loaded in turn; only one has a standby. docs/operations/standby-performance.md has the method and the options.
+/// and are loaded in turn; only one has a standby. The benchmarks' README.md has the method and the options.
 /// </summary>
 internal sealed class StandbyBenchmark(Options options, Sites alone, Sites followed)
 {
