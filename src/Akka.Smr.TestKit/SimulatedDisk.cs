@@ -210,6 +210,13 @@ public sealed class SimulatedDisk
         Record("wipe");
     }
 
+    /// <summary>Drops the read and write faults that have not taken effect.</summary>
+    internal void CancelFaults()
+    {
+        _writeFaults.Clear();
+        _readFaults = 0;
+    }
+
     internal void MarkCorrupt(string how)
     {
         IsDamaged = true;

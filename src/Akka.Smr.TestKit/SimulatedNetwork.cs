@@ -26,6 +26,9 @@ public sealed class SimulatedNetwork
 
     internal long Now => _loop.Now;
 
+    /// <summary>Outdated DNS records: a new connection to a key reaches the endpoint that is its value.</summary>
+    internal Dictionary<SimulatedEndpoint, SimulatedEndpoint> Misdirected { get; } = [];
+
     /// <summary>Both directions between two nodes.</summary>
     public Links Between(string one, string other) => new(this, [Find(one, other), Find(other, one)]);
 

@@ -65,6 +65,9 @@ public sealed class SimulationTrace
         return text.ToString();
     }
 
+    /// <summary>Receives each log message, after the name of its node.</summary>
+    internal Action<string, string>? Logged { get; set; }
+
     internal void Add(in TraceEvent traceEvent) => _step.Add(traceEvent);
 
     internal void EndStep()

@@ -17,5 +17,6 @@ internal sealed class TraceLogger : MinimalLogger
         var cause = logEvent.Cause is { } exception ? $" | {exception.GetType().Name}: {exception.Message}" : "";
         var what = $"{logEvent.LogLevel()} {logEvent.LogSource} {logEvent.Message}{cause}";
         _process.Loop.Record(TraceKind.Log, _process, 0, what);
+        _process.Loop.Trace.Logged?.Invoke(_process.Node.Name, what);
     }
 }

@@ -48,6 +48,12 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
         var endpoint = new SimulatedEndpoint(remoteAddress.Host, remoteAddress.Port ?? 0);
         if (_gates.TryGetValue(remoteAddress, out var until) && loop.Now < until)
             return FailAt(until, $"{remoteAddress} is gated.");
+        if (network.Misdirected.TryGetValue(endpoint, out var reached))
+        {
+            loop.CountFault("connection misdirected");
+            endpoint = reached;
+        }
+
         if (network.Machine(endpoint) is not { } machine)
             return FailAt(loop.Now, $"There is no route to {endpoint}.");
 

@@ -1,0 +1,79 @@
+using Akka.Smr.Product.Simulation.Machines;
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Actions;
+
+/// <summary>A backup of the whole cluster, and the time of the call that took it.</summary>
+internal sealed record TakenBackup(string File, BackupInfo Info, TimeSpan CalledAt);
+
+/// <summary>The runbooks "Take backups", "All nodes are lost" and "Both sites are lost".</summary>
+internal static class BackupAndRestore
+{
+    public static bool TakeBackup(ProductRun run, SeededRandom random)
+    {
+        run.Hurry(0.5);
+        run.Wait(random.Seconds(0, 0.4));
+        run.Backup = run.Admin.Call("back up", async host =>
+        {
+            using var bytes = new MemoryStream();
+            var (calledAt, file) = (run.World.Now, Path.Combine(run.Folder, $"{run.World.Steps}.backup").Replace('\\', '/'));
+            await host.Smr.Backup(bytes, new BackupOptions { RequireLeader = true }).ConfigureAwait(false);
+            File.WriteAllBytes(file, bytes.ToArray());
+            return new TakenBackup(file, SmrBackups.Verify(file), calledAt);
+        });
+        return true;
+    }
+
+    /// <summary>Restores the last backup, also for a second time, or takes one shortly before the loss.</summary>
+    public static bool Restore(ProductRun run, SeededRandom random)
+    {
+        if (run.Backup is null || random.Chance(0.3))
+        {
+            Reshaping.Maybe(run, random);
+            TakeBackup(run, random);
+        }
+
+        run.Wait(random.Seconds(0.5, 4));
+        run.Faults.AwaitEnd();
+        Restore(run, random, run.BeginFork(ForkKind.Restore, run.Backup!.CalledAt));
+        return true;
+    }
+
+    public static void Restore(ProductRun run, SeededRandom random, Fork fork)
+    {
+        var (fleet, backup) = (run.Fleet, run.Backup!);
+        foreach (var group in backup.Info.Groups)
+            fork.Kept[group.Group] = (group.Index, long.MaxValue);
+
+        // A client stores the roles of the sites, so it is lost with its site.
+        var lost = fleet.Hosts.FindAll(host => !host.IsClient || run.Plan.Layout.HasStandby);
+        fleet.Wipe(lost);
+        lost.ForEach(host => (fleet[host].Joins, fleet[host].Lease) = (false, fleet.Lease));
+        fork.EndedAt = run.World.Now;
+        fleet.Primary = Fleet.East;
+        fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = (backup.File, true));
+        fleet.Start(lost.Where(static host => host.Site == Fleet.East));
+        if (fleet.Lease.ThirdSite is not null)
+            ClaimLease(run);
+        run.Faults.MayInterrupt(fleet.Primaries, random, 2);
+        run.Wait(2);
+        foreach (var group in run.Health.AwaitPrimary().Where(group => fork.Kept.ContainsKey(group.Name)))
+            run.Require(group.Seen.Leader!.Origin == GroupOriginKind.Restore, "not restored", $"{group.Seen.Leader}");
+
+        run.Admin.Resume(random);
+        fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = ("", false));
+        fleet.Start(lost.Where(static host => host.Site == Fleet.West));
+        SiteRunbooks.RejoinIfAdvised(run);
+        run.CompleteFork(fork);
+    }
+
+    /// <summary>Promotes the rebuilt site if the third site remembers another primary.</summary>
+    private static void ClaimLease(ProductRun run)
+    {
+        var options = new PromotionOptions { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
+        run.Wait(5);
+        run.Admin.Do("promote the rebuilt site", host => run.Fleet.Primaries.TrueForAll(static one => one.Smr.Site.Role == SiteRole.Primary)
+            ? Task.CompletedTask
+            : host.Smr.Site.Promote(options));
+    }
+}

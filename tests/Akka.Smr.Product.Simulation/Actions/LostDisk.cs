@@ -1,0 +1,70 @@
+using Akka.Smr.Product.Simulation.Machines;
+using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.TestKit.Storage;
+
+namespace Akka.Smr.Product.Simulation.Actions;
+
+/// <summary>Three ways to lose one server's disk, each followed by the runbook "A disk is lost".</summary>
+internal static class LostDisk
+{
+    public static bool Wipe(ProductRun run, SeededRandom random) => Lose(run, random, static _ => { });
+
+    /// <summary>Changes or removes a stored row, or deletes a table file. The node must not serve wrong data.</summary>
+    public static bool Corrupt(ProductRun run, SeededRandom random) => Lose(run, random, host =>
+    {
+        var disk = host.Node.Disk;
+        run.Fleet.Stop(host);
+        if (disk.Tables.List() is [_, ..] files && random.Chance(0.3))
+        {
+            disk.Tables.Delete(random.Pick(files));
+        }
+        else
+        {
+            var rows = (random.Chance(0.6) ? disk.Journal : disk.Snapshots).Rows;
+            var (key, number, row) = random.Pick(
+                [.. rows.Keys.Order(StringComparer.Ordinal).SelectMany(key => rows.Of(key).Select(row => (key, row.Key, row.Value)))]);
+            byte[] changed = [.. row];
+            if (row.Length > StoredRow.HeaderLength(row))
+                changed[random.Next(StoredRow.HeaderLength(row), row.Length)] ^= 0x10;
+            rows.Set(key, number, random.Chance(0.7) ? changed : null);
+            run.Note($"damaged row {number} of {key}");
+        }
+
+        RunDamaged(run, random, host);
+    });
+
+    public static bool StartFromOldCopy(ProductRun run, SeededRandom random) => Lose(run, random, host =>
+    {
+        var image = new VolumeImage(host.Node.Disk);
+        run.Wait(random.Seconds(1, 3));
+        run.Fleet.Stop(host);
+        image.WriteTo(host.Node.Disk);
+        RunDamaged(run, random, host);
+    });
+
+    private static void RunDamaged(ProductRun run, SeededRandom random, Host host)
+    {
+        // The others first get everything that this member has acknowledged.
+        run.Wait(random.Seconds(0.5, 3));
+        run.Fleet[host].IsSuspect = true;
+        run.Fleet.Start(host);
+        run.Wait(3);
+    }
+
+    private static bool Lose(ProductRun run, SeededRandom random, Action<Host> damage)
+    {
+        if (run.Fleet.Primaries.Count < 3)
+            return false;
+        var host = random.Pick(run.Fleet.Primaries);
+        run.Health.AwaitPrimary();
+        damage(host);
+        run.Fleet.Wipe(host);
+        run.Fleet[host].Joins = random.Chance(0.7);
+        run.Fleet.Start(host);
+        run.Faults.MayInterrupt(run.Fleet.Primaries, random, 2);
+        run.Hurry(1.5);
+        run.Admin.AddToGroups(host);
+        run.Health.Settle();
+        return true;
+    }
+}

@@ -1,0 +1,63 @@
+using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Actions;
+
+/// <summary>Routine calls. Each is made once, and may be refused.</summary>
+internal static class Reshaping
+{
+    private const int MaxShards = 3;
+
+    public static bool Split(ProductRun run, SeededRandom random) => InRegions(
+        run, (region, shards) => shards.Count < MaxShards ? region.Split(random.Pick(shards)) : null);
+
+    public static bool Merge(ProductRun run, SeededRandom random) => InRegions(
+        run, (region, shards) => random.Shuffle(shards) is [var shard, var into, ..] ? region.Merge(shard, into) : null);
+
+    /// <summary>Sometimes starts a split or merge, so that the caller's next step meets it.</summary>
+    public static void Maybe(ProductRun run, SeededRandom random)
+    {
+        if (random.Chance(0.4) && (random.Chance(0.5) ? Split(run, random) : Merge(run, random)))
+            run.Wait(random.Seconds(0, 1));
+    }
+
+    public static bool TransferLeadership(ProductRun run, SeededRandom random) =>
+        InGroups(run, random, static (host, group) => group.TransferLeadership(host.Name));
+
+    public static bool TakeSnapshots(ProductRun run, SeededRandom random) =>
+        InGroups(run, random, static (_, group) => group.TakeSnapshot());
+
+    /// <summary>Pauses the clients, so that groups quiesce and sessions expire.</summary>
+    public static bool Idle(ProductRun run, SeededRandom random)
+    {
+        run.Wait(0.5);
+        run.IsIdle = true;
+        run.Wait(random.Seconds(4, 15));
+        run.IsIdle = false;
+        return true;
+    }
+
+    private static bool InGroups(ProductRun run, SeededRandom random, Func<Host, SmrClient, Task> call)
+    {
+        if (random.Pick(run.Fleet.Primaries) is not { IsRunning: true } host)
+            return false;
+        foreach (var group in host.Smr.Groups.Where(static group => group.HasReplica).OrderBy(group => group.Name, StringComparer.Ordinal))
+            _ = call(host, host.Smr.Client(group.Name));
+        return true;
+    }
+
+    private static bool InRegions(ProductRun run, Func<RegionClient, List<int>, Task<SmrResult<RegionPlan>>?> change)
+    {
+        var isStarted = false;
+        foreach (var region in run.Regions)
+        {
+            if (run.Admin.Any() is { IsRunning: true } host && RegionExtension.Find(host.System, region)?.Plan is { IsFounded: true } plan
+                && change(host.Smr.Region(region), [.. plan.Slices.Distinct()]) is { } call)
+                isStarted |= run.Admin.Try(host, _ => call, out var result) is null && result.IsDone;
+        }
+
+        return isStarted;
+    }
+}

@@ -1,0 +1,161 @@
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Actions;
+
+/// <summary>The runbooks for two sites. Calls are interrupted, repeated, and made through two nodes at once.</summary>
+internal static class SiteRunbooks
+{
+    public static bool SwitchOver(ProductRun run, SeededRandom random)
+    {
+        var standbys = run.Fleet.Standbys;
+        Reshaping.Maybe(run, random);
+        run.Faults.MayInterrupt([.. standbys, .. run.Fleet.Primaries], random, 2);
+        run.Hurry(0.5);
+        if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)
+            _ = second.Smr.Site.SwitchOver();
+        run.Admin.Do("switch over", static host => host.Smr.Site.SwitchOver(), standbys);
+        run.Fleet.Primary = run.Fleet.Standby;
+        run.Health.Settle();
+        return true;
+    }
+
+    public static bool LosePrimary(ProductRun run, SeededRandom random)
+    {
+        var fleet = run.Fleet;
+        AwaitRightClocks(run);
+        Reshaping.Maybe(run, random);
+        run.Hurry(1.5);
+
+        // The links fail one after the other, so the standby's replicas stop at different moments.
+        foreach (var host in random.Shuffle(fleet.Primaries))
+        {
+            fleet.Between([host], fleet.At(fleet.Standby)).Partition();
+            for (var writes = random.Next(5); writes > 0; writes--)
+            {
+                _ = run.Probe.Probe(fleet.Client);
+                run.Wait(random.Seconds(0, 0.3));
+            }
+        }
+
+        var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
+        fleet.Stop(fleet.Primaries);
+        run.World.Network.All.Reset().Heal();
+        foreach (var part in run.Probe.Parts)
+            fleet.Standbys.ForEach(host => _ = run.Probe.Observe(host, part.Name));
+        run.Wait(0.2);
+        if (random.Chance(0.3))
+            fleet.Start(fleet.Standbys);
+        Promote(run, random, fork);
+        FailBack(run, random, fork);
+        return true;
+    }
+
+    /// <summary>Starts the primary with empty storage. It must take no command, because the standby has the data.</summary>
+    public static bool WipePrimary(ProductRun run, SeededRandom random)
+    {
+        var (fleet, servers) = (run.Fleet, run.Fleet.Primaries);
+        run.Health.Settle();
+        var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
+        fleet.Wipe(servers);
+        servers.ForEach(host => fleet[host].Joins = false);
+        fleet.Start(servers);
+        run.Wait(4);
+        RequireNoWrites(run, servers, "wiped primary acknowledges");
+        fleet.Stop(servers);
+        Promote(run, random, fork);
+        FailBack(run, random, fork);
+        return true;
+    }
+
+    public static bool WipeStandby(ProductRun run, SeededRandom random)
+    {
+        run.Health.AwaitPrimary();
+        var wiped = random.Shuffle(run.Fleet.Standbys)[random.Next(run.Fleet.Standbys.Count)..];
+        run.Fleet.Wipe(wiped);
+        run.Fleet.Start(wiped);
+        RejoinIfAdvised(run);
+        return true;
+    }
+
+    /// <summary>The time of a cut is that of the primary's clock, and a fork needs a clock that is not behind.</summary>
+    public static void AwaitRightClocks(ProductRun run)
+    {
+        run.Faults.AwaitEnd();
+        if (run.Faults.HasSkewedClocks)
+            run.Health.Settle();
+    }
+
+    /// <summary>Promotes the standby of a stopped primary. Only a single replica may lack a consistent cut.</summary>
+    public static void Promote(ProductRun run, SeededRandom random, Fork fork)
+    {
+        var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true });
+        fork.EndedAt = run.World.Now;
+        run.Faults.MayInterrupt(standbys, random, 4);
+        if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)
+            _ = second.Smr.Site.Promote(options);
+        PromotionReport report = null!;
+        run.Admin.Until("promote", () =>
+        {
+            var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
+            if (standbys.Count == 1 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
+                options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };
+            return refusal;
+        });
+        Record(run, fork, report);
+    }
+
+    public static void Record(ProductRun run, Fork fork, PromotionReport report)
+    {
+        foreach (var group in report.Groups)
+            fork.Kept[group.Group] = (group.Index, long.MaxValue);
+        if (report.IsConsistent)
+            fork.KeptBefore = report.CutAt!.Value - SimulatedWorld.Epoch;
+        else
+            fork.Damaged.UnionWith(run.Parts.Select(static part => part.Name));
+        fork.EndedAt ??= run.World.Now;
+        run.Fleet.Primary = run.Fleet.Standby;
+    }
+
+    /// <summary>Resumes the new primary, lets the old one return, checks that it halts, and makes it the standby.</summary>
+    public static void FailBack(ProductRun run, SeededRandom random, Fork fork)
+    {
+        var old = run.Fleet.Standbys;
+        run.Faults.AwaitEnd();
+        for (var times = random.Pick([1, 1, 2]); times > 0; times--)
+            run.Admin.Do("resume the site", static host => host.Smr.Site.Resume());
+        run.Fleet.Primaries.ForEach(run.Admin.AddToGroups);
+        run.World.Network.All.Heal();
+        run.Fleet.Start(old.Where(static host => !host.IsRunning));
+        RequireNoWrites(run, old, "two sites acknowledge");
+        run.Admin.Until("the old primary halts", () => old.Find(static host => host.Smr.Site.Role != SiteRole.Halted)?.Name);
+        run.Faults.MayInterrupt(old, random, 1);
+        for (var times = random.Pick([1, 1, 2]); times > 0; times--)
+            run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), old);
+        run.CompleteFork(fork);
+    }
+
+    /// <summary>Waits until the standby follows, and calls <c>Rejoin</c> if its status says so.</summary>
+    public static void RejoinIfAdvised(ProductRun run)
+    {
+        var (since, standbys) = (SimulatedWorld.Epoch + run.World.Now, run.Fleet.Standbys);
+        if (standbys.Count == 0)
+            return;
+        run.Admin.Until("the standby follows again", () =>
+        {
+            var status = run.Admin.Call("site status", static host => host.Smr.Site.Status(), null, standbys);
+            var problems = string.Join(' ', status.Problems);
+            if (!problems.Contains(nameof(SiteClient.Rejoin), StringComparison.Ordinal))
+                return run.Health.IsFollowing(status, since) ? null : $"{status.Role}. {problems}";
+            run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), standbys);
+            return problems;
+        });
+    }
+
+    public static void RequireNoWrites(ProductRun run, List<Host> servers, string check)
+    {
+        var writes = servers.ConvertAll(host => run.Probe.Write(host));
+        run.Wait(10, () => writes.TrueForAll(static write => write.IsCompleted));
+        var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
+        run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
+    }
+}

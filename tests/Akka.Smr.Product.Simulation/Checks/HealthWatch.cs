@@ -1,0 +1,114 @@
+using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Model.Health;
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Checks;
+
+/// <summary>What the members of one group or shard have answered, and the product's verdict on that.</summary>
+internal sealed record SurveyedGroup(Part Part, string Name, GroupObservation Seen)
+{
+    public GroupVerdict Verdict { get; } = HealthRules.Judge(Seen);
+}
+
+/// <summary>Does what <c>smr status --wait</c> does, and so checks that everything serves again in bounded time.</summary>
+internal sealed class HealthWatch(ProductRun run)
+{
+    /// <summary>Asks the members of all groups and shards through one node.</summary>
+    public async Task<SurveyedGroup[]> Survey(Host host) =>
+        [.. (await Task.WhenAll(run.Parts.Select(part => Survey(host, part))).ConfigureAwait(false)).SelectMany(static groups => groups)];
+
+    /// <summary>Waits until the faults have ended, the primary is healthy, and the standby follows it.</summary>
+    public void Settle()
+    {
+        AwaitPrimary();
+        AwaitStandby();
+    }
+
+    public SurveyedGroup[] AwaitPrimary()
+    {
+        run.Faults.AwaitEnd();
+        return run.Admin.Call("become healthy", Survey, groups => groups.Select(ProblemOf).FirstOrDefault(problem => problem is not null));
+    }
+
+    /// <summary>Waits until every replica of the primary has everything that was acknowledged before the returned time.</summary>
+    public TimeSpan AwaitReplication()
+    {
+        AwaitPrimary();
+        var since = run.World.Now;
+        var committed = AwaitPrimary().ToDictionary(static group => group.Name, static group => group.Seen.Leader!.CommitIndex);
+        run.Admin.Call("replicate", Survey, groups => groups.SelectMany(static group => group.Seen.Statuses)
+            .FirstOrDefault(status => status.AppliedIndex < committed.GetValueOrDefault(status.Group))?.ToString());
+        return since;
+    }
+
+    /// <summary>Waits until the standby has a cut that was taken after this call.</summary>
+    public void AwaitStandby(bool allowsProblems = true)
+    {
+        var since = SimulatedWorld.Epoch + run.World.Now;
+        if (run.Plan.Layout.HasStandby)
+            run.Admin.Call("the standby follows", static host => host.Smr.Site.Status(), Problem, run.Fleet.Standbys);
+
+        string? Problem(SiteStatus status) => IsFollowing(status, since) && (allowsProblems || status.Problems.Count == 0)
+            ? null
+            : $"{status.Role}, cut at {status.CutAt - SimulatedWorld.Epoch}. {string.Join(' ', status.Problems)}";
+    }
+
+    public bool IsFollowing(SiteStatus status, DateTimeOffset since) =>
+        status.CutAt > since && status.CutAt <= SimulatedWorld.Epoch + run.World.Now && !status.Groups.Any(static group => group.IsCopying)
+        && status.Nodes.All(node => node.Role == (node.Site == run.Primary ? SiteRole.Primary : SiteRole.Standby));
+
+    /// <summary>Waits until each workload can write through a node.</summary>
+    public void AwaitService(Host host)
+    {
+        foreach (var (name, workload) in run.Workloads)
+            run.Admin.Call("serve", workload.Probe, isDone => isDone ? null : $"{name} cannot write through {host}.", [host]);
+    }
+
+    /// <summary>Waits until the replica on one of the nodes reports a fault.</summary>
+    public void AwaitFault(IReadOnlyList<Host> hosts, string group, ReplicaFault fault) => run.Admin.Call(
+        $"report {fault}",
+        host => host.Smr.Status(group),
+        status => status.FaultKind == fault ? null : $"{group} on {status.Node} is {status.Role}. {status.FaultKind} {status.Fault}",
+        hosts);
+
+    private static async Task<List<GroupStatus>> Ask(SmrClient client, IEnumerable<GroupMember> members)
+    {
+        var calls = members.Select(client.StatusWithLinksOf).ToList();
+        await ((Task)Task.WhenAll(calls)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return [.. calls.Where(static call => call.IsCompletedSuccessfully).Select(static call => call.Result)];
+    }
+
+    private async Task<SurveyedGroup[]> Survey(Host host, Part part)
+    {
+        var servers = run.Fleet.Primaries.ConvertAll(server => new GroupMember(server.Name, run.Fleet.AddressOf(server), "voter"));
+        if (!part.IsRegion)
+            return [new(part, part.Name, new(servers, await Ask(host.Smr.Client(part.Name), servers).ConfigureAwait(false)))];
+        var read = await host.Smr.Region(part.Name).Plan().ConfigureAwait(false);
+        if (read is not { IsDone: true, Value: { IsFounded: true } plan })
+            throw new SmrRejectedException(SmrRejection.Unavailable, $"{part.Name} has no plan. {read.Detail}");
+        var shards = RegionExtension.Of(host.System).GroupsOf(part.Name);
+        return await Task.WhenAll(plan.Groups.Where(static group => !group.IsUnused).Select(async group =>
+        {
+            var members = servers.FindAll(server => group.Needs(server.Name));
+            var client = group.Number == 0 ? host.Smr.Client(shards.NameOf(0)) : shards.ClientOf(group.Number, plan);
+            var seen = new GroupObservation(members, await Ask(client, members).ConfigureAwait(false))
+            {
+                Placement = new ShardPlacement(Math.Min(plan.Replicas, servers.Count), group.Joining, group.Leaving),
+            };
+            return new SurveyedGroup(part, client.Group, seen);
+        })).ConfigureAwait(false);
+    }
+
+    /// <summary>A warning is no problem here, because it can outlast its cause, such as a copy that has been stopped.</summary>
+    private string? ProblemOf(SurveyedGroup group)
+    {
+        var problems = group.Verdict.Problems.Where(static problem => problem.Kind != ProblemKind.Warning).ToList();
+        if (problems.Count > 0 || group.Verdict.Level == HealthLevel.Unavailable || group.Seen.Leader is not { } leader)
+            return $"{group.Name}: {group.Verdict.Summary} {string.Join(' ', problems.Select(static one => $"{one.Text} {one.Detail}"))}";
+        var addresses = run.Fleet.Primaries.ConvertAll(run.Fleet.AddressOf);
+        var isPlaced = group.Seen.Placement is null or { Joining: null, Leaving: null } && leader.IntendedMembers.Count == 0
+            && leader.Members.Count == group.Seen.Members.Count && leader.Members.All(member => addresses.Contains(member.Address));
+        return isPlaced ? null : $"{group.Name} has {string.Join(", ", leader.Members.Select(one => one.Address))}. {group.Seen.Placement}";
+    }
+}

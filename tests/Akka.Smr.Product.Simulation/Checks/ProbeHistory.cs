@@ -1,0 +1,59 @@
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Checks;
+
+/// <summary>One command of the probe.</summary>
+internal sealed record ProbeWrite(string Group, int Number, TimeSpan SentAt)
+{
+    public SmrResult<int>? Result { get; set; }
+
+    public TimeSpan AnsweredAt { get; set; }
+
+    public bool IsLost { get; set; }
+}
+
+/// <summary>A local read at either site.</summary>
+internal sealed record ProbeRead(string Group, Host Host, TimeSpan At, int[] Numbers);
+
+/// <summary>Compares what the probe's clients were told with the lists that its groups have, and with the reports of forks.</summary>
+internal sealed class ProbeHistory(ProductRun run)
+{
+    public List<ProbeWrite> Writes { get; } = [];
+
+    /// <summary>The local reads that the current history must contain.</summary>
+    public List<ProbeRead> Reads { get; } = [];
+
+    /// <summary>Judges the lists, which were read after a given time. A fork is passed once, when it has ended.</summary>
+    public void Judge(Dictionary<string, int[]> lists, TimeSpan readAt, Fork? fork)
+    {
+        foreach (var (group, list) in lists)
+        {
+            var possible = Writes.Where(write => write.Group == group && !write.IsLost && write.Result?.Outcome != SmrOutcome.Rejected);
+            var foreign = list.Except(possible.Select(static write => write.Number)).ToList();
+            run.Require(foreign.Count == 0, "probe: refused, lost or foreign write", $"{group} has {string.Join(", ", foreign)}.");
+            if (list.CountBy(static number => number).FirstOrDefault(static count => count.Value > 1) is { Value: > 1 } twice)
+                run.Fail("probe: applied twice", $"{group} has {twice.Key} {twice.Value} times.");
+        }
+
+        var lost = Writes.FindAll(write => write is { IsLost: false, Result: { IsDone: true } result } && write.AnsweredAt < readAt
+            && lists[write.Group].ElementAtOrDefault(result.Value - 1) != write.Number);
+        foreach (var write in lost)
+            run.Require(write.IsLost = fork is not null && Covers(fork, write), "probe: lost write", $"No report covers {write}.");
+        foreach (var read in Reads.Where(read => read.At < readAt))
+        {
+            if (!lists[read.Group].Take(read.Numbers.Length).SequenceEqual(read.Numbers))
+                run.Fail("probe: local read", $"{read} has returned {string.Join(", ", read.Numbers)}, which the history lacks.");
+        }
+
+        if (fork is { Kind: not ForkKind.Recovery, Damaged.Count: 0 } && lost.MinBy(static write => write.AnsweredAt) is { } cause)
+        {
+            var effect = Writes.Find(write => write.SentAt >= cause.AnsweredAt && write is { IsLost: false, Result.IsDone: true }
+                && write.Result.Value.Index <= fork.Kept[write.Group].Index);
+            run.Require(effect is null, "probe: inconsistent cut", $"The cut lacks {cause}, but has the later {effect}.");
+        }
+    }
+
+    private static bool Covers(Fork fork, ProbeWrite write) =>
+        write.SentAt <= fork.EndedAt && write.AnsweredAt >= fork.KeptBefore && fork.Kept.TryGetValue(write.Group, out var kept)
+        && (write.Result!.Value.Index > kept.Index || write.Result.Value.Term > kept.Term);
+}

@@ -1,0 +1,40 @@
+namespace Akka.Smr.Product.Simulation.Machines;
+
+/// <summary>The builds of the probe's state machine.</summary>
+internal enum ProbeBuild
+{
+    Correct,
+    ChangedHandler,
+    FailingUpgrade,
+}
+
+/// <summary>The settings of the site lease. The third site is null for no lease.</summary>
+internal sealed record LeaseChoice(string? ThirdSite, int Seconds);
+
+/// <summary>What an operator has set on one machine. It takes effect at the next start.</summary>
+internal sealed class Installation(string member, LeaseChoice lease)
+{
+    /// <summary>The node's name in groups. A clone has that of its source.</summary>
+    public string Member => member;
+
+    public int Port { get; set; } = 2552;
+
+    public LeaseChoice Lease { get; set; } = lease;
+
+    public ProbeBuild Build { get; set; }
+
+    public bool Joins { get; set; }
+
+    public bool BootstrapsAlone { get; set; }
+
+    public string RestoreFrom { get; set; } = "";
+
+    /// <summary>The member list; null for the current servers of the node's site.</summary>
+    public IReadOnlyList<Host>? Listed { get; set; }
+
+    /// <summary>True if the node stays down until an operator starts it.</summary>
+    public bool IsStopped { get; set; } = true;
+
+    /// <summary>True while a mistake or damage entitles the node's replicas to any fault but a broken invariant.</summary>
+    public bool IsSuspect { get; set; }
+}

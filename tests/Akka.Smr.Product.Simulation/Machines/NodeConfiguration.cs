@@ -1,0 +1,80 @@
+using Akka.Configuration;
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Machines;
+
+/// <summary>Builds the settings for a node's next start. Limits are small, and intervals are long to save processor time.</summary>
+internal static class NodeConfiguration
+{
+    public static Config Of(ProductRun run, Host host)
+    {
+        var own = host.Site == Fleet.Third
+            ? $"akka.smr.site.lease.members = {ListOf(run.Fleet, [host])}"
+            : string.Join('\n', [Groups(run, host), Site(run, host), .. run.Workloads.Values.Select(workload => workload.Settings(host))]);
+        return ConfigurationFactory.ParseString($$"""
+            akka.remote.dot-netty.tcp { port = {{run.Fleet[host].Port}}, connection-timeout = 3 s }
+            akka.remote.transport-failure-detector { heartbeat-interval = 4 s, acceptable-heartbeat-pause = 6 s }
+            akka.smr {
+              node-name = {{run.Fleet[host].Member}}
+              random-seed = "{{run.Plan.Seed}}"
+              pulse-interval = 500 ms
+              pulse-timeout = 1500 ms
+              group { request-timeout = 3 s, journal-restart-interval = 250 ms, raft.heartbeat-interval = 300 ms }
+            }
+            {{own}}
+            """).WithFallback(SimulatedGroup.NodeSettings).WithFallback(SmrDefaults.Config);
+    }
+
+    private static string Groups(ProductRun run, Host host)
+    {
+        var installed = run.Fleet[host];
+        var members = ListOf(run.Fleet, installed.Listed ?? run.Fleet.Servers(host.Site));
+        var random = run.World.RandomOf(run.Choose("limits differ by node and start", true, false) ? $"{host} {host.Starts}" : "limits");
+        return $$"""
+            akka.smr.compression = {{random.Pick(["auto", "off", "off"])}}
+            akka.smr.group {
+              members = {{members}}
+              bootstrap = {{(installed.Joins ? "join" : "new")}}
+              restore-from = "{{installed.RestoreFrom}}"
+              journal-plugin-id = "akka.persistence.journal.simulated"
+              snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
+              snapshot-chunk-bytes = {{random.Pick([4, 64])}} KiB
+              raft.snapshot-after-entries = {{random.Pick([15, 40, 40, 1000])}}
+              raft.trailing-entries = {{random.Pick([0, 8, 100])}}
+              raft.max-append-entries = {{random.Pick([4, 256])}}
+            }
+            akka.smr.region {
+              members = {{members}}
+              shards = {{run.Choose("shards", 1, 2, 2)}}
+              beacon-interval = 1 s
+              away-after = 3 s
+              replace-after = 1 h
+              erase-after = {{random.Pick([2, 600])}} s
+              group.raft.sleep-after = {{run.Choose("sleep-after", 3, 10)}} s
+            }
+            """;
+    }
+
+    private static string Site(ProductRun run, Host host)
+    {
+        var (fleet, lease) = (run.Fleet, run.Fleet[host].Lease);
+        return !run.Plan.Layout.HasStandby ? "" : $$"""
+            akka.smr.site {
+              name = {{host.Site}}
+              initial-primary = east
+              bootstrap-alone = {{(fleet[host].BootstrapsAlone ? "on" : "off")}}
+              nodes.east = {{ListOf(fleet, fleet.Servers(Fleet.East))}}
+              nodes.west = {{ListOf(fleet, fleet.Servers(Fleet.West))}}
+              cut-interval = {{run.Choose($"cut-interval at {host.Site}", 500, 1000)}} ms
+              heartbeat-interval = 700 ms
+              timeout = 2100 ms
+              retain-for = {{run.Choose($"retain-for at {host.Site}", 0, 600)}} s
+              lease.members = {{ListOf(fleet, fleet.Machines.Where(third => third.Name == lease.ThirdSite))}}
+              lease.duration = {{lease.Seconds}} s
+            }
+            """;
+    }
+
+    private static string ListOf(Fleet fleet, IEnumerable<Host> hosts) =>
+        $"[{string.Join(", ", hosts.Select(host => $"\"{fleet[host].Member}={fleet.AddressOf(host)}\""))}]";
+}

@@ -1,0 +1,91 @@
+using Akka.Smr.Product.Simulation.Actions;
+using Akka.Smr.Product.Simulation.Faults;
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Plans;
+
+/// <summary>The ways in which actions are scheduled.</summary>
+internal enum ActionClass
+{
+    /// <summary>A machine's fault, which ends by itself after a few seconds.</summary>
+    Fault,
+
+    /// <summary>An operator's call whose work continues during the next actions.</summary>
+    Change,
+
+    /// <summary>An operator's procedure, or a mistake and its remedy. It ends when everything is healthy again.</summary>
+    Runbook,
+
+    /// <summary>A mistake that destroys acknowledged data unnoticed. It runs last, after the workloads' checks.</summary>
+    Destruction,
+}
+
+/// <summary>A kind of action. <c>Perform</c> returns false if it had nothing to act on.</summary>
+internal sealed record ActionKind(string Name, ActionClass Class, Func<ProductRun, SeededRandom, bool> Perform, int Weight = 1)
+{
+    public Predicate<Layout> Fits { get; init; } = static _ => true;
+}
+
+/// <summary>Lists the actions from which a seed chooses.</summary>
+internal static class ActionCatalog
+{
+    public static readonly IReadOnlyList<ActionKind> All =
+    [
+        Fault("kill", ProcessFaults.Kill, 2),
+        Fault("crash", ProcessFaults.Crash, 3),
+        Fault("leave", ProcessFaults.Leave),
+        Fault("blackout", ProcessFaults.Blackout),
+        Fault("pause", ProcessFaults.Pause, 2),
+        Fault("quarantine", ProcessFaults.Quarantine),
+        Fault("slow-threads", ProcessFaults.SlowThreads, 2),
+        Fault(FaultInjector.Clock, ProcessFaults.WrongClock),
+        Fault("isolate", NetworkFaults.Isolate, 3),
+        Fault("one-way", NetworkFaults.CutOneWay, 2),
+        Fault("lossy-network", NetworkFaults.LoseAndRepeat, 2),
+        Fault("slow-network", NetworkFaults.Delay, 2),
+        Fault("swap-addresses", NetworkFaults.SwapAddresses),
+        Fault("cut-sites", NetworkFaults.CutSites, 4) with { Fits = TwoSites },
+        Fault("slow-disk", DiskFaults.Slow, 2),
+        Fault("stalled-disk", DiskFaults.Stall),
+        Fault("full-disk", DiskFaults.Fill),
+        Fault("failed-write", DiskFaults.FailWrite),
+        Fault("unreadable-disk", DiskFaults.FailReads),
+        new("split", ActionClass.Change, Reshaping.Split, 3),
+        new("merge", ActionClass.Change, Reshaping.Merge, 2),
+        new("transfer", ActionClass.Change, Reshaping.TransferLeadership),
+        new("snapshot", ActionClass.Change, Reshaping.TakeSnapshots),
+        new("backup", ActionClass.Change, BackupAndRestore.TakeBackup),
+        new("restore", ActionClass.Runbook, BackupAndRestore.Restore, 4),
+        new("recover", ActionClass.Runbook, LostMajority.Recover, 3),
+        new("wipe-disk", ActionClass.Runbook, LostDisk.Wipe),
+        new("corrupt-disk", ActionClass.Runbook, LostDisk.Corrupt),
+        new("old-disk", ActionClass.Runbook, LostDisk.StartFromOldCopy),
+        new("wipe-shard", ActionClass.Runbook, WipedShard.Perform, 2) { Fits = OneSite },
+        new("resize", ActionClass.Runbook, NodeChanges.Resize, 2) { Fits = OneSite },
+        new("move-nodes", ActionClass.Runbook, NodeChanges.Move) { Fits = OneSite },
+        new("clone", ActionClass.Runbook, ClonedVolumes.Start, 2) { Fits = OneSite },
+        new("deploy", ActionClass.Runbook, Rollouts.Deploy, 3),
+        new("deploy-changed-handler", ActionClass.Runbook, Rollouts.DeployChangedHandler),
+        new("deploy-failing-upgrade", ActionClass.Runbook, Rollouts.DeployFailingUpgrade),
+        new("trust-status", ActionClass.Runbook, TrustedStatus.Perform, 2),
+        new("idle", ActionClass.Runbook, Reshaping.Idle),
+        new("switch-over", ActionClass.Runbook, SiteRunbooks.SwitchOver, 6) { Fits = TwoSites },
+        new("promote", ActionClass.Runbook, SiteRunbooks.LosePrimary, 8) { Fits = TwoSites },
+        new("wipe-primary", ActionClass.Runbook, SiteRunbooks.WipePrimary, 2) { Fits = TwoSites },
+        new("wipe-standby", ActionClass.Runbook, SiteRunbooks.WipeStandby, 2) { Fits = TwoSites },
+        new("change-lease", ActionClass.Runbook, LeaseRunbooks.Change, 2) { Fits = TwoSites },
+        new("promote-by-lease", ActionClass.Runbook, LeaseRunbooks.Promote, 12) { Fits = static layout => layout.HasLease },
+        new("old-majority", ActionClass.Destruction, OldVolumes.FormMajority) { Fits = OneSite },
+        new("old-primary", ActionClass.Destruction, OldVolumes.RollBackPrimary) { Fits = TwoSites },
+    ];
+
+    public static ActionKind Find(string name) => All.FirstOrDefault(kind => kind.Name == name)
+        ?? throw new FormatException($"There is no action '{name}'. Choose from {string.Join(", ", All.Select(kind => kind.Name))}.");
+
+    private static ActionKind Fault(string name, FaultStart start, int weight = 1) =>
+        new(name, ActionClass.Fault, (run, random) => run.Faults.Inject(name, start, random), weight);
+
+    private static bool OneSite(Layout layout) => !layout.HasStandby;
+
+    private static bool TwoSites(Layout layout) => layout.HasStandby;
+}
