@@ -118,7 +118,7 @@ public sealed partial class LinkTests
     private static string RelativeToRoot(string path) => Path.GetRelativePath(MarkdownPage.Root, path).Replace('\\', '/');
 
     private static IEnumerable<string> FindPages(string folder) => Directory.EnumerateDirectories(folder)
-        .Where(child => Path.GetFileName(child) is not ("bin" or "obj" or "artifacts" or "TestResults" or ".git"))
+        .Where(child => Path.GetFileName(child) is not ("bin" or "obj" or "artifacts" or "TestResults" or "node_modules" or ".git"))
         .SelectMany(FindPages)
         .Concat(Directory.EnumerateFiles(folder, "*.md"));
 

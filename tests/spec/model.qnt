@@ -1,0 +1,79 @@
+// Chooses arguments for the actions of raft.qnt, so that Quint's simulator can check `safety`. The steps also try what Raft forbids,
+// such as a second vote or a needless truncation. Only the guards prevent it.
+module model {
+  import raft.* from "raft"
+
+  pure val Members = Set("a", "b", "c")
+  pure val Halves = Members.powerset().exclude(Set(Set()))
+
+  pure def idAt(log: Log, index: int): Id = { index: index, term: log[index].term, hash: log[index].hash }
+
+  val latestTerm = terms.fold(0, max)
+  val recentTerms = terms.filter(t => t > 0 and t >= latestTerm - 2)
+
+  /// The second vote of a term repeats the first, or most elections would have no winner.
+  action castVote(m: Member): bool = {
+    nondet term = latestTerm.to(latestTerm + 2).oneOf()
+    val cast = s.votes.select(v => v.term == term)
+    nondet candidate = (if (cast.length() == 1) Set(cast[0].candidate) else Members).oneOf()
+    stored(m, term, candidate, [], 0, [])
+  }
+
+  /// The candidate's log in memory may be any that a leader has had.
+  action elect(m: Member): bool = {
+    nondet source = terms.filter(t => t >= latestTerm - 2).oneOf()
+    nondet log = Set(s.disks.get(m).log, logOf(source)).oneOf()
+    nondet term = s.votes.select(v => v.candidate == m and v.term >= latestTerm - 1).foldl(Set(), (ts, v) => ts.union(Set(v.term))).oneOf()
+    elected(m, term, log.lastIndex(), log.last().term)
+  }
+
+  action extend(term: int): bool = {
+    val leader = s.leaders.get(term)
+    val id = { index: leader.log.length(), term: term, hash: s.votes.length() }
+    val current = leader.log.last().config.voters
+    nondet other = Halves.oneOf()
+    nondet halves = Set((Set(), Set()), (other, current), (current, Set()), (other, Set())).oneOf()
+    extended(leader.member, id, halves._1, halves._2)
+  }
+
+  /// Stores a part of a leader's log, in that leader's term or in the member's own.
+  action replicate(m: Member, source: int): bool = {
+    val disk = s.disks.get(m)
+    val log = logOf(source)
+    val common = log.indices().filter(i => agree(disk.log, log, i)).size()
+    nondet term = Set(source, disk.term).oneOf()
+    nondet cut = Set(common, disk.log.length()).filter(i => i <= log.length()).oneOf()
+    nondet end = Set(cut + 1, log.length()).filter(i => i <= log.length()).oneOf()
+    val entries = range(cut, end).foldl([], (ids, i) => ids.append(log.idAt(i)))
+    stored(m, term, if (term == disk.term) disk.vote else Nobody, [], cut, entries)
+  }
+
+  action install(m: Member, source: int): bool = {
+    val disk = s.disks.get(m)
+    nondet index = 1.to(logOf(source).lastIndex()).oneOf()
+    nondet cut = Set(0, index + 1).oneOf()
+    val entry = logOf(source)[index]
+    stored(m, disk.term, disk.vote, [{ index: index, term: entry.term, config: entry.config }], cut, [])
+  }
+
+  action applyEntry(m: Member): bool = {
+    val log = s.disks.get(m).log
+    nondet index = max(1, s.lastApplied - 1).to(log.lastIndex()).oneOf()
+    applied(m, [log.idAt(index)])
+  }
+
+  action init = founded(Members)
+
+  action step = {
+    nondet m = Members.oneOf()
+    nondet source = recentTerms.union(Set(latestTerm)).oneOf()
+    any {
+      castVote(m),
+      elect(m),
+      all { source > 0, extend(source) },
+      all { source > 0, replicate(m, source) },
+      all { source > 0, replicate(m, latestTerm) },
+      all { source > 0, any { install(m, source), applyEntry(m) } },
+    }
+  }
+}
