@@ -91,15 +91,11 @@ internal sealed partial class SafetyMonitor
         }
     }
 
-    /// <summary>The record in flight is durable.</summary>
-    public void CompleteWrite(SimulatedNode node)
+    /// <summary>A record has become durable.</summary>
+    public void OnDurable(SimulatedNode node, StorageRecord record)
     {
-        var disk = node.Disk;
-        var record = disk.InFlight!;
-        if (disk.CompleteWrite() > 0)
-            _coverage.Count(CoveragePoint.DurableEntriesTruncated);
         foreach (var entry in record.Entries.Span)
-            _matching.Durable(entry.Id, disk.Number);
+            _matching.Durable(entry.Id, node.Disk.Number);
     }
 
     /// <summary>The process is about to learn that its record is durable.</summary>

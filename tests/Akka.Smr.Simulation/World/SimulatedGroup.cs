@@ -4,6 +4,7 @@ using Akka.Smr.Simulation.Checkers;
 using Akka.Smr.Simulation.Clients;
 using Akka.Smr.Simulation.Linearizability;
 using Akka.Smr.Simulation.Nemesis;
+using Akka.Smr.Simulation.Specification;
 
 namespace Akka.Smr.Simulation.World;
 
@@ -23,9 +24,10 @@ internal sealed class SimulatedGroup
     private int _disks;
 
     /// <summary>Bootstraps the group and schedules the actions.</summary>
-    public SimulatedGroup(SimulationParameters parameters, IEnumerable<SimulatorAction> acts)
+    public SimulatedGroup(SimulationParameters parameters, IEnumerable<SimulatorAction> acts, EventRecorder? recorder = null)
     {
         Parameters = parameters;
+        Recorder = recorder;
         var random = new SplitMixRandom(parameters.Seed).Fork(3);
         Id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
         Network = new SimulatedNetwork(parameters.Nodes, parameters, Events, random.Fork(4));
@@ -33,6 +35,7 @@ internal sealed class SimulatedGroup
         _lastSeen = new ulong[parameters.Keys];
 
         var founding = BootstrapSnapshot(parameters);
+        recorder?.Founded(founding.Configuration);
         for (var number = 0; number < parameters.Nodes; number++)
         {
             var kind = number == parameters.Witness ? MemberKind.Witness : MemberKind.Full;
@@ -71,6 +74,12 @@ internal sealed class SimulatedGroup
 
     /// <summary>The safety monitor.</summary>
     public SafetyMonitor Monitor { get; }
+
+    /// <summary>Whether the nodes report to the safety monitor. The liveness phase depends on it.</summary>
+    public bool IsMonitored { get; init; } = true;
+
+    /// <summary>Records the events of the specification, if set.</summary>
+    public EventRecorder? Recorder { get; }
 
     /// <summary>The situations covered so far.</summary>
     public Coverage Coverage { get; } = new();

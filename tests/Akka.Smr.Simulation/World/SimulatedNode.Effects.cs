@@ -34,11 +34,11 @@ internal sealed partial class SimulatedNode
                 Persist(effect.Record);
                 break;
             case EffectKind.Send:
-                _group.Monitor.OnSend(this, effect.Envelope);
+                Monitor?.OnSend(this, effect.Envelope);
                 _group.Network.Send(Number, (int)effect.Envelope.To.Member.Value - 1, effect.Envelope, _group.Now);
                 break;
             case EffectKind.Apply:
-                _group.Monitor.OnCommitted(this, effect.Entries.Span);
+                Monitor?.OnCommitted(this, effect.Entries.Span);
                 Waiters.OnApplyRequested(effect.Entries.Span, effect.Waiters.Span);
                 EnqueueWork(new Work(effect.Entries, null, false));
                 break;
@@ -46,7 +46,7 @@ internal sealed partial class SimulatedNode
                 EnqueueWork(new Work(default, effect.Snapshot, false));
                 break;
             case EffectKind.InstallSnapshot:
-                _group.Monitor.OnInstallRequested(this, effect.Snapshot);
+                Monitor?.OnInstallRequested(this, effect.Snapshot);
                 Waiters.OnSnapshotInstalled(effect.Snapshot.Id.Index);
                 EnqueueWork(new Work(default, effect.Snapshot, true));
                 break;
@@ -57,7 +57,7 @@ internal sealed partial class SimulatedNode
                 SetTimer(effect.Deadline);
                 break;
             case EffectKind.RoleChanged:
-                _group.Monitor.OnRoleChanged(this, effect.Role, effect.Term);
+                Monitor?.OnRoleChanged(this, effect.Role, effect.Term);
                 (Role, Term) = (effect.Role, effect.Term);
                 if (Role == RoleKind.Leader)
                     OnElected();
@@ -67,14 +67,15 @@ internal sealed partial class SimulatedNode
                 _contact.Reset(Clock.Local(_group.Now));
                 break;
             case EffectKind.Compact:
-                SafetyMonitor.OnCompact(this, effect.Index.Value);
+                if (_group.IsMonitored)
+                    SafetyMonitor.OnCompact(this, effect.Index.Value);
                 Disk.DropSnapshotsBelow(effect.Index.Value);
                 break;
             case EffectKind.SendSnapshot or EffectKind.CancelSnapshot or EffectKind.StageSnapshot:
                 SnapshotTransport.Handle(effect);
                 break;
             case EffectKind.LeaderReady or EffectKind.LeadershipLost:
-                _group.Monitor.LeaderBecomesReady(this, effect.Kind == EffectKind.LeaderReady, effect.At);
+                Monitor?.LeaderBecomesReady(this, effect.Kind == EffectKind.LeaderReady, effect.At);
                 break;
             case EffectKind.Halt:
                 (_haltReason, _haltDetail) = (effect.HaltReason, effect.Detail);
@@ -140,12 +141,22 @@ internal sealed partial class SimulatedNode
 
     private void Persist(StorageRecord record)
     {
-        _group.Monitor.BeforeWrite(this, record);
+        Monitor?.BeforeWrite(this, record);
         Disk.Begin(record);
-        _group.Monitor.AfterWrite(this, record);
+        Monitor?.AfterWrite(this, record);
         Schedule(SimulationEventKind.WatchdogDue, Watchdog, record.Number);
         if (!Disk.IsStalled)
             ScheduleFlush();
+    }
+
+    /// <summary>Makes the record in flight durable.</summary>
+    private void CompleteWrite()
+    {
+        var record = Disk.InFlight!;
+        _group.Recorder?.Stored(Disk.Identity, record.HardState ?? Disk.DurableHard, record);
+        if (Disk.CompleteWrite() > 0)
+            _group.Coverage.Count(CoveragePoint.DurableEntriesTruncated);
+        Monitor?.OnDurable(this, record);
     }
 
     /// <summary>Schedules the completion or failure of the record in flight.</summary>
@@ -167,20 +178,20 @@ internal sealed partial class SimulatedNode
                 if (_random.Happens(_group.Parameters.FalseFlushesPerMille))
                     Disk.DiscardWrite();
                 else
-                    _group.Monitor.CompleteWrite(this);
+                    CompleteWrite();
                 Schedule(SimulationEventKind.FlushReported, _random.Between(0, SimulationParameters.Ms / 2), simulationEvent.Number);
                 break;
             case SimulationEventKind.FlushReported:
                 if (_isStallReported)
                     Step(Input.StorageResumed());
                 _isStallReported = false;
-                _group.Monitor.OnPersisted(this);
+                Monitor?.OnPersisted(this);
                 Step(Input.Persisted(simulationEvent.Number));
                 break;
             case SimulationEventKind.FlushFailed:
                 _group.Coverage.Count(Disk.NextWrite == WriteFault.Fails ? CoveragePoint.WriteFailed : CoveragePoint.WriteFailedButLanded);
                 if (Disk.NextWrite == WriteFault.FailsButLands)
-                    _group.Monitor.CompleteWrite(this);
+                    CompleteWrite();
                 Disk.NextWrite = WriteFault.None;
                 Step(Input.StorageFailed(simulationEvent.Number));
                 break;
@@ -227,7 +238,7 @@ internal sealed partial class SimulatedNode
         {
             Waiters.Answered(waiter, "ReadReady");
             if (CurrentInput == InputKind.ReadRequested)
-                _group.Monitor.OnLeaseRead(this);
+                Monitor?.OnLeaseRead(this);
             if (Role != RoleKind.Leader)
                 _group.Coverage.Count(CoveragePoint.ReadThroughFollower);
             if (Machine.Applied >= effect.Index.Value)

@@ -50,7 +50,7 @@ internal sealed partial class SimulatedNode
         {
             var waiter = Waiters.Applied(entry.Id);
             var applied = Machine.Apply(entry);
-            _group.Monitor.Applied(this, entry, applied);
+            Monitor?.Applied(this, entry, applied);
             if (waiter == 0)
                 continue;
             if (applied is { Kind: AnswerKind.Done, Ran: false })
@@ -83,7 +83,7 @@ internal sealed partial class SimulatedNode
         }
 
         var bytes = Machine.Save();
-        _group.Monitor.OnSnapshotTaken(this, meta, bytes);
+        Monitor?.OnSnapshotTaken(this, meta, bytes);
         var taken = meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
         Schedule(SimulationEventKind.SnapshotWritten, _random.Between(1, _group.Parameters.MaxSnapshot), 0, (taken, bytes));
     }
@@ -92,7 +92,7 @@ internal sealed partial class SimulatedNode
     {
         var bytes = Disk.Find(meta.Transfer)
             ?? throw new RuleViolationException("Compaction", $"disk {Disk.Number} is to install {meta} and does not have it");
-        _group.Monitor.OnInstall(this, meta, bytes);
+        Monitor?.OnInstall(this, meta, bytes);
         Machine.Restore(bytes, meta.Configuration.Sessions);
         _group.Coverage.Count(CoveragePoint.SnapshotInstalled);
         ServeReads();

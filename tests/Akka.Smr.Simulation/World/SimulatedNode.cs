@@ -123,6 +123,8 @@ internal sealed partial class SimulatedNode
     /// <summary>The message of the current step.</summary>
     public Message? CurrentMessage { get; private set; }
 
+    private SafetyMonitor? Monitor => _group.IsMonitored ? _group.Monitor : null;
+
     /// <summary>Starts a process from what is on the disk.</summary>
     public void Start()
     {
@@ -140,10 +142,11 @@ internal sealed partial class SimulatedNode
         _isStallReported = false;
         _contact = NoContact();
         Clock.Restart(_group.Now, _random.Between(0, 1_000_000 * SimulationParameters.Ms));
-        _group.Monitor.OnStart(this, recovered);
+        Monitor?.OnStart(this, recovered);
         var options = _group.Parameters.Options with { Seed = SplitMixRandom.Mix(_group.Parameters.Seed, (ulong)Number) };
         _replica = new RaftReplica(Disk.Identity, _group.Id, Disk.Kind, recovered, options);
-        SafetyMonitor.OnReplicaCreated(this, _replica);
+        if (_group.IsMonitored)
+            SafetyMonitor.OnReplicaCreated(this, _replica);
         _leaderHeardAt = null;
         _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null
             ? Clock.Local(_group.Now) + StickinessDuration(_replica.Configuration)
@@ -162,12 +165,12 @@ internal sealed partial class SimulatedNode
             var lands = Disk.NextWrite == WriteFault.None && _random.Happens(400);
             _group.Coverage.Count(lands ? CoveragePoint.WriteLandedInCrash : CoveragePoint.WriteLostInCrash);
             if (lands)
-                _group.Monitor.CompleteWrite(this);
+                CompleteWrite();
         }
 
         Disk.Crash();
         Disk.NextWrite = WriteFault.None;
-        _group.Monitor.OnCrash(this);
+        Monitor?.OnCrash(this);
         _replica = null;
         Role = RoleKind.Halted;
         Incarnation++;
@@ -263,13 +266,15 @@ internal sealed partial class SimulatedNode
         CurrentMessage = input.Kind == InputKind.Received ? input.Envelope.Body : null;
         var isStray = CurrentMessage is not null && Strays.IsStray(input.Envelope, _group.Id, Disk.Identity);
         var before = CurrentMessage is null ? default : ObservableState.Of(_replica);
-        var isBound = !IsFreeToVote;
+        var isBound = _group.IsMonitored && !IsFreeToVote;
         var wasAsleep = _replica.IsAsleep;
         var hard = _replica.State.Hard;
         var match = CurrentMessage is null ? null : MatchOf(input.Envelope.From);
+        _group.Recorder?.BeforeStep(_replica, input);
         var effects = _replica.Step(input, new Instant(TimeSpan.FromTicks(Clock.Local(_group.Now)), _group.Now));
+        _group.Recorder?.AfterStep(_replica, effects);
         if (isStray)
-            _group.Monitor.OnStrayMessage(this, input.Envelope, before, ObservableState.Of(_replica));
+            Monitor?.OnStrayMessage(this, input.Envelope, before, ObservableState.Of(_replica));
         else if (CurrentMessage is RequestVote && isBound)
             SafetyMonitor.OnVoteRequestWhileBound(this, input.Envelope, before.Hard, _replica.State.Hard);
         else if (CurrentMessage is AppendResponse or HeartbeatResponse or InstallSnapshotResponse && input.Envelope.Term == Term)
@@ -279,12 +284,12 @@ internal sealed partial class SimulatedNode
         else if (wasAsleep && !_replica.IsAsleep)
             OnWake();
         TrackVote(hard, _replica.State.Hard);
-        if (match is { } known && MatchOf(input.Envelope.From) is { } learned)
+        if (_group.IsMonitored && match is { } known && MatchOf(input.Envelope.From) is { } learned)
             MatchMonotonic.OnResponse(Disk.Number, input.Envelope, known, learned);
         _group.Trace?.Stepped(this, input, effects);
 
         // Check the commit index against the previous role first, because role changes are announced only at the end of a step.
-        _group.Monitor.CheckCommitIndex(this, _replica.CommitIndex.Value);
+        Monitor?.CheckCommitIndex(this, _replica.CommitIndex.Value);
         foreach (ref readonly var effect in effects)
         {
             if (effect.Kind == EffectKind.RoleChanged)
@@ -300,8 +305,8 @@ internal sealed partial class SimulatedNode
         if (_haltReason is { } reason)
             OnHalt(reason);
         else
-            _group.Monitor.Stepped(this);
-        if (Role == RoleKind.Leader && CurrentInput == InputKind.TimerFired && _replica is { IsAsleep: false })
+            Monitor?.Stepped(this);
+        if (_group.IsMonitored && Role == RoleKind.Leader && CurrentInput == InputKind.TimerFired && _replica is { IsAsleep: false })
             SafetyMonitor.OnLeaderTick(this, _contact, Clock.Local(_group.Now));
     }
 

@@ -1,0 +1,23 @@
+namespace Akka.Smr.Simulation.Specification;
+
+/// <summary>What the traces of a test run must include between them. Each event of the specification is part of one.</summary>
+[Flags]
+internal enum Situations
+{
+    None = 0,
+    EmptyDisk = 1 << 0,
+    Vote = 1 << 1,
+    WitnessVote = 1 << 2,
+    Election = 1 << 3,
+    JointElection = 1 << 4,
+    JointEntered = 1 << 5,
+    JointLeft = 1 << 6,
+    Acknowledgement = 1 << 7,
+    WitnessAcknowledgement = 1 << 8,
+    Truncation = 1 << 9,
+    OwnSnapshot = 1 << 10,
+    InstalledSnapshot = 1 << 11,
+    Apply = 1 << 12,
+    LeaderRead = 1 << 13,
+    FollowerRead = 1 << 14,
+}
