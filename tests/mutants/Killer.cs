@@ -15,6 +15,9 @@ public enum Suite
     /// <summary>The simulation, with fixed seeds.</summary>
     Simulation,
 
+    /// <summary>The specification, on traces of the simulation with its safety monitor off.</summary>
+    Spec,
+
     /// <summary>The tests of the plugin around the core.</summary>
     Plugin,
 

@@ -24,7 +24,7 @@ internal static class Program
 
         var commit = chosen.Count == all.Count && suites.Count == Enum.GetValues<Suite>().Length ? DescribeCommit(root) : null;
         Console.WriteLine("Building the tests.");
-        using var workshop = new Workshop(root);
+        using var workshop = new Workshop(root, [.. suites.Select(SuiteProjects.Of).Distinct()]);
         var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName));
         if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
             return 1;
@@ -110,6 +110,8 @@ internal static class Program
 
     private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
     {
+        if (!workshop.Contains(mutant))
+            return new Verdict();
         if (workshop.Make(mutant, bench, out var buildOutput))
             return RunSuites(bench, [mutant], suites);
 
@@ -162,6 +164,7 @@ internal static class Program
         return verdict;
     }
 
-    private static string FindRoot([CallerFilePath] string here = "") =>
+    /// <summary>Returns the repository's root.</summary>
+    internal static string FindRoot([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", ".."));
 }

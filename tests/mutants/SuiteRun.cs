@@ -13,11 +13,13 @@ public static partial class SuiteRun
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(20);
 
     // Seeds run sequentially, so that the first failing seed is always the same. Shrinking the schedule is not needed here.
+    // SMR_SPEC leads the copied tests to the repository's checker, and makes them fail if it is missing.
     private static readonly Dictionary<string, string> FixedSeeds = new()
     {
         ["SMR_SEEDS"] = Seeds.ToString(System.Globalization.CultureInfo.InvariantCulture),
         ["SMR_SOAK"] = "1",
         ["SMR_SHRINK"] = "0",
+        ["SMR_SPEC"] = Path.Combine(Program.FindRoot(), "tests", "spec"),
         ["DOTNET_PROCESSOR_COUNT"] = "1",
     };
 
@@ -45,6 +47,7 @@ public static partial class SuiteRun
         Suite.Rules => "Raft.Tests.Rules.",
         Suite.Scenarios => "Raft.Tests.Scenarios.",
         Suite.Explorer => "SliceTests.",
+        Suite.Spec => "SpecificationTests.Every_trace",
         >= Suite.Plugin => "",
         _ => "RaftSimulationTests.Every_seed",
     };
@@ -65,7 +68,11 @@ public static partial class SuiteRun
             .OfType<Failure>()
             .OrderBy(static failure => failure.Test, StringComparer.Ordinal)
             .ToArray();
-        return new Outcome(failed);
+
+        // Only a refusal is a kill by the specification. A run that ends early, or a missing checker, is reported as inconclusive.
+        return suite == Suite.Spec && failed.Length == 0 && results.Descendants(xml + "Message").FirstOrDefault() is { } other
+            ? Outcome.Nothing(other.Value.Split('\n')[0].Trim())
+            : new Outcome(failed);
     }
 
     private static Failure? Describe(Suite suite, string test, string message)
@@ -76,6 +83,10 @@ public static partial class SuiteRun
             case Suite.Simulation:
                 var seed = Seed().Match(message);
                 return seed.Success ? new Failure($"seed {seed.Groups[1].Value}", seed.Groups[2].Value) : null;
+
+            case Suite.Spec:
+                var refusal = Refusal().Match(message);
+                return refusal.Success ? new Failure($"seed {refusal.Groups[1].Value}", refusal.Groups[2].Value) : null;
 
             // A changed number of states in a slice is not a property violation, so it does not count as a kill.
             case Suite.Explorer:
@@ -98,6 +109,9 @@ public static partial class SuiteRun
 
     [GeneratedRegex(@"Seed (\d+) failed\. ([\w.]+)")]
     private static partial Regex Seed();
+
+    [GeneratedRegex(@"seed-(\d+)\.ndjson:\d+: refused by ""([^""]+)""")]
+    private static partial Regex Refusal();
 
     [GeneratedRegex("\"([^\"]+)\"")]
     private static partial Regex Quoted();

@@ -12,8 +12,6 @@ public sealed class Workshop : IDisposable
 
     // No project reference leads to this folder, but its sources are compiled into a test project.
     private const string UnreferencedFolder = "tests/mutants";
-    private static readonly string[] TestProjects =
-        ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
 
     // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
     // provided that it does not also serve the machine's other builds.
@@ -25,23 +23,25 @@ public sealed class Workshop : IDisposable
     ];
 
     private readonly Lock _sources = new();
+    private readonly IReadOnlyList<string> _testProjects;
 
     private readonly string _folder = Path.Combine(Path.GetTempPath(), "smr-mutants-" + Path.GetRandomFileName());
 
-    /// <summary>Copies and builds the unmodified sources.</summary>
-    public Workshop(string root)
+    /// <summary>Copies and builds the unmodified sources of these test projects.</summary>
+    public Workshop(string root, IReadOnlyList<string> testProjects)
     {
+        _testProjects = testProjects;
         foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(
             static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
             Copy(root, file);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
             Copy(root, file);
         var folders = new HashSet<string>(StringComparer.Ordinal) { Path.Combine(root, UnreferencedFolder) };
-        foreach (var project in TestProjects)
+        foreach (var project in _testProjects)
             AddWithReferences(Path.Combine(root, "tests", project), folders);
         foreach (var folder in folders)
             CopyAll(root, folder);
-        foreach (var project in TestProjects)
+        foreach (var project in _testProjects)
         {
             var build = Command.Run("dotnet", ["build", Path.Combine(_folder, "tests", project), .. BuildOptions], BuildTimeout);
             if (build.ExitCode != 0)
@@ -53,10 +53,13 @@ public sealed class Workshop : IDisposable
     public Bench Furnish(string name)
     {
         var bench = new Bench(Path.Combine(_folder, "benches", name));
-        foreach (var project in TestProjects)
+        foreach (var project in _testProjects)
             bench.CopyTests(project, Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0"));
         return bench;
     }
+
+    /// <summary>Returns true if any of the test projects uses the project that a mutant changes.</summary>
+    internal bool Contains(Mutant mutant) => Directory.Exists(Path.Combine(_folder, "src", mutant.Project, "bin"));
 
     /// <summary>Builds a mutant and installs it in a bench. Returns false if it does not compile.</summary>
     public bool Make(Mutant mutant, Bench bench, out string complaint)
