@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.History.Archiving;
@@ -77,8 +76,8 @@ public sealed class AggregateHistory
         Identifiers.ThrowIfMalformed(id, "aggregate id");
         await CheckNotPersistenceId(id, cancellationToken).ConfigureAwait(false);
         var region = RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null);
-        await region.Ask<bool>(new ShardingEnvelope(id, new EraseAggregate()), Timeout.InfiniteTimeSpan, cancellationToken)
-            .ConfigureAwait(false);
+        await region.AskWithoutTimeout<bool>(_archive.Smr.System, new ShardingEnvelope(id, new EraseAggregate()))
+            .WaitAsync(cancellationToken).ConfigureAwait(false);
         await CatchUp(cancellationToken).ConfigureAwait(false);
     }
 

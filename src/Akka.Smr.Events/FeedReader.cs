@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Event;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Runtime;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Streams.Supervision;
@@ -16,7 +17,7 @@ namespace Akka.Smr.Events;
 internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
 {
     public Source<FeedEntry, NotUsed> From(FeedPosition start) => Source
-        .UnfoldAsync<FeedPosition?, List<FeedEntry>>(start, Next)
+        .FromGraph(new UnfoldStage<FeedPosition?, List<FeedEntry>>(start, Next))
 
         // Prefetches the next page while this one is processed.
         .Buffer(1, OverflowStrategy.Backpressure)
@@ -52,7 +53,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {
             // On a node that is leaving, the stream retries until its materializer shuts down.
-            await Task.Delay(SmrEvents.RetryDelay).ConfigureAwait(false);
+            await new TaskClock(client.System).Delay(SmrEvents.RetryDelay).ConfigureAwait(false);
             return (position, []);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)

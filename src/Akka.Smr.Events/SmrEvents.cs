@@ -88,7 +88,7 @@ public static class SmrEvents
         ArgumentNullException.ThrowIfNull(smr);
         var (client, sequence) = (smr.Client(group), SequenceOf(offset));
         while (!IsDone(await client.CommitEvents(subscription, sequence, cancellationToken).ConfigureAwait(false)))
-            await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+            await new TaskClock(smr.System).Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
     }
 
     private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options) =>

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Events;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Google.Protobuf;
@@ -57,7 +58,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         }
         finally
         {
-            await ended.CancelAsync().ConfigureAwait(false);
+            await archive.Clock.Cancel(ended).ConfigureAwait(false);
             await Task.WhenAll(releasing, watching, copying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -71,7 +72,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 
     private static byte[] BodyOf(RegionEvent read) => ((SerializedEvent)read.Happened.Event).Body;
 
-    private Task<Done> Copy(CancellationToken cancellation)
+    private Task Copy(CancellationToken cancellation)
     {
         var (system, positions) = (archive.Smr.System, _state.Positions);
         var erased = UserPayload.EncodeByName(system.Serialization, new AggregateErased());
@@ -81,7 +82,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             positions.ToDictionary(static one => one.Feed, static one => one.Offset),
             Options,
             positions.Where(static one => one.Timestamp != 0).ToDictionary(static one => one.Feed, static one => one.Timestamp));
-        return reader.Read(static _ => true)
+        var copied = new TaskCompletionSource(Continuations.In(system));
+        reader.Read(static _ => true)
             .Via(cancellation.AsFlow<RegionEvent>())
             .BatchWeighted(BatchBytes, SizeOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
             {
@@ -90,7 +92,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             })
             .SelectAsync(1, batch => Store(batch, erased, cancellation))
             .TakeWhile(static isStored => isStored)
-            .RunWith(Sink.Ignore<bool>(), system.Materializer());
+            .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), system.Materializer());
+        return copied.Task;
     }
 
     private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)
@@ -131,9 +134,9 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     /// </summary>
     private async Task WaitForLoss(CancellationToken cancellation)
     {
-        using var timer = new PeriodicTimer(CheckInterval);
-        while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false))
+        while (true)
         {
+            await archive.Clock.Delay(CheckInterval, cancellation).ConfigureAwait(false);
             try
             {
                 if (await archive.HasLost(_state, cancellation).ConfigureAwait(false))
@@ -151,9 +154,9 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     {
         var inherited = _state;
         var released = new Dictionary<int, Task<long>>();
-        using var timer = new PeriodicTimer(ReleaseInterval);
-        while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false))
+        while (true)
         {
+            await archive.Clock.Delay(ReleaseInterval, cancellation).ConfigureAwait(false);
             foreach (var position in _state.Positions)
             {
                 var last = released.GetValueOrDefault(position.Feed);

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
 
@@ -49,13 +50,16 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
 
     private async Task Supervise()
     {
-        using var timer = new PeriodicTimer(_settings.BeaconInterval < MaxInterval ? _settings.BeaconInterval : MaxInterval);
+        var (clock, interval) = (new TaskClock(_system), _settings.BeaconInterval < MaxInterval ? _settings.BeaconInterval : MaxInterval);
         RegionArchive? archive = null;
         (Task Run, CancellationTokenSource Stop)? running = null;
 
         // The region is registered once its start has returned, so the first check follows the first tick.
-        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_system.WhenTerminated.IsCompleted)
+        while (true)
         {
+            await clock.Delay(interval).ConfigureAwait(false);
+            if (_system.WhenTerminated.IsCompleted)
+                break;
             archive ??= new RegionArchive(Smr.Get(_system), _settings.Name);
             var leads = await Leads(archive).ConfigureAwait(false);
             if (running is { } current && (!leads || current.Run.IsCompleted))
@@ -74,9 +78,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
         if (running is { } last)
             await End(last).ConfigureAwait(false);
 
-        static async Task End((Task Run, CancellationTokenSource Stop) ending)
+        async Task End((Task Run, CancellationTokenSource Stop) ending)
         {
-            await ending.Stop.CancelAsync().ConfigureAwait(false);
+            await clock.Cancel(ending.Stop).ConfigureAwait(false);
             await ending.Run.ConfigureAwait(false);
             ending.Stop.Dispose();
         }
@@ -89,7 +93,7 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
             return false;
         try
         {
-            using var timeout = new CancellationTokenSource(2 * _settings.Group.RequestTimeout);
+            using var timeout = archive.Clock.Timeout(2 * _settings.Group.RequestTimeout);
             return (await coordinator.Status(timeout.Token).ConfigureAwait(false)).Leader == _settings.NodeName;
         }
         catch (Exception failure) when (failure is AkkaException or OperationCanceledException)
@@ -107,7 +111,8 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            if (cancellation.IsCancellationRequested || failure is Streams.AbruptTerminationException)
+            if (cancellation.IsCancellationRequested
+                || failure is Streams.AbruptTerminationException or Streams.AbruptStageTerminationException)
                 return;
 
             // The check records the stop, so that queries fail. If it cannot, the next attempt repeats it.

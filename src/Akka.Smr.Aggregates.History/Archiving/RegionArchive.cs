@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Regions;
@@ -8,6 +7,7 @@ using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
 
@@ -23,6 +23,8 @@ internal sealed class RegionArchive(Smr smr, string region)
     private readonly RegionGroups _groups = RegionExtension.Of(smr.System).GroupsOf(region);
 
     public Smr Smr => smr;
+
+    public TaskClock Clock => new(smr.System);
 
     public RegionSettings Settings => _groups.Settings;
 
@@ -100,7 +102,7 @@ internal sealed class RegionArchive(Smr smr, string region)
     /// <summary>Repeats a call that changes nothing while a group is unavailable, for at most the given time; null for no limit.</summary>
     public async Task WhenAvailable(Func<Task> call, TimeSpan? limit, CancellationToken cancellation)
     {
-        var started = Stopwatch.GetTimestamp();
+        var started = Clock.Now;
         while (true)
         {
             try
@@ -110,10 +112,10 @@ internal sealed class RegionArchive(Smr smr, string region)
             }
             catch (SmrRejectedException rejected)
                 when (rejected.Reason is SmrRejection.Unavailable or SmrRejection.NoLeader or SmrRejection.Overloaded
-                    && !smr.System.WhenTerminated.IsCompleted && (limit is null || Stopwatch.GetElapsedTime(started) < limit))
+                    && !smr.System.WhenTerminated.IsCompleted && (limit is null || Clock.Now - started < limit))
             {
                 // The backoff before a retry: nothing signals that the journal has a leader again.
-                await Task.Delay(MaxPollInterval, cancellation).ConfigureAwait(false);
+                await Clock.Delay(MaxPollInterval, cancellation).ConfigureAwait(false);
             }
         }
     }
@@ -140,18 +142,18 @@ internal sealed class RegionArchive(Smr smr, string region)
     /// <summary>Waits for positions. Throws if the archive has stopped, because they would then never be reached.</summary>
     public async Task WaitFor(IReadOnlyDictionary<int, long> positions, CancellationToken cancellation)
     {
-        var checkedAt = Stopwatch.GetTimestamp();
+        var checkedAt = Clock.Now;
         while (true)
         {
             var isReached = false;
             await WaitUntil(
                 state => (isReached = positions.All(wanted => state.PositionIn(wanted.Key).Offset >= wanted.Value))
-                    || Stopwatch.GetElapsedTime(checkedAt) >= CheckInterval,
+                    || Clock.Now - checkedAt >= CheckInterval,
                 cancellation).ConfigureAwait(false);
             if (isReached)
                 return;
             await CheckPositions(cancellation).ConfigureAwait(false);
-            checkedAt = Stopwatch.GetTimestamp();
+            checkedAt = Clock.Now;
         }
     }
 
@@ -160,7 +162,7 @@ internal sealed class RegionArchive(Smr smr, string region)
         var delay = MinPollInterval;
         while (!isReached(await State(cancellation).ConfigureAwait(false)))
         {
-            await Task.Delay(delay, cancellation).ConfigureAwait(false);
+            await Clock.Delay(delay, cancellation).ConfigureAwait(false);
             delay = 2 * delay < MaxPollInterval ? 2 * delay : MaxPollInterval;
         }
     }

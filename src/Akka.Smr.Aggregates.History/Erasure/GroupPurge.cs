@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.History.Erasure;
 
@@ -21,6 +21,7 @@ internal sealed class GroupPurge(
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
+    private readonly TaskClock _clock = new(group.System);
     private List<Replica> _replicas = [];
     private long _index;
 
@@ -81,7 +82,7 @@ internal sealed class GroupPurge(
         const string Upgrade = "Its version keeps deleted bytes and the replies of sessions. Upgrade it to 1.2.0, and purge again.";
         if (replica.IsOutdated)
             return Upgrade;
-        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(PollInterval, cancellation).ConfigureAwait(false))
+        for (var started = _clock.Now; ; await _clock.Delay(PollInterval, cancellation).ConfigureAwait(false))
         {
             var result = await group.PurgeFilesOn(replica.Member, _index, cancellation).ConfigureAwait(false);
             if (result.Value is not FilesPurged purged)
@@ -89,7 +90,7 @@ internal sealed class GroupPurge(
             replica.OtherPlugins = purged.OtherPlugins;
             if (purged.Obstacle.Length == 0)
                 return null;
-            if (!purged.IsTransient || Stopwatch.GetElapsedTime(started) >= patience)
+            if (!purged.IsTransient || _clock.Now - started >= patience)
                 return $"{purged.Obstacle} Purge again when that has changed.";
         }
     }
@@ -105,12 +106,12 @@ internal sealed class GroupPurge(
     private async Task<IReadOnlyList<GroupMember>> Members()
     {
         // A group that has just started, or has lost its leader, needs a moment for the election.
-        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(PollInterval, cancellation).ConfigureAwait(false))
+        for (var started = _clock.Now; ; await _clock.Delay(PollInterval, cancellation).ConfigureAwait(false))
         {
             var known = await group.Status(cancellation).ConfigureAwait(false);
             if (known.Members.FirstOrDefault(member => member.Name == known.Leader) is { } leader)
                 return (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members;
-            if (Stopwatch.GetElapsedTime(started) >= patience)
+            if (_clock.Now - started >= patience)
                 throw new SmrRejectedException(SmrRejection.NoLeader, $"The group {group.Group} has no leader. Purge again later.");
         }
     }
@@ -127,8 +128,7 @@ internal sealed class GroupPurge(
     /// <param name="index">The entry's index; null to wait only for an answer.</param>
     private async Task<string?> CatchUp(GroupMember member, long? index)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(patience);
+        using var timeout = _clock.Timeout(patience, cancellation);
         try
         {
             var status = await Applied(index ?? 0).ConfigureAwait(false);
@@ -148,7 +148,7 @@ internal sealed class GroupPurge(
             {
                 if (await group.StatusOf(member, timeout.Token).ConfigureAwait(false) is var status && status.AppliedIndex >= wanted)
                     return status;
-                await Task.Delay(PollInterval, timeout.Token).ConfigureAwait(false);
+                await _clock.Delay(PollInterval, timeout.Token).ConfigureAwait(false);
             }
         }
     }

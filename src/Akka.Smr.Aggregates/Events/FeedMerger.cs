@@ -99,7 +99,7 @@ internal sealed class FeedPage
     /// Completes with the now empty page when all its events are consumed. The shard is not read until then, so a blocked feed buffers only
     /// one page.
     /// </summary>
-    public TaskCompletionSource<FeedPage> Consumed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource<FeedPage> Consumed { get; } = new();
 
     public FeedPage With(int shard, FeedEntry next)
     {

@@ -3,7 +3,8 @@ using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Streams;
+using Akka.Smr.Events;
+using Akka.Smr.Runtime;
 using Akka.Streams.Dsl;
 using Akka.Util;
 
@@ -12,8 +13,8 @@ namespace Akka.Smr.Aggregates.Events;
 /// <summary>Lists the shards of a region, including those added later, for a reader that reads all of them.</summary>
 internal sealed class ShardsOfRegion
 {
-    // The maximum number of plan queries per second, even when they fail.
-    private const int MaxPollsPerSecond = 5;
+    // The minimum time between two queries for the same plan, even when they fail.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly RegionGroups _groups;
     private readonly SmrClient _coordinator;
@@ -32,8 +33,8 @@ internal sealed class ShardsOfRegion
     /// Shards that the reader has positions in. If the local plan lacks one, the latest plan is read instead.
     /// </param>
     public Source<ShardChanges, NotUsed> Numbers(IReadOnlyCollection<int> expected) => Source
-        .UnfoldAsync((Plan: new RegionPlan(), Read: ReadConsistency.Local), known => Next(known.Plan, known.Read, expected))
-        .Throttle(MaxPollsPerSecond, TimeSpan.FromSeconds(1), MaxPollsPerSecond, ThrottleMode.Shaping)
+        .FromGraph(new UnfoldStage<(RegionPlan Plan, ReadConsistency Read), ShardChanges>(
+            (new RegionPlan(), ReadConsistency.Local), known => Next(known.Plan, known.Read, expected)))
         .Where(static changes => changes.Added.Count + changes.Abandoned.Count > 0);
 
     /// <summary>Returns the group name of a shard.</summary>
@@ -42,6 +43,7 @@ internal sealed class ShardsOfRegion
     private async Task<Option<((RegionPlan, ReadConsistency), ShardChanges)>> Next(
         RegionPlan known, ReadConsistency read, IReadOnlyCollection<int> expected)
     {
+        var interval = new TaskClock(_coordinator.System).Delay(PollInterval);
         try
         {
             var query = new SmrQuery(new GetPlan(known.Version), read);
@@ -55,7 +57,7 @@ internal sealed class ShardsOfRegion
 
             // A standby cannot tell whether the shard exists, so the reader waits until the standby has it.
             if (answer is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotPrimary })
-                return ((known, ReadConsistency.Local), ShardChanges.None);
+                read = ReadConsistency.Local;
             if (answer.IsDone)
                 await _coordinator.WaitForIndexAfter(answer.Index).ConfigureAwait(false);
         }
@@ -64,6 +66,7 @@ internal sealed class ShardsOfRegion
             // No replica can answer at the moment.
         }
 
+        await interval.ConfigureAwait(false);
         return ((known, read), ShardChanges.None);
     }
 

@@ -13,11 +13,12 @@ internal sealed class OrderedCalls
 
     private async Task RunInOrder(object[] keys, Func<Task> call)
     {
-        var (ended, previous) = (new TaskCompletionSource(), new Task[keys.Length]);
+        // Each key has its own task, because .NET would continue a second awaiter on the thread pool, even in a simulation.
+        var (ended, previous) = (Array.ConvertAll(keys, static _ => new TaskCompletionSource()), new Task[keys.Length]);
         lock (_last)
         {
             for (var i = 0; i < keys.Length; i++)
-                (previous[i], _last[keys[i]]) = (_last.GetValueOrDefault(keys[i], Task.CompletedTask), ended.Task);
+                (previous[i], _last[keys[i]]) = (_last.GetValueOrDefault(keys[i], Task.CompletedTask), ended[i].Task);
         }
 
         try
@@ -30,14 +31,14 @@ internal sealed class OrderedCalls
         {
             lock (_last)
             {
-                foreach (var key in keys)
+                foreach (var (i, key) in keys.Index())
                 {
-                    if (_last[key] == ended.Task)
+                    if (_last[key] == ended[i].Task)
                         _last.Remove(key);
                 }
             }
 
-            ended.SetResult();
+            Array.ForEach(ended, static one => one.SetResult());
         }
     }
 }

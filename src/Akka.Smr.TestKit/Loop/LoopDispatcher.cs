@@ -120,7 +120,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
         return _mailboxes[run] = _lastRecipient;
     }
 
-    [GeneratedRegex(@"(/system/EventStreamUnsubscriber-|/akkaprotocolmanager\.tcp\.)\d+")]
+    [GeneratedRegex(@"(/system/EventStreamUnsubscriber-|/StreamSupervisor-|/akkaprotocolmanager\.tcp\.)\d+")]
     private static partial Regex ProcessWide();
 
     /// <summary>The scheduling state of an actor or of other work that takes turns.</summary>

@@ -11,4 +11,12 @@ internal static class Continuations
     /// </summary>
     public static TaskCreationOptions In(ActorSystem system) =>
         system.Scheduler is ISimulatedScheduler ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously;
+
+    /// <summary>Asks a local actor that always replies. Akka.NET's own Ask continues on the thread pool in a simulation too.</summary>
+    public static Task<T> AskWithoutTimeout<T>(this IActorRef actor, ActorSystem system, object message)
+    {
+        var reply = new TaskCompletionSource<T>(In(system));
+        actor.Tell(message, ((ExtendedActorSystem)system).Provider.CreateFutureRef(reply));
+        return reply.Task;
+    }
 }
