@@ -7,7 +7,8 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// The history of all keys by revision, reconstructed from the watches that cover every key. Also records the results of all clients, to
 /// check them against that history. Thread-safe.
 /// </summary>
-internal sealed class RevisionHistoryChecker
+/// <param name="start">All keys at the revision after which the history begins; null for a new store.</param>
+internal sealed class RevisionHistoryChecker(KeyList? start = null)
 {
     private readonly Lock _lock = new();
     private readonly SortedDictionary<long, IReadOnlyList<ObservedChange>> _revisions = [];
@@ -17,7 +18,7 @@ internal sealed class RevisionHistoryChecker
     private readonly List<string> _contradictions = [];
 
     /// <summary>All revisions up to this one are known. The first change to a store creates revision 2.</summary>
-    public long Complete { get; private set; } = 1;
+    public long Complete { get; private set; } = start?.Revision ?? 1;
 
     /// <summary>The number of watches that ended because their next revision was compacted.</summary>
     public int Compacted { get; private set; }
@@ -77,22 +78,25 @@ internal sealed class RevisionHistoryChecker
             Assert.True(Complete >= end - 1, $"Nobody was told of revision {Complete + 1}, and the last one is {end}.");
             var happened = _revisions.TakeWhile(revision => revision.Key < end).SelectMany(revision => revision.Value).ToList();
             Assert.Empty(_watches.Select(watch => watch.Difference(happened)).OfType<string>());
-            foreach (var (revision, key, text) in _written.Where(one => one.Revision < end))
+            foreach (var (revision, key, text) in _written.Where(one => one.Revision < end && !(one.Revision <= start?.Revision)))
                 Assert.True(
                     _revisions[revision].Any(change => change.Key == key && change.Text == text),
                     $"{key} was said to be {text} from revision {revision} on, and no watch knows of it.");
-            VerifyLists(happened);
+            VerifyLists(happened, end);
         }
     }
 
     /// <summary>
     /// Replays all changes. Each must follow from the previous state of its key, and each listing must equal the replayed state.
     /// </summary>
-    private void VerifyLists(List<ObservedChange> happened)
+    private void VerifyLists(List<ObservedChange> happened, long end)
     {
         var keys = new SortedDictionary<string, ObservedChange>(StringComparer.Ordinal);
+        foreach (var entry in start?.Entries ?? [])
+            keys.Add(entry.Key, ObservedChange.Of(entry));
         var next = 0;
-        foreach (var (prefix, list) in _lists.OrderBy(one => one.List.Revision))
+        var covered = _lists.Where(one => one.List.Revision < end && !(one.List.Revision < start?.Revision));
+        foreach (var (prefix, list) in covered.OrderBy(one => one.List.Revision))
         {
             for (; next < happened.Count && happened[next].Revision <= list.Revision; next++)
                 Apply(keys, happened[next]);

@@ -1,8 +1,22 @@
+using Akka.Smr.Product.Simulation.Workloads.Groups;
+using Akka.Smr.Product.Simulation.Workloads.Journals;
+using Akka.Smr.Product.Simulation.Workloads.Locks;
+using Akka.Smr.Product.Simulation.Workloads.Regions;
+
 namespace Akka.Smr.Product.Simulation.Workloads;
 
 /// <summary>Lists the workloads from which a seed chooses.</summary>
 internal static class WorkloadCatalog
 {
     /// <summary>The names, which are single words, and the constructors. A workload is created before any node.</summary>
-    public static readonly IReadOnlyList<(string Name, Func<IRun, IWorkload> Create)> All = [];
+    public static readonly IReadOnlyList<(string Name, Func<IRun, IWorkload> Create)> All =
+    [
+        ("actor", GroupWorkload.InMemory),
+        ("table", GroupWorkload.InTables),
+        ("decisions", static run => new DecisionWorkload(run)),
+        ("transactions", static run => new TransactionWorkload(run)),
+        ("erasure", static run => new ErasureWorkload(run)),
+        ("journal", static run => new JournalWorkload(run)),
+        ("locks", static run => new LockWorkload(run)),
+    ];
 }

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Aggregates.Tests.Serializability;
+namespace Akka.Smr.Product.Simulation.Oracle.Serializability;
 
 /// <summary>The outcome of a transaction, as far as its client knows it.</summary>
 internal enum KnownOutcome

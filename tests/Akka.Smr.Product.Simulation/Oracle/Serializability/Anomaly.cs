@@ -1,4 +1,4 @@
-namespace Akka.Smr.Aggregates.Tests.Serializability;
+namespace Akka.Smr.Product.Simulation.Oracle.Serializability;
 
 /// <summary>The ways in which a history can violate strict serializability. G0 to G2 are the names in Adya's thesis.</summary>
 internal enum AnomalyKind

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Aggregates.Tests.Serializability;
+namespace Akka.Smr.Product.Simulation.Oracle.Serializability;
 
 /// <summary>
 /// Decides whether a list-append history is strictly serializable, with the method of Elle (Kingsbury and Alvaro, 2020). Values are unique

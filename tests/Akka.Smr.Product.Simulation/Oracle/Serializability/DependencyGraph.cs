@@ -1,4 +1,4 @@
-namespace Akka.Smr.Aggregates.Tests.Serializability;
+namespace Akka.Smr.Product.Simulation.Oracle.Serializability;
 
 /// <summary>The reason why one transaction must precede another. Each kind is searched together with all earlier kinds.</summary>
 internal enum Dependency

@@ -1,7 +1,6 @@
-using Akka.Smr.TestKit;
 using Xunit;
 
-namespace Akka.Smr.Aggregates.Tests.Serializability;
+namespace Akka.Smr.Product.Simulation.Oracle.Serializability;
 
 /// <summary>
 /// Tests the checker on known anomalies, and against a search of all serial orders. In a history, "|" separates transactions. "x+1" appends

@@ -1,0 +1,61 @@
+namespace Akka.Smr.Product.Simulation.Oracle;
+
+/// <summary>A read that may lag, such as a local query or the events that a reader has received.</summary>
+/// <param name="Reader">Describes the read.</param>
+/// <param name="At">The time of its end.</param>
+/// <param name="List">The list.</param>
+/// <param name="Values">The values that it saw.</param>
+internal sealed record StaleRead(string Reader, TimeSpan At, ListId List, int[] Values);
+
+/// <summary>Two answers that cannot both come from one history.</summary>
+internal sealed record Contradiction(Attempt First, Attempt Second, string Check);
+
+/// <summary>Records everything that the clients of one workload have sent and received.</summary>
+internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
+{
+    private readonly Dictionary<string, string> _meanings = [];
+
+    public List<Operation> Operations { get; } = [];
+
+    public List<StaleRead> StaleReads { get; } = [];
+
+    public List<Contradiction> Contradictions { get; } = [];
+
+    /// <summary>The number of attempts that were done.</summary>
+    public long Acknowledged { get; private set; }
+
+    /// <summary>Returns the histories as far as they are known now.</summary>
+    public Histories Histories() => new(run.Forks, parts);
+
+    public Attempt Sent(Operation operation, string node)
+    {
+        if (operation.Attempts.Count == 0)
+            Operations.Add(operation);
+        operation.Attempts.Add(new Attempt(operation, node, run.World.Now));
+        return operation.Attempts[^1];
+    }
+
+    public void Answered(Attempt attempt, Answer answer)
+    {
+        var operation = attempt.Operation;
+        foreach (var other in operation.Attempts.Where(other => operation.IsWrite && answer.IsFinal && other.Answer.IsFinal))
+        {
+            run.Count("retry of a decided write");
+            if ($"{other.Answer}" != $"{answer}")
+                Contradictions.Add(new Contradiction(other, attempt, Violations.RetryDiffers));
+        }
+
+        (attempt.AnsweredAt, attempt.Answer) = (run.World.Now, answer);
+        Acknowledged += answer.IsDone ? 1 : 0;
+        run.Count($"answer {(answer.IsFinal ? answer.Outcome : answer)}");
+        if (answer.Rejection is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey)
+            run.Fail(Violations.UnexpectedError, $"{operation}: {answer.Detail}");
+    }
+
+    /// <summary>Checks that a token, such as an offset or a version, has one meaning in all histories.</summary>
+    public void Means(string token, string meaning)
+    {
+        if (!_meanings.TryAdd(token, meaning) && _meanings[token] != meaning)
+            run.Fail(Violations.Token, $"The {token} stood for {_meanings[token]}, and now stands for {meaning}.");
+    }
+}

@@ -1,0 +1,36 @@
+namespace Akka.Smr.Product.Simulation.Oracle;
+
+/// <summary>The lists as a reader has built them from events, across its restarts and across forks, until it gets an error.</summary>
+/// <param name="run">The run.</param>
+/// <param name="log">The workload's log.</param>
+/// <param name="name">Names the reader.</param>
+/// <param name="startsLate">True if the reader has accepted that the first events are no longer retained.</param>
+internal sealed class ReadModel(IRun run, ClientLog log, string name, bool startsLate = false)
+{
+    private readonly Dictionary<ListId, List<int>> _lists = [];
+
+    public bool StartsLate => startsLate;
+
+    public void Add(ListId list, int value)
+    {
+        _lists.TryAdd(list, []);
+        var histories = log.Histories();
+        if (_lists[list].Contains(value) && histories.IsIntact(list, histories.Last))
+            run.Fail(Violations.Reader, $"{name} got {value} of {list} again, after [{string.Join(' ', _lists[list])}].");
+        _lists[list].Add(value);
+    }
+
+    /// <summary>Describes the first difference from the final lists. Returns null if the reader has every event once, in order.</summary>
+    public string? Difference(IEnumerable<KeyValuePair<ListId, int[]>> final) =>
+        (from list in final
+         let read = _lists.GetValueOrDefault(list.Key, [])
+         where !read.SequenceEqual(startsLate ? list.Value.TakeLast(read.Count) : list.Value)
+         select $"{name} has {list.Key} = [{string.Join(' ', read)}], but the list is [{string.Join(' ', list.Value)}].").FirstOrDefault();
+
+    /// <summary>Ends the model after an error. The events before the error must still be those of some history.</summary>
+    public void Discard()
+    {
+        if (!startsLate)
+            log.StaleReads.AddRange(_lists.Select(list => new StaleRead(name, run.World.Now, list.Key, [.. list.Value])));
+    }
+}

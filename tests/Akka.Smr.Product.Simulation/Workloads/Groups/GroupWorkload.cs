@@ -1,0 +1,117 @@
+using Akka.Actor;
+using Akka.Persistence.Query;
+using Akka.Smr.Events;
+using Akka.Smr.Product.Simulation.Oracle;
+using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Groups;
+
+/// <summary>Uses a state machine with timers, effects and events, through sessions, keys and bounded reads.</summary>
+internal sealed class GroupWorkload : ListWorkload
+{
+    private readonly string _group;
+    private readonly Props[] _versions;
+    private readonly IdempotencyKeys _keys;
+    private readonly bool _trimsFeed;
+    private readonly int _padding;
+    private (int Number, long Sequence) _session;
+
+    private GroupWorkload(IRun run, string group, params Props[] versions)
+        : base(run, listsPerPart: 3, new Part(group))
+    {
+        (_group, _versions, _keys) = (group, versions, new IdempotencyKeys(Clients, group));
+        (_trimsFeed, _padding) = (run.Choose($"{group} trims its feed", false, false, true), run.Choose($"{group} padding", 0, 3000));
+        Projections.Add(new Projection(Clients, $"the feed of {group}", Events) { MayBeTrimmed = _trimsFeed });
+    }
+
+    public static GroupWorkload InMemory(IRun run) => new(run, "actor", Props.Create<ListMachine>(), Props.Create<SecondListMachine>());
+
+    public static GroupWorkload InTables(IRun run) =>
+        new(run, "table", Props.Create<FirstTableMachine>(), Props.Create<SecondTableMachine>());
+
+    public override string Settings(Host host) => $$"""
+        akka.smr.groups.{{_group}} {
+          {{_keys.Settings}}
+          {{EffectWorker.Settings}}
+          feed.max-events = {{(_trimsFeed ? 20 : 0)}}
+          max-inflight-batches = {{PerNode(host, "batches", 1, 2, 16)}}
+          tables.overlay-bytes = {{PerNode(host, "overlay", 1024, 4096, 1 << 20)}}
+          tables.kept-checkpoints = {{PerNode(host, "checkpoints", 2, 32)}}
+        }
+        """;
+
+    public override void Start(Host host) => _ = host.IsClient
+        ? host.Smr.StartProxy(_group)
+        : host.Smr.Start(_group, _versions[host.Release / 2], EffectWorker.PropsOn(host, Clients));
+
+    protected override Task Operate(Host host, ListId list) => Random.Next(16) switch
+    {
+        < 2 => Task.WhenAll(Enumerable.Range(0, 1 + Random.Next(4)).Select(_ => Write(host, list, NextAppend(list)))),
+        < 5 => WriteInSession(list),
+        < 9 => WriteWithKey(host, list),
+        < 11 => Clients.RetryOld(),
+        11 => _keys.LookUp(host, (_, key) => host.Smr.Client(_group).LookUpKey(key)),
+        12 => ReadAtOldIndex(host),
+        13 => ReadLocally(host, list),
+        _ => Read(host, list),
+    };
+
+    protected override Task<Answer> SendAppend(Host host, ListId list, Append append) =>
+        AnswerOf(host.Smr.Client(_group).Execute<Numbers>(append));
+
+    protected override async Task<Answer> SendRead(Host host, ListId list, ReadConsistency consistency) =>
+        Answers.Of(await host.Smr.Client(_group).Query<Numbers>(new ReadList(list.Name), consistency));
+
+    private static async Task<Answer> AnswerOf(Task<SmrResult<Numbers>> write)
+    {
+        var result = await write;
+        return Answers.Of(result) with { Entry = (result.Index, result.Term) };
+    }
+
+    private Append NextAppend(ListId list) => Clients.NextAppend(list) with { Padding = _padding };
+
+    private Task WriteWithKey(Host host, ListId list)
+    {
+        var append = NextAppend(list);
+        return _keys.Send(host, new Operation("keyed command", [ClientPool.StepOf(list, append)]), (through, key) =>
+            AnswerOf(through.Smr.Client(_group).ExecuteWithKey<Numbers>(append, key)));
+    }
+
+    private Task WriteInSession(ListId list)
+    {
+        var (append, number, sequence) = (NextAppend(list), _session.Number, ++_session.Sequence);
+        var operation = new Operation($"command {sequence} of session {number}", [ClientPool.StepOf(list, append)]);
+        return Clients.SendWithRetries(operation, async host =>
+        {
+            var answer = await AnswerOf(host.Smr.Client(_group).Execute<Numbers>(append, $"session-{number}", sequence));
+            var hasEnded = answer.Unknown == UnknownReason.SessionExpired || answer.Rejection == SmrRejection.InvalidSession;
+            if (number == _session.Number && (hasEnded || Random.Chance(0.05)))
+                _session = (number + 1, 0);
+            return answer;
+        });
+    }
+
+    /// <summary>Reads with the index of any earlier write. The reply must include that write, or else the index must be lost.</summary>
+    private async Task ReadAtOldIndex(Host host)
+    {
+        if (Clients.Log.Operations.FindAll(static one => one.Decided?.Answer is { IsDone: true, Entry.Index: > 0 }) is not [_, ..] writes)
+            return;
+        var write = Random.Pick(writes).Decided!;
+        var (query, bound) = (new ReadList(write.Operation.Steps[0].List.Name), ReadBound.AtLeast(write.Answer.Entry.Index));
+        var read = Answers.Of(await host.Smr.Client(_group).Query<Numbers>(query, bound));
+        var histories = Clients.Log.Histories();
+        if (read.IsDone
+            ? !read.Lists[0].AsSpan().StartsWith(write.Answer.Lists[0])
+            : read.Rejection == SmrRejection.NotHandled && histories.Binds(write, histories.Last))
+            Run.Fail(Violations.Token, $"A read on {host} with the entry {write.Answer.Entry} of {write.Operation} got {read} {read.Detail}");
+    }
+
+    private Source<ReadEvent, NotUsed> Events(Host host, object? last, bool acceptsTrimmed)
+    {
+        var after = (EventEnvelope?)last;
+        var options = new EventStreamOptions { FailIfTrimmed = !acceptsTrimmed };
+        return host.Smr.Events(_group, after?.Offset, options, Random.Chance(0.5) ? after?.Timestamp : null).Select(read =>
+            new ReadEvent(ListOf(((Appended)read.Event).List), ((Appended)read.Event).Value, $"{read.SequenceNr}", read));
+    }
+}

@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Groups;
+
+/// <summary>Keeps lists in memory, and changes them in place.</summary>
+internal class ListMachine : StateMachineActor
+{
+    public ListMachine()
+    {
+        Command<Append>(Handle);
+        Command<EffectGivenUp>(givenUp => Handle(((Charge)givenUp.Message).Cause.FollowUp()));
+        Query<ReadList>(read => Numbers.Of(Lists.GetValueOrDefault(read.List, [])));
+        Snapshot(() => Lists.Select(static list => new SavedList(list.Key, [.. list.Value])).ToList(), Lists.Clear, (SavedList saved) => Take(saved));
+    }
+
+    private SortedDictionary<string, List<int>> Lists { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Starts or cancels a command's timer or effect. Returns the values to append.</summary>
+    public static int[] Schedule(Append append, ReplicatedTimers timers, ReplicatedEffects effects, ApplyContext apply, bool isRefused)
+    {
+        if (append.Kind == AppendKind.StartsTimer || isRefused)
+            timers.StartSingleTimer($"{append.List} {append.Values[0]}", append.FollowUp(), append.Delay());
+        if (append.Kind == AppendKind.StartsEffect)
+            effects.Run(new Charge(append, apply.NewGuid()));
+        if (append.Kind != AppendKind.CancelsTimer || !timers.IsTimerActive($"{append.List} {append.Target}"))
+            return append.Values;
+        timers.Cancel($"{append.List} {append.Target}");
+        return [-append.Target, .. append.Values];
+    }
+
+    protected void Take(SavedList saved) => Lists[saved.Name] = [.. saved.Values];
+
+    private object Handle(Append append)
+    {
+        var list = Lists.GetValueOrDefault(append.List, []);
+        var refusal = append.IsRefusedOn(list.Count) ? Numbers.Of(list).Refusal() : null;
+        if (refusal is not null && append.Kind == AppendKind.MayRefuse)
+            return Fail(refusal);
+        Lists[append.List] = list;
+        foreach (var value in Schedule(append, Timers, Effects, Apply, refusal is not null))
+        {
+            list.Add(value);
+
+            // The versions have different results, so all replicas must switch at the same entry.
+            Publish(new Appended(append.List, value) { Padding = new string('x', append.Padding + Apply.Version) });
+        }
+
+        return refusal is null ? Numbers.Of(list) : throw new InvalidOperationException(refusal);
+    }
+}
+
+[StateMachineVersion(2)]
+internal sealed class SecondListMachine : ListMachine
+{
+    public SecondListMachine() => Upgrade<SavedList>(Props.Create<ListMachine>(), Take);
+}
+
+internal sealed record SavedList(string Name, int[] Values);

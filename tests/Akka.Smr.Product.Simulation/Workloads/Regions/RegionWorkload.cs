@@ -1,0 +1,112 @@
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates;
+using Akka.Smr.Events;
+using Akka.Smr.Product.Simulation.Oracle;
+using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Smr.Runtime;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Regions;
+
+/// <summary>The base of the workloads whose lists are aggregates. It has the requests to single aggregates.</summary>
+internal abstract class RegionWorkload : ListWorkload
+{
+    private readonly Dictionary<ListId, (int Number, long Sequence)> _sessions = [];
+
+    protected RegionWorkload(IRun run, int listsPerPart, params Part[] parts)
+        : base(run, listsPerPart, parts) => Keys = new IdempotencyKeys(Clients, parts[0].Name);
+
+    protected IdempotencyKeys Keys { get; }
+
+    protected IEnumerable<string> Regions => Parts.Where(static part => part.IsRegion).Select(static part => part.Name);
+
+    /// <summary>True for a region as version 1.0.0 has created it, which runs command handlers on every replica.</summary>
+    protected virtual bool BootstrapsWithCommands => false;
+
+    public override string Settings(Host host) => string.Concat(Regions.Select(region => $$"""
+        akka.smr.regions.{{region}} {
+          state = {{(BootstrapsWithCommands ? "memory" : Run.Choose($"{region} state", "memory", "disk"))}}
+          awake-aggregates = {{PerNode(host, "awake", 1, 1000)}}
+          transactions.lock-timeout = {{PerNode(host, "lock timeout", 300, 1000, 3000)}} ms
+          group {
+            {{Keys.Settings}}
+            {{EffectWorker.Settings}}
+            max-inflight-batches = {{PerNode(host, "batches", 1, 2, 16)}}
+            tables.overlay-bytes = {{PerNode(host, "overlay", 4096, 1 << 20)}}
+            {{GroupSettings(host)}}
+          }
+        }
+
+        """));
+
+    public override void Start(Host host)
+    {
+        var entropy = BootstrapsWithCommands ? null : Run.World.RandomOf($"handlers of {host} {host.Starts}");
+        foreach (var region in Regions)
+        {
+            var settings = RegionSettings.Create(region, host.System.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
+            _ = host.IsClient
+                ? host.Smr.StartAggregatesProxy(settings)
+                : host.Smr.StartAggregates(
+                    settings, new AggregateRelease(host.Release, Clients, entropy).Props, effects: EffectWorker.PropsOn(host, Clients));
+        }
+    }
+
+    protected static Task<Answer> Ask(Host host, ListId list, object message) => Answers.Of(
+        host.Smr.StartAggregatesProxy(list.Part).AskWithoutTimeout<Numbers>(host.System, new ShardingEnvelope(list.Name, message)));
+
+    /// <summary>Returns further settings of the shards.</summary>
+    protected virtual string GroupSettings(Host host) => "";
+
+    protected override Task Operate(Host host, ListId list) => Random.Next(12) switch
+    {
+        < 2 => Write(host, list, Clients.NextAppend(list)),
+        < 4 => WriteInSession(list, Clients.NextAppend(list)),
+        < 7 => WriteWithKey(host, list, Clients.NextAppend(list)),
+        < 9 => Clients.RetryOld(),
+        9 => Keys.LookUp(host, (owner, key) => host.Smr.LookUpKey(owner.Part, owner.Name, key)),
+        10 => ReadLocally(host, list),
+        _ => Read(host, list),
+    };
+
+    protected override Task<Answer> SendAppend(Host host, ListId list, Append append) => Ask(host, list, append);
+
+    protected override Task<Answer> SendRead(Host host, ListId list, ReadConsistency consistency) =>
+        Ask(host, list, new SmrQuery(new ReadList(list.Name), consistency));
+
+    /// <summary>Adds a reader of a region's feeds.</summary>
+    protected void Project(string region, Action<AggregateEvent>? onEvent = null)
+    {
+        Projections.Add(new Projection(Clients, $"the feeds of {region}", Open) { Covers = list => list.Part == region });
+
+        Source<ReadEvent, NotUsed> Open(Host host, object? last, bool acceptsTrimmed)
+        {
+            var (after, options) = ((RegionEvent?)last, new EventStreamOptions { FailIfTrimmed = !acceptsTrimmed });
+            return host.Smr.AggregateEvents(region, after?.Places, options, Random.Chance(0.5) ? after?.PlaceTimestamps : null).Select(read =>
+            {
+                onEvent?.Invoke(read.Happened);
+                var value = ((Appended)read.Happened.Event).Value;
+                return new ReadEvent(ListOf(read.Happened.AggregateId), value, $"{read.Shard}:{read.Offset}", read);
+            });
+        }
+    }
+
+    private Task WriteWithKey(Host host, ListId list, Append append) => Keys.Send(
+        host,
+        new Operation("keyed command", [ClientPool.StepOf(list, append)]),
+        (through, key) => Ask(through, list, new SmrKeyedCommand(append, key)));
+
+    private Task WriteInSession(ListId list, Append append)
+    {
+        var (number, sequence) = _sessions.GetValueOrDefault(list);
+        _sessions[list] = (number, ++sequence);
+        var operation = new Operation($"command {sequence} of session {number}", [ClientPool.StepOf(list, append)]);
+        return Clients.SendWithRetries(operation, async host =>
+        {
+            var answer = await Ask(host, list, new SmrCommand(append, $"{list.Name}-{number}", sequence));
+            if (number == _sessions[list].Number && answer.Unknown == UnknownReason.SessionExpired)
+                _sessions[list] = (number + 1, 0);
+            return answer;
+        });
+    }
+}

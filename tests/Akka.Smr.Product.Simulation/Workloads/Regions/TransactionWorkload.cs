@@ -1,0 +1,169 @@
+using Akka.Smr.Aggregates;
+using Akka.Smr.Product.Simulation.Oracle;
+using Akka.Smr.Product.Simulation.Workloads.Lists;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Regions;
+
+/// <summary>Mixes transactions, conditions, consistent reads and single requests on the lists of two regions.</summary>
+internal sealed class TransactionWorkload : RegionWorkload
+{
+    private readonly List<(ListId List, Expectation Seen)> _versions = [];
+    private readonly Dictionary<int, AggregateEvent> _events = [];
+    private readonly List<(Attempt Attempt, ListId List, int Length)> _conflicts = [];
+    private long _sequence;
+
+    public TransactionWorkload(IRun run)
+        : base(run, listsPerPart: 3, new Part("orders", IsRegion: true), new Part("wallets", IsRegion: true)) =>
+        Project("orders", stored => _events[((Appended)stored.Event).Value] = stored);
+
+    protected override async Task Operate(Host host, ListId list)
+    {
+        Clients.Watch(OperateOnce(host, list));
+
+        // Calls that start at nearly the same moment compete for locks.
+        while (Random.Chance(0.35))
+        {
+            await Clients.DelayUpTo(Random.Pick([0, 3, 10]));
+            if (Run.Pick(Random) is { } other)
+                Clients.Watch(OperateOnce(other, list));
+        }
+    }
+
+    protected override (string Check, string Detail)? Unsettled(IReadOnlyDictionary<ListId, int[]> final) => Problem(
+        Violations.Unavailable,
+        from region in Regions
+        let report = Await(Server.Smr.Region(region).GetTransactions()).Value
+        where report is not { Locks: 0, Commits: 0, StaleShards: [], UnreachableShards: [] }
+        select $"{region} has open transactions: {report} {string.Join(", ", report?.Open ?? [])}") ?? base.Unsettled(final);
+
+    /// <summary>Checks that each conflict has a cause, and that events have the ids and the increasing stamps that callers got.</summary>
+    protected override void Check(IReadOnlyDictionary<ListId, int[]> final)
+    {
+        var histories = Clients.Log.Histories();
+        foreach (var (attempt, _, _) in _conflicts.Where(one => histories.Last == 0 && final[one.List].Length == one.Length))
+            Run.Fail(Violations.Token, $"{attempt.Operation} has a conflict, although its list has not changed.");
+        foreach (var attempt in Clients.Log.Operations.SelectMany(static one => one.Attempts)
+            .Where(attempt => attempt.Answer.IsDone && histories.Binds(attempt, histories.Last)))
+        {
+            foreach (var stored in attempt.Operation.Steps.SelectMany(step => EventsOf(step.Values)))
+            {
+                if (attempt.Answer.Identity != (stored.TransactionId is null ? "" : $"{stored.TransactionId}@{stored.Stamp}"))
+                    Run.Fail(Violations.Token, $"{attempt.Operation} has the event {stored}.");
+            }
+        }
+
+        foreach (var (list, values) in final)
+        {
+            var stamps = EventsOf(values).Where(static stored => stored.Stamp != 0).DistinctBy(static stored => stored.TransactionId)
+                .Select(static stored => stored.Stamp).ToList();
+            if (!stamps.SequenceEqual(stamps.Distinct().Order()))
+                Run.Fail(Violations.Token, $"The stamps of {list} do not increase: {string.Join(' ', stamps)}");
+        }
+
+        IEnumerable<AggregateEvent> EventsOf(int[] values) => values.Select(_events.GetValueOrDefault).OfType<AggregateEvent>();
+    }
+
+    private static Operation OperationOf(string name, List<Request> steps) => new(
+        name, steps.ConvertAll(static step => step.Message is Append append ? ClientPool.StepOf(step.List, append) : new Step(step.List)));
+
+    private Task OperateOnce(Host host, ListId list) => Random.Next(12) switch
+    {
+        < 3 => base.Operate(host, list),
+        3 => Clients.RetryOld(),
+        < 6 => ReadTogether(host, list),
+        6 when _versions.Count > 0 && Random.Pick(_versions) is var (old, seen) && Lists.Contains(old) =>
+            Commit(host, [NextWrite(list), new(old, seen)]),
+        _ => Commit(host, [NextWrite(list), .. Enumerable.Range(0, 1 + Random.Next(3)).Select(_ => NextStep(Random.Pick(Lists)))]),
+    };
+
+    private Request NextWrite(ListId list) => new(list, Clients.NextAppend(list, mayCancel: false));
+
+    private Request NextStep(ListId list) => Random.Chance(0.25) ? new(list, new ReadList(list.Name)) : NextWrite(list);
+
+    private async Task ReadTogether(Host host, ListId first)
+    {
+        var lists = Lists.Where(list => list == first || Random.Chance(0.6)).ToList();
+        var steps = lists.ConvertAll(static list => new Request(list, new ReadList(list.Name)));
+        var read = await Clients.Send(host, OperationOf("ReadTogether", steps), async _ =>
+            AnswerOf(steps, await host.Smr.ReadTogether(steps.Select(static step => (step.List.Part, step.List.Name, step.Message)))));
+
+        // Without the conditions, a write that relies on this read would be write skew.
+        if (read.Answer.IsDone && Random.Chance(0.4) && !Clients.IsStopped && Lists.Contains(first))
+            await Commit(host, [.. _versions.TakeLast(Math.Min(2, lists.Count)).Select(static one => new Request(one.List, one.Seen)), NextWrite(first)]);
+    }
+
+    private async Task Commit(Host host, List<Request> steps)
+    {
+        // A condition refers to the state before the transaction.
+        steps = [.. steps.OrderBy(static step => step.Message is not Expectation)];
+        var (owner, way) = (steps[0].List, Random.Next(3));
+        var sequence = way == 0 ? ++_sequence : 0;
+        var operation = OperationOf(way switch { 0 => $"transaction {sequence}", 1 => "keyed transaction", _ => "transaction" }, steps);
+        await (way switch
+        {
+            0 => Clients.SendWithRetries(operation, through => Send(through.Smr.Transaction("queue", sequence))),
+            1 => Keys.Send(host, operation, (through, key) => Send(through.Smr.Transaction().WithIdempotencyKey(owner.Part, owner.Name, key))),
+            _ => Clients.Send(host, operation, through => Send(through.Smr.Transaction())),
+        });
+
+        async Task<Answer> Send(AggregateTransaction transaction)
+        {
+            var attempt = operation.Attempts[^1];
+            var result = await Declare(transaction, steps).Commit();
+            if (result.IsConflict && steps[result.FailedStep!.Value] is (var list, Expectation expected))
+                _conflicts.Add((attempt, list, expected.Values.Length));
+            if (way == 0 && result.Rejection is SmrRejection.KeyReused or SmrRejection.InvalidSession)
+                Run.Fail(Violations.RetryDiffers, $"{operation} got {result}.");
+            if (result.IsDone && Random.Chance(0.3))
+                Clients.Watch(ReadBack(Random.Pick(steps).List));
+
+            // A key does not store a conflict, so a retry may have another outcome.
+            return way == 1 && result.IsConflict ? new Answer(SmrOutcome.Rejected) : AnswerOf(steps, result);
+        }
+    }
+
+    /// <summary>Reads a list right after a commit, when its shard may not know the outcome yet.</summary>
+    private async Task ReadBack(ListId list)
+    {
+        await Clients.Delay(TimeSpan.FromTicks(1));
+        if (Run.Pick(Random) is { } host)
+            await (Random.Chance(0.7) || !Lists.Contains(list) ? Read(host, list) : ReadTogether(host, list));
+    }
+
+    private AggregateTransaction Declare(AggregateTransaction empty, List<Request> steps) => steps.Aggregate(
+        Random.Chance(0.5) ? empty.WithLockTimeout(TimeSpan.FromMilliseconds(Random.Pick([0, 100, 2500]))) : empty,
+        static (before, step) => step.Message switch
+        {
+            ReadList => before.Query(step.List.Part, step.List.Name, step.Message),
+            Expectation expected => before.Expect(step.List.Part, step.List.Name, expected.Version),
+            _ => before.Execute(step.List.Part, step.List.Name, step.Message),
+        });
+
+    private Answer AnswerOf(List<Request> steps, TransactionResult result)
+    {
+        var lists = new int[]?[steps.Count];
+        foreach (var (position, (list, message)) in result.IsDone ? steps.Index() : [])
+        {
+            var seen = message as Expectation ?? new Expectation(result.Versions[position], result.Reply<Numbers>(position).ToArray());
+            lists[position] = seen.Values;
+            _versions.Add((list, seen));
+            Clients.Log.Means($"{seen.Version} of {list}", Numbers.Of(seen.Values).Text);
+        }
+
+        if (result is { Outcome: SmrOutcome.Failed, IsConflict: false }
+            && (lists[result.FailedStep ?? 0] = Numbers.InRefusal(result.Detail)) is null)
+            Run.Fail(Violations.UnexpectedError, $"A transaction has failed without a cause: {result}");
+        return new Answer(result.Outcome, lists)
+        {
+            Identity = result.IsDone ? $"{result.Id}@{result.Stamp}" : $"step {result.FailedStep}",
+            Rejection = result.Rejection,
+            Unknown = result.Unknown,
+            Detail = result.Detail,
+        };
+    }
+
+    private sealed record Request(ListId List, object Message);
+
+    /// <summary>The condition that a list still has the version with which it was seen.</summary>
+    private sealed record Expectation(AggregateVersion Version, int[] Values);
+}
