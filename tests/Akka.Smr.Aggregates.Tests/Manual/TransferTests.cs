@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Testing;
-using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Aggregates.Tests.Manual.Banking;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Manual;

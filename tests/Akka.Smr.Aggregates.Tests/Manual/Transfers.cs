@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Aggregates.Tests.Manual.Banking;
 
 namespace Akka.Smr.Aggregates.Tests.Manual;
 

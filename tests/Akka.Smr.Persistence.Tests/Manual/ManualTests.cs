@@ -34,7 +34,7 @@ public sealed class ManualTests
     [InlineData(Guide)]
     [InlineData("src/Akka.Smr.Persistence.Hosting/README.md")]
     public void Code_examples_are_compiled(string page) =>
-        Assert.All(Blocks(page, "csharp"), block => Assert.Contains(Unindented(block), Unindented(File.ReadAllText(SourceFile()))));
+        Assert.All(Blocks(page, "csharp"), block => Assert.Contains(Unindented(block), Unindented(Compiled())));
 
     [Theory]
     [InlineData(Guide)]
@@ -55,6 +55,9 @@ public sealed class ManualTests
         Assert.NotEmpty(blocks);
         return [.. blocks.Select(match => match.Groups[1].Value)];
     }
+
+    private static string Compiled() =>
+        string.Concat(Directory.GetFiles(Path.GetDirectoryName(SourceFile())!, "*.cs").Select(File.ReadAllText));
 
     private static string Unindented(string code) => string.Join('\n', code.Split('\n').Select(line => line.Trim()));
 

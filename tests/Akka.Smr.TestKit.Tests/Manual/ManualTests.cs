@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Smr.StateMachines;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Manual;
@@ -42,19 +41,4 @@ public sealed class ManualTests
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
-}
-
-/// <summary>What the manual leaves out.</summary>
-public sealed record Sell(int Price, int Tax);
-
-/// <inheritdoc cref="Sell" />
-public sealed class TillV1 : StateMachineActor
-{
-    private Takings _takings = new(0);
-
-    public TillV1()
-    {
-        Command<Sell>(sell => (_takings = new Takings(_takings.Sum + sell.Price)).Sum);
-        Snapshot(() => _takings, saved => _takings = saved);
-    }
 }

@@ -3,8 +3,20 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.TestKit.Tests.Manual;
 
+public sealed record Sell(int Price, int Tax);
 public sealed record Takings(int Sum);
 public sealed record TaxedTakings(int Sum, int Tax);
+
+public sealed class TillV1 : StateMachineActor
+{
+    private Takings _takings = new(0);
+
+    public TillV1()
+    {
+        Command<Sell>(sell => (_takings = new Takings(_takings.Sum + sell.Price)).Sum);
+        Snapshot(() => _takings, saved => _takings = saved);
+    }
+}
 
 [StateMachineVersion(2)]
 public sealed class Till : StateMachineActor
