@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Node;
 
@@ -73,7 +74,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 break;
             case CheckStorage check:
                 // The check may wait for a busy database, so groups that share their plugins are checked once.
-                if (!_checkedStorage.Add((check.Settings.JournalPluginId, check.Settings.SnapshotPluginId)))
+                if (!OperatingSystem.IsWindows() || !_checkedStorage.Add((check.Settings.JournalPluginId, check.Settings.SnapshotPluginId)))
                     break;
                 foreach (var warning in SqliteLogCheck.Warnings(Context.System.Settings.Config, check.Settings))
                     _log.Warning(warning);

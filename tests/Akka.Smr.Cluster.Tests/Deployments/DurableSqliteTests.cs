@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Smr.Deployment;
-using Akka.Smr.Node;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Storage.Sqlite;
 using LinqToDB;
 using LinqToDB.Data;
 using Microsoft.Data.Sqlite;

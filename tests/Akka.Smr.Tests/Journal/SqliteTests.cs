@@ -1,7 +1,9 @@
 using System.Runtime.Serialization;
 using Akka.Event;
+using Akka.Persistence;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Sqlite;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
@@ -148,6 +150,23 @@ public sealed class SqliteTests : JournalTest
         Write(second, Record(7, EntryAt(6)));
     }
 
+    [UnixFact]
+    public void Write_without_a_write_ahead_log_fails_if_the_folder_cannot_be_flushed()
+    {
+        var (journal, _) = StartAndRecover();
+        DurablePlugins.Of(Sys).FlushFolder = static folder => throw new IOException(folder);
+
+        Tell(journal, new WriteRecord(Group, First()));
+        Assert.Contains(_folder.Name, ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
+
+        DurablePlugins.Of(Sys).SnapshotStore("").Tell(new SaveSnapshot(new SnapshotMetadata("id", 1, DateTime.UnixEpoch), "a"), TestActor);
+        Assert.IsType<IOException>(ExpectMsg<SaveSnapshotFailure>().Cause);
+
+        // The record is in the database, but a recovery must not rely on it yet.
+        StartJournal();
+        Assert.Contains(_folder.Name, ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
+    }
+
     // The database plugin's own actors may also log why an event could not be read.
     protected override bool IsExpected(Error error) =>
         error.LogSource.Contains("/akka.persistence.journal.sql", StringComparison.Ordinal)
@@ -180,5 +199,10 @@ public sealed class SqliteTests : JournalTest
         using var command = connection.CreateCommand();
         command.CommandText = sql;
         Assert.NotEqual(0, command.ExecuteNonQuery());
+    }
+
+    private sealed class UnixFactAttribute : FactAttribute
+    {
+        public UnixFactAttribute() => Skip = OperatingSystem.IsWindows() ? "Windows does not flush folders." : null;
     }
 }

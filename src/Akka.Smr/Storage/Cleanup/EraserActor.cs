@@ -12,6 +12,7 @@ using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Sqlite;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Storage.Cleanup;
@@ -53,7 +54,7 @@ internal sealed class EraserActor : UntypedActor
     {
         (_settings, _leader) = (settings, leader);
         _store = new SnapshotStoreClient(Context, settings);
-        _journal = Persistence.Persistence.Instance.Apply(Context.System).JournalFor(settings.JournalPluginId);
+        _journal = DurablePlugins.Of(Context.System).Journal(settings.JournalPluginId);
         _steps = Steps().GetEnumerator();
     }
 

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -24,6 +25,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly RetainedRecords _retained = new();
     private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
+    private readonly FlushingPlugin? _sqlite;
 
     // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
@@ -46,10 +48,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
         PersistenceId = JournalIds.Records(settings, self.Storage);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
+        var plugins = DurablePlugins.Of(Context.System);
+        var (store, journal) = (plugins.SnapshotStore(SnapshotPluginId), plugins.Journal(JournalPluginId));
+        _sqlite = journal as FlushingPlugin;
+        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, store, Context.Dispatcher.Id);
         _mark = new HighWaterMarkWriter(
-            JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, sharedMarks, settings.JournalWriteTimeout);
-        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, OnRecordRead, OnReadCompleted);
+            JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
+        _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
     }
 
     public override string PersistenceId { get; }
@@ -86,6 +91,12 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 break;
             case WriteRecord write:
                 Write(write);
+                break;
+            case FolderFlushed { Failure: { } cause }:
+                ReportAndStop(RecordSequence.WriteFailure(_records!.Writing?.Record.Number, cause));
+                break;
+            case FolderFlushed:
+                Acknowledge();
                 break;
             case TrimJournal trim:
                 _records!.Cover(trim.Covered);
@@ -254,6 +265,14 @@ internal sealed class RecordsActor : UntypedPersistentActor
     }
 
     private void Written(byte[] bytes)
+    {
+        if (_sqlite is null)
+            Acknowledge();
+        else
+            _sqlite.RequestFlush(Self);
+    }
+
+    private void Acknowledge()
     {
         _records!.Complete(LastSequenceNr);
 

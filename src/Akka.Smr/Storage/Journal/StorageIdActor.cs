@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -34,8 +35,9 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _member = MemberNames.IdOf(settings.NodeName);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
+        var journal = DurablePlugins.Of(Context.System).Journal(JournalPluginId);
         _reader = new RecordReader(
-            PersistenceId, settings, Context, _timers, Journal, read => OnStoredIdentity(read.Payload), ReportResult);
+            PersistenceId, settings, Context, _timers, journal, read => OnStoredIdentity(read.Payload), ReportResult);
     }
 
     public override string PersistenceId => JournalIds.Identity(_settings);

@@ -5,6 +5,7 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Ownership;
 
@@ -28,7 +29,7 @@ internal sealed class RegionOriginStore : UntypedActor
     public RegionOriginStore(GroupSettings settings)
     {
         _settings = settings;
-        _store = Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings.SnapshotPluginId);
         _id = $"smr:{settings.Name}:=origin";
         _number = MemberNames.IdOf(settings.NodeName).Value;
     }

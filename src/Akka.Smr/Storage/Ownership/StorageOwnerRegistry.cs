@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Ownership;
 
@@ -26,7 +27,7 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     public StorageOwnerRegistry(GroupSettings settings)
     {
         _settings = settings;
-        _store = Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings.SnapshotPluginId);
         _id = IdOf(settings);
     }
 

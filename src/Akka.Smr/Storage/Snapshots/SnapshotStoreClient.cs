@@ -3,6 +3,7 @@ using Akka.Persistence;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Snapshots;
 
@@ -26,7 +27,7 @@ internal sealed class SnapshotStoreClient
     public SnapshotStoreClient(IActorContext context, GroupSettings settings)
     {
         _context = context;
-        var store = Akka.Persistence.Persistence.Instance.Apply(context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+        var store = DurablePlugins.Of(context.System).SnapshotStore(settings.SnapshotPluginId);
         _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval);
     }
 

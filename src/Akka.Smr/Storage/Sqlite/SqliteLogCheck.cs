@@ -1,11 +1,10 @@
 using System.Data.Common;
 using Akka.Configuration;
-using Akka.Shared;
 
-namespace Akka.Smr.Node;
+namespace Akka.Smr.Storage.Sqlite;
 
 /// <summary>
-/// Checks that a SQLite file has a write-ahead log. Without one, a power failure may lose the last commit, which was already acknowledged.
+/// Checks that a SQLite file has a write-ahead log. Windows needs one, because <see cref="FlushingPlugin"/> cannot flush a folder there.
 /// </summary>
 /// <remarks>
 /// It never opens the file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109). It looks for the log instead,
@@ -29,7 +28,7 @@ internal static class SqliteLogCheck
         };
         foreach (var plugin in plugins)
         {
-            if (plugin.Length == 0 || FileOf(config, plugin) is not var (file, isPooled) || !HasNoLog(file))
+            if (plugin.Length == 0 || SqliteDatabase.Of(config, plugin) is not (var file, var isPooled) database || !HasNoLog(database))
                 continue;
             var usesLog = isPooled ? false : UsesLog(config.GetConfig(plugin));
             if (usesLog == true)
@@ -61,36 +60,11 @@ internal static class SqliteLogCheck
         }
     }
 
-    /// <summary>Returns the file of a plugin that uses SQLite, and whether the plugin keeps its connections open.</summary>
-    private static (string File, bool IsPooled)? FileOf(Config config, string plugin)
-    {
-        if (!config.GetString($"{plugin}.provider-name", "").StartsWith("SQLite", StringComparison.OrdinalIgnoreCase))
-            return null;
-        try
-        {
-            var connection = new DbConnectionStringBuilder { ConnectionString = config.GetString($"{plugin}.connection-string", "") };
-            var isPooled = !connection.TryGetValue("Pooling", out var pooling) || !bool.TryParse(pooling.ToString(), out var isOn) || isOn;
-            foreach (var key in new[] { "Data Source", "DataSource", "Filename" })
-            {
-                if (connection.TryGetValue(key, out var file))
-                    return ($"{file}", isPooled);
-            }
-        }
-        catch (ArgumentException)
-        {
-            // The journal itself reports an invalid connection string.
-        }
-
-        return null;
-    }
-
-    private static bool HasNoLog(string file)
+    private static bool HasNoLog(SqliteDatabase database)
     {
         try
         {
-            // SQLite keeps the log next to the target of a link.
-            var target = File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true)?.FullName ?? file;
-            return Paths.HasBytes(target) && !Paths.Exists($"{target}-wal");
+            return database.FindRollbackFolder() is not null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
