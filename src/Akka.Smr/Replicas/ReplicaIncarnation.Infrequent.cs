@@ -115,6 +115,7 @@ internal sealed partial class ReplicaIncarnation
                 break;
             case ReplicaSignals.CheckVersions:
                 Versions.CheckForUpgrade();
+                Requests.Admission.ProposeAgain();
                 break;
             case GetIdentity request when IsOurs(request.GroupName):
                 Host.Sender.Tell(Membership.CreateHello(), Host.Me);

@@ -90,7 +90,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Quiescence = new QuiescenceHandler(this);
         Digests = new DigestExchange(this);
         StuckHandlers = new StuckHandlerMonitor(this, Requests.Switch);
-        ScheduledWork = new ScheduledWorkDriver(this, Machine, Requests.Switch);
+        ScheduledWork = new ScheduledWorkDriver(this, Machine, Requests.Switch, Versions);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
         Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);

@@ -16,7 +16,8 @@ namespace Akka.Smr.Replicas;
 /// sends pending messages. All replicas hold the scheduled work, but only the leader acts on it, and only after its state machine has
 /// applied all earlier entries.
 /// </summary>
-internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActorRef machine, DecisionSwitch decisions)
+internal sealed class ScheduledWorkDriver(
+    IReplicaIncarnation incarnation, IActorRef machine, DecisionSwitch decisions, VersionNegotiator versions)
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private ReadOnlyMemory<long> _due;
@@ -165,7 +166,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation incarnation, IActo
         // An entry for which no timer is due changes nothing but the cluster time.
         if (needsCheckpoint)
             ProposeTimerEntries(1);
-        else if (due > _inflightTimerEntries)
+        else if (due > _inflightTimerEntries && !versions.KeepsTablesUnchanged)
             ProposeTimerEntries(due - _inflightTimerEntries);
     }
 

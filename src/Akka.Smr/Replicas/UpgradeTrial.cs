@@ -31,6 +31,11 @@ internal sealed class UpgradeTrial(IReplicaIncarnation incarnation, IActorRef ma
 
     public bool HasPassed => _result is { Failure: null } && !IsRunning;
 
+    public bool HasFailed => _result?.Failure is not null;
+
+    /// <summary>True if the log has no entry after the last trial.</summary>
+    public bool CoversLog => _result?.At >= incarnation.Core.LastEntry.Index;
+
     /// <summary>True if a short trial has passed, and entries were committed after it.</summary>
     public bool IsWorthRepeating => HasPassed && _duration < MaxRepeatedDuration && _result!.At < incarnation.Core.CommitIndex;
 

@@ -19,12 +19,15 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     private const int PortionEntries = 4096;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InitialHold = TimeSpan.FromSeconds(2);
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly Dictionary<Identity, int> _newestOf = [];
     private readonly UpgradeTrial _trial = new(incarnation, machine);
     private IActorRef? _asker;
     private int? _nextConversion;
+    private bool _mayRenameTable;
+    private bool _awaitsLastTrial;
     private string? _lastWait;
     private int _ownNewest = 1;
     private int _announced = 1;
@@ -46,6 +49,13 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     /// run, so it admits none. It also admits none during a trial, which would not cover them.
     /// </summary>
     public bool IsChanging => _announced > ActiveVersion || _trial.IsRunning;
+
+    /// <summary>
+    /// True while the leader holds back commands and timers, which could write the first row of a table that the next version replaces.
+    /// It does so until the last trial covers the whole log, and at the start of its term, so that a new group switches first.
+    /// </summary>
+    public bool KeepsTablesUnchanged =>
+        _mayRenameTable && NeedsTrial && !_trial.HasFailed && (_awaitsLastTrial || _host.Clock < _leadsSince + InitialHold);
 
     /// <summary>
     /// True if the recovered log contains a version change that this replica has not applied yet. Until then, its state machine's handled
@@ -75,7 +85,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
             return;
         if (started.Version != ActiveVersion || started.NextConversion != _nextConversion)
             _trial.Reset();
-        _nextConversion = started.NextConversion;
+        (_nextConversion, _mayRenameTable) = (started.NextConversion, started.MayRenameTable);
         (ActiveVersion, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
         CheckForUpgrade();
     }
@@ -167,7 +177,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         }
 
         var again = ReplicaSignals.CheckVersions.Instance;
-        _host.Timers.StartSingleTimer(again, again, _canRun ? Interval : _host.Settings.Raft.HeartbeatInterval);
+        _host.Timers.StartSingleTimer(again, again, _canRun && !KeepsTablesUnchanged ? Interval : _host.Settings.Raft.HeartbeatInterval);
         Decide();
     }
 
@@ -175,6 +185,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     {
         if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging || incarnation.Core.AppliedIndex < _termStart)
             return;
+        _awaitsLastTrial = false;
         if (NeedsTrial && !_trial.HasPassed)
         {
             if (!isAfterTrial)
@@ -195,6 +206,14 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         if (waitsFor.Count > 0 || version <= ActiveVersion)
         {
             LogWaitingFor(waitsFor);
+            return;
+        }
+
+        if (_mayRenameTable && NeedsTrial && !_trial.CoversLog)
+        {
+            _awaitsLastTrial = true;
+            if (incarnation.Core.AppliedIndex >= incarnation.Core.LastEntry.Index)
+                _trial.Start(Newest);
             return;
         }
 

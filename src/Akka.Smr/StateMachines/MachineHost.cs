@@ -72,6 +72,7 @@ internal sealed partial class MachineHost
                 Version = _versions.ActiveVersion,
                 Newest = _versions.Newest.Definition.Version,
                 NextConversion = _versions.NextConversion,
+                MayRenameTable = _versions.MayRenameTable,
                 CanDecide = _versions.Newest.Decisions is not null,
                 HasTables = _versions.Rows is not null,
                 UsesTables = current.UsesTables,

@@ -147,6 +147,9 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     /// <inheritdoc cref="StateMachineVersions.NextConversion" />
     public int? NextConversion { get; init; }
 
+    /// <inheritdoc cref="StateMachineVersions.MayRenameTable" />
+    public bool MayRenameTable { get; init; }
+
     /// <summary>True if the state machine supports decisions.</summary>
     public bool CanDecide { get; init; }
 

@@ -75,11 +75,17 @@ internal sealed class StateMachineVersions
             : $"supports only versions from {_instances[^1].Definition.Since}. Declare Upgrade or Since for the older version."));
 
     /// <summary>
-    /// The first version whose activation converts the whole state; null if there is none. Rows and aggregates are converted one at a time,
-    /// when they are read.
+    /// The first version whose activation needs a trial, because it converts the whole state or may rename a table; null if there is none.
+    /// Rows and aggregates are converted one at a time, when they are read.
     /// </summary>
     public int? NextConversion =>
-        CurrentOrNull is { Definition: { Rows: null, HostedType: null } active } && CurrentOrNull != Newest ? active.Version + 1 : null;
+        MayRenameTable || (CurrentOrNull is { Definition: { Rows: null, HostedType: null } } && CurrentOrNull != Newest)
+            ? Current.Definition.Version + 1
+            : null;
+
+    /// <summary>True if a later version replaces a table of the active one by a table of the same types.</summary>
+    public bool MayRenameTable =>
+        Enumerable.Range(0, IndexOf(ActiveVersion) ?? 0).Any(later => StoredTables.PossibleRenames(DownToActive(later)).Any());
 
     /// <summary>Gives the state machines of all versions their runner.</summary>
     public void SetRunner(EntryRunner runner)
@@ -154,6 +160,13 @@ internal sealed class StateMachineVersions
     {
         if (!(NextConversion <= version))
             return null;
+        if (Current.Definition.Rows is { } rows)
+        {
+            return IndexOf(version) is { } target && StoredTables.FindRename(rows, DownToActive(target)) is { } rename
+                ? $"{rename} The group keeps running version {ActiveVersion}."
+                : null;
+        }
+
         Newest.Definition.Watch.EnterAs(HandlerKind.Upgrade);
         try
         {
@@ -196,6 +209,9 @@ internal sealed class StateMachineVersions
             }
         }
     }
+
+    private StateMachineBase[] DownToActive(int index) =>
+        [.. _instances[index..(_instances.IndexOf(Current) + 1)].Select(static instance => instance.Machine)];
 
     private void Use(int? index)
     {

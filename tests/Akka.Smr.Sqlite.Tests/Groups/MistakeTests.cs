@@ -115,10 +115,53 @@ public sealed class MistakeTests
             group.Execute<int>(new SetPrice("coffee", 4));
             group.Until(() => group.Status("n1").StateMachineVersion == 2);
 
-            group.Execute<int>(new SetPrice("tea", 3));
-            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+            Assert.Equal("4 euros", group.Query<string>(new GetPrice("coffee"), group.Leader()));
         },
         machine: Props.Create<RenamedInVersion2>());
+
+    [Theory]
+    [InlineData(typeof(ReplacedInVersion2))]
+    [InlineData(typeof(OtherTypesInVersion2))]
+    public void Version_that_renames_a_table_is_not_activated_unlike_one_that_replaces_it(Type replacing) => TableGroup.Run(
+        group =>
+        {
+            group.Execute<int>(new SetPrice("tea", 3));
+
+            Restart(group, Props.Create<RenamedInVersion2>());
+            group.Until(() => group.Status("n1").UpgradeWarning?.Contains("DroppedTable", StringComparison.Ordinal) == true);
+            group.Execute<int>(new SetPrice("coffee", 4));
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+
+            Restart(group, Props.Create(replacing));
+            group.Until(() => group.Status("n1").StateMachineVersion == 2);
+        },
+        members: 1, machine: Props.Create(() => new Prices("prices")));
+
+    [Fact]
+    public void Uncommitted_first_row_of_a_renamed_table_prevents_the_switch() => TableGroup.Run(
+        static group =>
+        {
+            group.AssertConverged();
+            Array.ForEach(["n1", "n2", "n3"], node => group.World[node].Kill());
+            Array.ForEach(["n1", "n2"], node => group.Group.Start(node, Props.Create<RenamedInVersion2>()));
+            var leader = group.Leader();
+            group.World.RunFor(TimeSpan.FromSeconds(5));
+
+            // The command cannot commit while the followers' disks stall, so the trials of all members find an empty table.
+            group.Group.Start("n3", Props.Create<RenamedInVersion2>());
+            var last = group.Status(leader).LastLogIndex;
+            group.Until(() => group.Status("n3").AppliedIndex >= last);
+            var disks = group.Running.Where(node => node != leader).Select(node => group.World[node].Disk).ToList();
+            disks.ForEach(static disk => disk.Stall());
+            var write = group[leader].Execute<int>(new SetPrice("tea", 3));
+            group.World.RunFor(TimeSpan.FromMilliseconds(1200));
+            disks.ForEach(static disk => disk.Resume());
+
+            TableGroup.Done(group.Await(write));
+            group.World.RunFor(TimeSpan.FromSeconds(5));
+            Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
+        },
+        machine: Props.Create(() => new Prices("prices")));
 
     private static void Restart(TableGroup group, Props machine)
     {
@@ -163,10 +206,24 @@ public sealed class MistakeTests
     private sealed class Replaced() : Prices("renamed");
 
     [StateMachineVersion(2)]
-    private sealed class RenamedInVersion2 : Prices
+    private class RenamedInVersion2 : Prices
     {
         public RenamedInVersion2()
             : base("renamed") => Upgrade(Props.Create(() => new Prices("prices")));
+    }
+
+    [DroppedTable("prices")]
+    private sealed class ReplacedInVersion2 : RenamedInVersion2;
+
+    [StateMachineVersion(2)]
+    private sealed class OtherTypesInVersion2 : TableStateMachine
+    {
+        public OtherTypesInVersion2()
+        {
+            var labels = Table<string, string>("labels");
+            Command<SetPrice>(set => labels[set.Item] = $"{set.Euros}");
+            Upgrade(Props.Create(() => new Prices("prices")));
+        }
     }
 
     [StateMachineVersion(2)]

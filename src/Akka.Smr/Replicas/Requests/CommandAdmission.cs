@@ -105,7 +105,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (IsPaused)
+        if (IsPaused || _versions.KeepsTablesUnchanged)
             return;
 
         // A state machine that has not started yet triggers another attempt when it has.

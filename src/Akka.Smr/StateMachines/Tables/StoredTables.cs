@@ -14,9 +14,8 @@ internal static class StoredTables
             .Where(name => HasRows(rows, name));
 
     /// <summary>Returns those of the names that a state machine neither declares nor drops.</summary>
-    private static IEnumerable<string> Omitted(IEnumerable<string> names, StateMachineBase machine) => names
-        .Except(NamesIn(machine))
-        .Except(machine.GetType().GetCustomAttributes<DroppedTableAttribute>().Select(static dropped => dropped.Name));
+    private static IEnumerable<string> Omitted(IEnumerable<string> names, StateMachineBase machine) =>
+        names.Except(NamesIn(machine)).Except(DroppedBy(machine));
 
     /// <summary>Returns an error if a state machine omits a table with rows and adds an empty one; otherwise null.</summary>
     /// <param name="rows">The stored rows.</param>
@@ -25,10 +24,31 @@ internal static class StoredTables
     public static string? FindRename(TableRows rows, string[] before, StateMachineBase machine) =>
         Omitted(before, machine).FirstOrDefault(name => HasRows(rows, name)) is { } omitted
         && NamesIn(machine).Except(before).FirstOrDefault(name => !HasRows(rows, name)) is { } added
-            ? $"{machine.GetType()} omits the table \"{omitted}\", which has rows, and adds the empty table \"{added}\". If the table was "
-                + "renamed, restore its name: rows do not move to a new name. If its rows are no longer needed, mark the class with "
-                + $"[DroppedTable(\"{omitted}\")]."
+            ? Describe(machine, omitted, added)
             : null;
+
+    /// <summary>Returns an error if one of the <see cref="PossibleRenames"/> replaces a table that has rows by an empty one.</summary>
+    public static string? FindRename(TableRows rows, IReadOnlyList<StateMachineBase> versions) => (
+        from pair in PossibleRenames(versions)
+        where HasRows(rows, pair.Omitted) && !HasRows(rows, pair.Added)
+        select Describe(versions[0], pair.Omitted, pair.Added)).FirstOrDefault();
+
+    /// <summary>Pairs each table that an upgrade omits with the added tables that could read its rows.</summary>
+    /// <param name="versions">The state machines from the new version down to the active one.</param>
+    public static IEnumerable<(string Omitted, string Added)> PossibleRenames(IReadOnlyList<StateMachineBase> versions) =>
+        from omitted in versions[^1].Definition.Tables
+        where !NamesIn(versions[0]).Concat(versions.SkipLast(1).SelectMany(DroppedBy)).Contains(omitted.Name)
+        from added in versions[0].Definition.Tables.ExceptBy(NamesIn(versions[^1]), static table => table.Name)
+        where added.KeyType == omitted.KeyType && added.ValueTypes.Contains(omitted.ValueTypes[0])
+        select (omitted.Name, added.Name);
+
+    private static IEnumerable<string> DroppedBy(StateMachineBase machine) =>
+        machine.GetType().GetCustomAttributes<DroppedTableAttribute>().Select(static dropped => dropped.Name);
+
+    private static string Describe(StateMachineBase machine, string omitted, string added) =>
+        $"{machine.GetType()} omits the table \"{omitted}\", which has rows, and adds the empty table \"{added}\". If the table was "
+        + "renamed, restore its name: rows do not move to a new name. If its rows are no longer needed, mark the class with "
+        + $"[DroppedTable(\"{omitted}\")].";
 
     private static bool HasRows(TableRows rows, string name)
     {

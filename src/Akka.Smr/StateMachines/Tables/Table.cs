@@ -24,6 +24,7 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     private readonly ValueCodec _values;
     private readonly ArrayBufferWriter<byte> _scratch = new();
     private readonly SortedList<int, Func<ReadOnlyMemory<byte>, TValue>> _conversions = [];
+    private readonly List<Type> _valueTypes = [typeof(TValue)];
 
     // The keys of a table start with its name and a zero. A row outside of that range records the key type.
     private readonly byte[] _first;
@@ -45,6 +46,8 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     public string Name { get; }
 
     string IDeclaredTable.KeyType => _keys.Signature;
+
+    IReadOnlyList<Type> IDeclaredTable.ValueTypes => _valueTypes;
 
     private TableRows Rows
     {
@@ -144,6 +147,7 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
 
         var old = new ValueCodec(_serialization, typeof(TOld));
         _conversions.Add(upToVersion, bytes => convert((TOld)Decode(old, bytes)!));
+        _valueTypes.Add(typeof(TOld));
         return this;
     }
 
@@ -232,6 +236,9 @@ internal interface IDeclaredTable
 
     /// <summary>The name of the key type, as it is stored.</summary>
     string KeyType { get; }
+
+    /// <summary>The type of the values, followed by the earlier types that the table converts.</summary>
+    IReadOnlyList<Type> ValueTypes { get; }
 
     /// <summary>Deserializes all rows, in key order.</summary>
     IEnumerable<KeyValuePair<object, object?>> All();
