@@ -54,6 +54,9 @@ internal readonly struct KeyTree
     /// <summary>Removes a key that must exist.</summary>
     public KeyTree Remove(ByteString key) => new(Remove(_root, key.Span));
 
+    /// <summary>Removes entries that must exist and be in key order. A subtree without a remaining key is not visited.</summary>
+    public KeyTree RemoveAll(ReadOnlySpan<KeyValue> entries) => new(RemoveAll(_root, entries));
+
     /// <summary>Appends sorted keys that come after all existing keys. It is much cheaper than adding them one by one.</summary>
     public KeyTree Append(IReadOnlyList<KeyValue> later) =>
         later.Count == 0 ? this : new KeyTree(Link(BytesOf(later[0].Key), later[0], _root, Build(later, 1, later.Count)));
@@ -138,6 +141,22 @@ internal readonly struct KeyTree
             : Balance(node.Key, node.Entry, node.Left, Remove(node.Right, key));
     }
 
+    private static Node? RemoveAll(Node? node, ReadOnlySpan<KeyValue> entries)
+    {
+        if (entries.IsEmpty || node is null)
+            return node;
+        if (entries.Length == node.Count)
+            return null;
+        var at = entries.BinarySearch(node);
+        if (at < 0)
+            return Link(node.Key, node.Entry, RemoveAll(node.Left, entries[..~at]), RemoveAll(node.Right, entries[~at..]));
+        var (left, right) = (RemoveAll(node.Left, entries[..at]), RemoveAll(node.Right, entries[(at + 1)..]));
+        if (right is null)
+            return left;
+        var others = WithoutFirst(right, out var first);
+        return Link(first.Key, first.Entry, left, others);
+    }
+
     private static Node? Join(Node? left, Node? right)
     {
         if (left is null || right is null)
@@ -220,7 +239,7 @@ internal readonly struct KeyTree
             : key.ToByteArray();
 
     /// <summary>A tree node. It references the key's bytes directly, which saves two memory indirections per comparison.</summary>
-    private sealed class Node
+    private sealed class Node : IComparable<KeyValue>
     {
         public readonly byte[] Key;
         public readonly KeyValue Entry;
@@ -234,5 +253,7 @@ internal readonly struct KeyTree
         /// <summary>Creates a replacement for a node with the same key count, so its children need not be visited.</summary>
         public Node(Node other, KeyValue entry, Node? left, Node? right) =>
             (Key, Entry, Left, Right, Count) = (other.Key, entry, left, right, other.Count);
+
+        public int CompareTo(KeyValue? other) => Key.AsSpan().SequenceCompareTo(other!.Key.Span);
     }
 }

@@ -44,6 +44,11 @@ internal sealed class SessionTable
     /// <summary>Removes a session that must exist.</summary>
     public SessionTable Remove(StoreSession session) => new(_byId.Remove(session.Id), _byEnd.Remove((session.EndsAt, session.Id)));
 
+    /// <summary>Removes distinct keys from the session that owns them.</summary>
+    public SessionTable Release(long id, ByteString[] keys) => Find(id) is { } owner
+        ? Set(owner with { Keys = keys.Length == owner.Keys.Count ? StoreSession.NoKeys : owner.Keys.Except(keys) })
+        : this;
+
     /// <summary>Moves a key from one session to another. Id 0 means no session.</summary>
     public SessionTable Move(ByteString key, long from, long to)
     {

@@ -47,16 +47,10 @@ internal sealed class WriteBatch(StoreState state)
     /// <summary>Deletes keys and returns their previous entries in key order.</summary>
     public IReadOnlyList<KeyValue> Delete(in KeyBounds bounds)
     {
-        IReadOnlyList<KeyValue> deleted = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
-        foreach (var entry in deleted)
-        {
-            _keys = _keys.Remove(entry.Key);
-            _keyBytes -= SizeOf(entry);
-            _sessions = _sessions.Move(entry.Key, entry.Lease, 0);
-            var tombstone = new KeyValue { Key = entry.Key, ModRevision = state.Revision + 1 };
-            _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Delete, Kv = tombstone, PrevKv = entry });
-        }
-
+        KeyValue[] deleted = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
+        foreach (var owned in deleted.Where(static entry => entry.Lease != 0).GroupBy(static entry => entry.Lease))
+            _sessions = _sessions.Release(owned.Key, [.. owned.Select(static entry => entry.Key)]);
+        Remove(deleted);
         return deleted;
     }
 
@@ -64,8 +58,7 @@ internal sealed class WriteBatch(StoreState state)
     public void End(StoreSession session)
     {
         _sessions = _sessions.Remove(session);
-        foreach (var key in session.Keys)
-            Delete(KeyBounds.One(key));
+        Remove([.. session.Keys.Select(_keys.Find).OfType<KeyValue>()]);
     }
 
     /// <summary>Returns the new state and the reply. If a changed key is cached, returns the old state and an error instead.</summary>
@@ -95,4 +88,16 @@ internal sealed class WriteBatch(StoreState state)
 
     /// <summary>The bytes of a key and its value; 0 for none.</summary>
     public static long SizeOf(KeyValue? entry) => entry is null ? 0 : entry.Key.Length + entry.Value.Length;
+
+    private void Remove(KeyValue[] sorted)
+    {
+        _keys = _keys.RemoveAll(sorted);
+        _changes.EnsureCapacity(_changes.Count + sorted.Length);
+        foreach (var entry in sorted)
+        {
+            _keyBytes -= SizeOf(entry);
+            var tombstone = new KeyValue { Key = entry.Key, ModRevision = state.Revision + 1 };
+            _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Delete, Kv = tombstone, PrevKv = entry });
+        }
+    }
 }

@@ -35,6 +35,8 @@ public sealed class KeyTreeTests
             var bounds = KeyBounds.Of(Entry(name).Key, Bytes("200"));
             Assert.Equal(expected.Values.Where(other => bounds.Contains(other.Key)), tree.In(bounds));
             Assert.Equal(tree.In(bounds).Count(), tree.CountIn(bounds));
+            KeyValue[] removed = [.. tree.All.Where(other => bounds.Contains(other.Key) || random.Next(3) == 0)];
+            Assert.Equal(tree.All.Except(removed), tree.RemoveAll(removed).All);
         }
     }
 
@@ -73,6 +75,19 @@ public sealed class KeyTreeTests
                 Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1, 30 * 64);
             }
         }
+    }
+
+    [Fact]
+    public void Deletion_of_a_range_copies_no_path_for_each_key()
+    {
+        var keys = default(KeyTree).Append([.. Enumerable.Range(0, 20_000).Select(i => Entry($"{i:00000}"))]);
+        var batch = new WriteBatch(StoreState.Initial with { Keys = keys });
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var deleted = batch.Delete(KeyBounds.Of(Bytes("00010"), Bytes("19990")));
+
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / deleted.Count, 1, History.EventBytes);
+        Assert.Equal(20, batch.Keys.Count);
     }
 
     private static KeyValue Entry(string name) => new() { Key = ByteString.CopyFromUtf8(name) };
