@@ -21,6 +21,9 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
 
     private const string NoToken = "The application has passed no token to RequireBearerToken. Configure one and restart the node.";
 
+    private const string ReadOnly = "AllowAnonymousReadOnly permits no changes and no access to the application's data. Map the routes "
+        + "again under another path, with RequireBearerToken or RequireAuthorization.";
+
     /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
     /// <param name="http">The request.</param>
     /// <param name="isProtected">True for a route that returns the application's data or can discard it.</param>
@@ -42,6 +45,8 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
         }
 
         var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
+        if ((isChange || isProtected) && metadata.GetMetadata<ReadOnlyAccess>() is not null)
+            return Json.Failed(StatusCodes.Status403Forbidden, "closed", ReadOnly);
         return !isChange || proof == TokenProof.Bearer || metadata.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false }
             || await HasToken(http).ConfigureAwait(false)
             ? null
@@ -71,7 +76,8 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
             ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is null
             ? $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() or "
                 + ".RequireBearerToken(token) in the application, or .AllowAnonymous() if every client that can reach it may administer "
-                + "its groups. AllowAnonymous on an outer route group does not count."
+                + "its groups and add a member, which receives all data. .AllowAnonymousReadOnly() shows only the status. "
+                + "AllowAnonymous on an outer route group does not count."
             : null;
     }
 

@@ -24,6 +24,7 @@ public static class SmrEndpointRouteBuilderExtensions
     /// Call <c>RequireAuthorization</c>, <see cref="SmrAccessExtensions.RequireBearerToken"/> or <c>AllowAnonymous</c> on the result;
     /// otherwise every request gets status 403. <c>AllowAnonymous</c> does not open backups, events, aggregates, disaster recovery or
     /// changes of the sites, and has no effect on an outer route group. It does let a client add a member, which receives all data.
+    /// <see cref="SmrAccessExtensions.AllowAnonymousReadOnly"/> does not.
     /// </para>
     /// </summary>
     /// <param name="endpoints">

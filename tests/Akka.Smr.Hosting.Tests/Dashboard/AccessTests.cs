@@ -55,6 +55,16 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Fact]
+    public async Task AllowAnonymousReadOnly_shows_the_status_but_adds_no_member()
+    {
+        await using var site = await Site.Start(group.System, static app => app.MapSmrGroup("/v1", "store").AllowAnonymousReadOnly());
+
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("v1/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Http.GetAsync("v1/backup")).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Change("v1", "members", """{"add":{"name":"n2"}}""")).StatusCode);
+    }
+
+    [Fact]
     public async Task Authorization_policy_of_the_application_is_enforced()
     {
         await using var site = await Site.Start(

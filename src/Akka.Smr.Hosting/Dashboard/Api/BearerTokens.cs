@@ -73,3 +73,6 @@ internal sealed class OperatorRoute;
 
 /// <summary>Endpoint metadata: anonymous clients may also use the protected routes.</summary>
 internal sealed class AnonymousFullAccess;
+
+/// <summary>Endpoint metadata: no client may make a change.</summary>
+internal sealed class ReadOnlyAccess;

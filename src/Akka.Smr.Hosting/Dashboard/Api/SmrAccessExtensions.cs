@@ -32,6 +32,15 @@ public static class SmrAccessExtensions
     public static IEndpointConventionBuilder AllowAnonymousFullAccess(this IEndpointConventionBuilder routes) =>
         Apply(routes, new AnonymousFullAccess(), nameof(AllowAnonymousFullAccess)).AllowAnonymous();
 
+    /// <summary>
+    /// Lets every client see the status, but neither read the application's data nor change anything. With <c>AllowAnonymous</c>, a client
+    /// can add a member of its own, which receives all data.
+    /// </summary>
+    /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
+    /// <returns>The same builder.</returns>
+    public static IEndpointConventionBuilder AllowAnonymousReadOnly(this IEndpointConventionBuilder routes) =>
+        Apply(routes, new ReadOnlyAccess(), nameof(AllowAnonymousReadOnly)).AllowAnonymous();
+
     private static IEndpointConventionBuilder Apply(IEndpointConventionBuilder routes, object metadata, string method)
     {
         ArgumentNullException.ThrowIfNull(routes);
