@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log.Events;
@@ -22,7 +23,9 @@ internal sealed class LogJournal : AsyncWriteJournal
     private readonly DefaultSerializer? _serializer;
     private readonly CircuitBreaker _breaker;
     private readonly object _replyLock = new();
+    private readonly ILoggingAdapter _logger = Context.GetLogger();
     private LogFolder? _folder;
+    private bool _hasWarnedOfTags;
 
     /// <summary>Called by Akka.Persistence with the plugin's section.</summary>
     public LogJournal(Config section)
@@ -141,9 +144,21 @@ internal sealed class LogJournal : AsyncWriteJournal
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         Log.Delete(StoredPayload.Storable(persistenceId), toSequenceNr);
 
-    private StoredEvent Store(IPersistentRepresentation message, long now) => new(
-        message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest),
-        StoredPayload.Of(_system, message.Payload, _serializer));
+    private StoredEvent Store(IPersistentRepresentation message, long now)
+    {
+        if (!_hasWarnedOfTags && message.Payload is Tagged { Tags.Count: > 0 })
+        {
+            _hasWarnedOfTags = true;
+            _logger.Warning(
+                "An event of {0} has tags, but the embedded journal has no queries and stores events without their tags. If you need "
+                + "them, use a journal that supports Akka.Persistence.Query. This is logged once.",
+                message.PersistenceId);
+        }
+
+        return new StoredEvent(
+            message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest),
+            StoredPayload.Of(_system, message.Payload, _serializer));
+    }
 
     private async Task WriteAndReply(WriteMessages write, IActorRef self, Task start)
     {
