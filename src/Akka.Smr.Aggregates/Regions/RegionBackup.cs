@@ -52,7 +52,7 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
         {
             plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false);
             unrecorded = await RecordRestoredShards(plan, cancellationToken).ConfigureAwait(false);
-            if (plan.IsSuspended || (acceptsPartialTransactions && plan.RestoredFrom is not null))
+            if (plan.IsSuspended || acceptsPartialTransactions)
                 await VerifyTransactions(plan, acceptsPartialTransactions, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected)

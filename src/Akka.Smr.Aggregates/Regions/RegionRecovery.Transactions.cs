@@ -15,9 +15,7 @@ internal sealed partial class RegionRecovery
         var recovered = holdings.Where(static shard => shard.Value.IsUnconfirmed).Select(static shard => shard.Key).ToList();
         if (recovered.Count == 0)
             return;
-        var clocks = holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero);
-        var audit =
-            await TransactionAudit.Of(coordinator.System, new RegionClocks(Region, clocks, []), cancellationToken).ConfigureAwait(false);
+        var audit = await TransactionAudit.Of(coordinator.System, ClocksOf(holdings), cancellationToken).ConfigureAwait(false);
 
         // The lost part may have held the first transaction with a region that only the nodes of the shards have started.
         var hosts = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard, new GetHoldings()))).ConfigureAwait(false);
@@ -48,7 +46,7 @@ internal sealed partial class RegionRecovery
         foreach (var other in findings.Unread)
         {
             var warning = $"{Region}: the region \"{other}\" has not answered, so the two were not compared. If their first transaction "
-                + "was in the lost part of a log, it is only partly applied. Check that with the TransactionId of the events.";
+                + "was in the lost part of a log, it is only partly applied. Their next transaction in that shard is then refused.";
             progress?.Report(warning);
             coordinator.System.Log.Warning("{0}", warning);
         }
@@ -60,4 +58,17 @@ internal sealed partial class RegionRecovery
             await _calls.Execute<bool>(loss.Shard, new ConfirmTransactions(loss.Stamp)).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Keeps a lost first transaction detectable. The other region may be silent now, or not be started on any node.</summary>
+    private async Task RequireComparisons(SortedDictionary<int, Holdings> holdings, RecoveryOptions options)
+    {
+        var (command, withoutEffect) = (new AwaitComparison([.. ClocksOf(holdings).Partners]), new StopHandovers(0));
+        await Task.WhenAll(
+            from shard in holdings
+            where shard.Value.IsUnconfirmed && !options.AcceptLossOfShards.Contains(shard.Key)
+            select _calls.Execute<Holdings>(shard.Key, command, older: withoutEffect)).ConfigureAwait(false);
+    }
+
+    private RegionClocks ClocksOf(SortedDictionary<int, Holdings> holdings) => new(
+        Region, holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero), []);
 }

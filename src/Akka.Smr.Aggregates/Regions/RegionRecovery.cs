@@ -80,6 +80,7 @@ internal sealed partial class RegionRecovery(
         if (holdings.Count == 0)
             throw _calls.Unavailable("no shard has a surviving replica. Start a node that has one, or restore a backup.");
         var slices = await Reconcile(holdings, begun, options).ConfigureAwait(false);
+        await RequireComparisons(holdings, options).ConfigureAwait(false);
         var findings = new RecordFindings(
             [.. holdings.Where(static pair => pair.Value.IsUnconfirmed).Select(static pair => pair.Key)], slices.Doubts)
         {

@@ -28,6 +28,14 @@ internal sealed partial class HandoverParticipant
         };
     }
 
+    /// <summary>Applies only while the shard is out of service, so that a late duplicate has no effect.</summary>
+    public Holdings RequireComparison(AwaitComparison command)
+    {
+        if (Ownership.IsUnconfirmed)
+            Clock = Clock with { Restored = (Clock.Restored ?? new(long.MaxValue)).AfterRecovery(Clock.Stamp, command.Except) };
+        return Describe();
+    }
+
     public bool Confirm(ConfirmTransactions command)
     {
         if (Clock.IsUnverified || command.Stamp > Clock.Stamp)

@@ -38,6 +38,7 @@ internal sealed partial class ShardActor
             isQuery: true));
         DeclareShardCommand<ForgetRegion>(forget => Forget(forget, options.Number));
         DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
+        DeclareShardCommand<AwaitComparison>(_slices.RequireComparison);
         _api.DeclareSuccession(_slices.RequireVerification);
     }
 

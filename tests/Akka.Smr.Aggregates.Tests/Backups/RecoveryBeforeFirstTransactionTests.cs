@@ -54,6 +54,17 @@ public sealed class RecoveryBeforeFirstTransactionTests
         Await(region.Recover(Await(region.InspectSurvivors()), options, steps));
         Assert.Contains(steps, static step => step.Contains("\"vault\" has not answered", StringComparison.Ordinal));
 
+        // It is found when that region returns, although the shard's clock has passed the lost entry by then.
+        Assert.True(Await(region.ResumeAfterRestore()).IsDone);
+        var own = Smr.Get(world["n3"].System).Transaction().Execute(Orders, "ann", new Deposit(1));
+        Assert.True(Await(own.Commit()).IsDone);
+        Start("n4");
+        world.RunFor(TimeSpan.FromSeconds(15));
+        var shared = own.Execute(Vault, "bob", new Deposit(1));
+        Assert.Contains("lacks its part of transactions of vault.1", Await(shared.Commit()).Detail, StringComparison.Ordinal);
+        Assert.True(Await(region.ResumeWithPartialTransactions()).IsDone);
+        Assert.True(Await(shared.Commit()).IsDone);
+
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 
         void Start(string node) => StartRegions(world, node);

@@ -65,6 +65,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["transactions-1"] = typeof(ShardTransactions),
         ["confirm-transactions-1"] = typeof(ConfirmTransactions),
         ["forget-region-1"] = typeof(ForgetRegion),
+        ["await-comparison-1"] = typeof(AwaitComparison),
         ["audit-1"] = typeof(AuditRequest),
         ["audited-1"] = typeof(AuditReply),
         ["inspect-1"] = typeof(InspectAggregate),

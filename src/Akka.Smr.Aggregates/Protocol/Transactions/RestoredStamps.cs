@@ -6,6 +6,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// Records where a restore has cut off a shard's stamps. The backup may predate the first transaction with another region, so the shard
 /// cannot know which regions rely on its lost entries, and its own transactions soon move its clock past them. It therefore shares no
 /// transaction with a region until the two were compared. Until then, a greater stamp on which that region relies is a lost one.
+/// A recovery has the same effect, except for the regions with which it has compared the shard.
 /// </summary>
 /// <param name="Limit">The last stamp that the restore has kept, for all regions that <see cref="Limits"/> does not name.</param>
 internal sealed record RestoredStamps(long Limit)
@@ -24,6 +25,13 @@ internal sealed record RestoredStamps(long Limit)
 
     /// <summary>Returns the record after a further restore. A region that was never compared keeps the earlier limit.</summary>
     public RestoredStamps AfterRestore(long stamp) => WithLimits(limit => Math.Min(limit, stamp));
+
+    /// <summary>Returns the record after a recovery. The regions that it has compared keep their limits.</summary>
+    public RestoredStamps AfterRecovery(long stamp, IEnumerable<string> compared)
+    {
+        var lowered = AfterRestore(stamp);
+        return lowered with { Limits = lowered.Limits.SetItems(compared.Select(name => KeyValuePair.Create(name, LimitFor(name)))) };
+    }
 
     /// <summary>Returns the record after a comparison with some regions, at which the loss of the stamps up to one was accepted.</summary>
     public RestoredStamps AfterComparison(IEnumerable<string> regions, long accepted)

@@ -31,6 +31,10 @@ internal sealed record OpenPart(string Id, string Transaction, AttemptId Attempt
     public TransactionReply? Outcome { get; init; }
 }
 
+/// <summary>Records where a recovery has cut off a shard's stamps, as <see cref="RestoredStamps"/>. The reply is its holdings.</summary>
+/// <param name="Except">The regions with which the recovery has compared the shard.</param>
+internal sealed record AwaitComparison(IReadOnlyList<string> Except) : IRegionMessage;
+
 /// <summary>Tells a restored or recovered shard that it was compared with the other shards. The reply is true.</summary>
 /// <param name="Stamp">The greatest of its stamps on which another shard relies.</param>
 internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage

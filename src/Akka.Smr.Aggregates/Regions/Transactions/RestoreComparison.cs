@@ -30,7 +30,7 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             // A loss within the region can only be one that a recovery has accepted.
             findings = findings with { Losses = [.. findings.Losses.Where(loss => others.Contains(comparison.OtherRegionOf(loss)))] };
             if (findings.Problem() is { } problem)
-                return $"The region \"{region}\" was restored from a backup. {problem} {Remedy(region)}";
+                return $"The region \"{region}\" was restored or recovered. {problem} {Remedy(region)}";
             if (own.Shards.Values.Any(static clock => clock.IsUnverified))
                 return $"The region \"{region}\" was restored from a backup and shares transactions. Call ResumeAfterRestore first.";
             await comparison.Confirm(own, findings, others).ConfigureAwait(false);
@@ -38,7 +38,8 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
         }
         catch (SmrRejectedException rejected)
         {
-            return $"The restored region \"{region}\" must first be compared with {string.Join(", ", others)}. {rejected.Message}";
+            return $"The region \"{region}\" was restored or recovered, and must first be compared with {string.Join(", ", others)}. "
+                + rejected.Message;
         }
     }
 
