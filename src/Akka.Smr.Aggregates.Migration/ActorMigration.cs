@@ -78,6 +78,7 @@ public sealed class ActorMigration
     /// <summary>
     /// If true, the migration throws <see cref="MissingPastException"/> if an actor has deleted events that follow the imported ones, even
     /// if a snapshot covers them. By default it logs a warning and imports the snapshot, and the region's feed lacks those events.
+    /// The aggregate's next event then has their number in <see cref="AggregateEvent.MissingBefore"/>.
     /// </summary>
     public bool FailOnFeedGap { get; set; }
 

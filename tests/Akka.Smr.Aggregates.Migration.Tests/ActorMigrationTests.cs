@@ -100,6 +100,13 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         // Whoever was interrupted does it again, on another node or on this one.
         Assert.Equal(126, await Moving.Of(_new, _accounts).Finish("account-ann"));
         Assert.Equal(2.26m, await Balance("ann"));
+
+        // The event after each snapshot tells readers how many the feed lacks.
+        await Smr.Get(_new).Transaction().Execute("accounts", "bob", new Deposit(1)).Execute("accounts", "bob", new Deposit(1)).Commit();
+        var published = await Smr.Get(_new).AggregateEvents("accounts").Select(static read => read.Happened)
+            .Where(static happened => happened.AggregateId == "bob").Take(4)
+            .RunWith(Sink.Seq<AggregateEvent>(), _new.Materializer()).WaitAsync(Patience);
+        Assert.Equal([(4L, 3L), (5, 0), (10, 4), (11, 0)], published.Select(static one => (one.Sequence, one.MissingBefore)));
     }
 
     [Fact]

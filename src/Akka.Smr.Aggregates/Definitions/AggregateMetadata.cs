@@ -15,6 +15,9 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     /// <summary>The sequence number of the last imported event; zero if the aggregate was not imported.</summary>
     public long LastImported { get; init; }
 
+    /// <summary>The <see cref="AggregateEvent.MissingBefore"/> of the next event. It is not part of the shard's digest.</summary>
+    public long Unpublished { get; init; }
+
     /// <summary>True while the import is incomplete.</summary>
     public bool IsImporting { get; init; }
 

@@ -4,7 +4,7 @@ namespace Akka.Smr.Aggregates;
 
 /// <summary>An event of an aggregate, as event readers receive it.</summary>
 /// <param name="AggregateId">The id of the aggregate.</param>
-/// <param name="Sequence">The event's number within the aggregate, from 1 and without gaps.</param>
+/// <param name="Sequence">The event's number within the aggregate, from 1. Only a migration leaves gaps.</param>
 /// <param name="Event">The event. An event of an older type is converted to the current type; see <see cref="IFormerEvent"/>.</param>
 public sealed record AggregateEvent(string AggregateId, long Sequence, object Event)
 {
@@ -24,6 +24,12 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
 
     /// <summary>The <see cref="TransactionResult.Stamp"/> of that transaction; zero for the event of a single command.</summary>
     public long Stamp { get; init; }
+
+    /// <summary>
+    /// The number of events between this one and the aggregate's previous published event that no feed has, because a migration imported a
+    /// snapshot in their place. A projection that needs them must read the aggregate's state. Always zero if a region replicates commands.
+    /// </summary>
+    public long MissingBefore { get; init; }
 
     /// <summary>The positions in other shards' feeds up to which earlier events of the aggregate may be stored.</summary>
     internal IReadOnlyList<ShardFeedOffset> Follows { get; init; } = [];

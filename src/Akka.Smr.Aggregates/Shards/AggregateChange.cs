@@ -23,6 +23,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
 ///   uint32 summary_without_defaults = 300;   // only if it differs from summary
 ///   uint64 fork = 100;            // of the slice, with the aggregate's first event after that fork
+///   uint64 unpublished = 420;     // events that an imported snapshot has replaced since the last published one
 /// }
 /// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
 /// </code>
@@ -49,6 +50,8 @@ internal sealed class AggregateChange(string id)
     public long CreatedAtIndex { get; set; }
 
     public long Fork { get; set; }
+
+    public long Unpublished { get; set; }
 
     public List<ReadOnlyMemory<byte>> Events { get; } = new(1);
 
@@ -91,7 +94,7 @@ internal sealed class AggregateChange(string id)
             metadata = timer.Command.IsEmpty ? metadata.Without(timer.Key) : metadata.With(timer.Key);
         metadata = metadata with { PendingEffects = metadata.PendingEffects + Effects.Count };
         if (Sequence > 0)
-            metadata = metadata.AfterEvent(Fork);
+            metadata = metadata.AfterEvent(Fork) with { Unpublished = Unpublished };
         if (Import != ImportStage.None)
             metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence };
         var after = new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state);
@@ -130,6 +133,7 @@ internal sealed class AggregateChange(string id)
         writer.UInt64(14, Summary);
         writer.UInt64(300, SummaryWithoutDefaults ?? 0);
         writer.Int64(100, Sequence > 0 ? Fork : 0);
+        writer.Int64(420, Unpublished);
         return writer.ToArray();
     }
 
@@ -193,6 +197,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 100:
                 Fork = reader.Count();
+                break;
+            case 420:
+                Unpublished = reader.Count();
                 break;
         }
     }

@@ -21,6 +21,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   bool is_importing = 8;
 ///   OpenTransactions transactions = 9;
 ///   uint64 fork = 100;             // of its slice, at its last event
+///   uint64 unpublished = 420;      // events that an imported snapshot has replaced since the last published one
 /// }
 /// </code>
 /// A record with transactions starts with an impossible number of effects, so that a version without transactions refuses it instead of
@@ -69,6 +70,7 @@ internal sealed class AggregateRecordCodec
         writer.Bool(8, record.Metadata.IsImporting);
         writer.Bytes(9, transactions);
         writer.Int64(100, record.Metadata.Fork);
+        writer.Int64(420, record.Metadata.Unpublished);
         return record.Bytes = writer.ToArray();
     }
 
@@ -132,6 +134,9 @@ internal sealed class AggregateRecordCodec
                     break;
                 case 100:
                     metadata = metadata with { Fork = reader.Count() };
+                    break;
+                case 420:
+                    metadata = metadata with { Unpublished = reader.Count() };
                     break;
             }
         }

@@ -45,9 +45,11 @@ internal sealed class ChangeWriter(
                 At = at,
                 Tags = tags,
                 IsLast = isLast,
+                MissingBefore = change.Unpublished,
                 Follows = offsets.PreviousFeedOffsets,
             }));
         change.Events.Add(published);
+        change.Unpublished = 0;
         var type = CheckedTypeOf(read.Event, read.Body);
         if (!eventSamples.TryGetValue(type, out var sample))
             eventSamples.Add(type, sample = new RequiredMessage(type, Encode(new EventSample(change.Id, read.Event))));

@@ -75,6 +75,7 @@ internal sealed partial class ShardDecider(
         var metadata = record?.Metadata ?? new AggregateMetadata(before?.Metadata.CreatedAtIndex ?? apply.Index, 0, null);
         change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
         change.Fork = fork == metadata.Fork ? 0 : fork;
+        change.Unpublished = metadata.Unpublished;
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, _eventSamples);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
@@ -186,6 +187,8 @@ internal sealed partial class ShardDecider(
             return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
 
         change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot) : record?.Sequence > 0 ? null : Initial.Bytes;
+        if (batch.Snapshot is not null)
+            change.Unpublished += import.After - (record?.Sequence ?? 0);
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
         aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
         try

@@ -19,6 +19,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 ///   repeated FeedPlace follows = 7;
 ///   string transaction = 14;
 ///   fixed64 stamp = 15;         // of the transaction
+///   uint64 missing_before = 420;
 /// }
 /// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
 /// </code>
@@ -50,6 +51,7 @@ internal static class EventCodec
         WriteFollows(ref writer, @event.Follows);
         writer.String(14, @event.TransactionId);
         writer.Fixed64(15, @event.Stamp);
+        writer.Int64(420, @event.MissingBefore);
         byte[] bytes = [.. head, .. writer.Written];
         writer.ReleaseBuffer();
         return bytes;
@@ -65,7 +67,7 @@ internal static class EventCodec
         {
             if (reader.Field is 1 or 3 or 5)
                 writer.Bytes(reader.Field, reader.Bytes().Span);
-            else if (reader.Field is 2 or 6)
+            else if (reader.Field is 2 or 6 or 420)
                 writer.UInt64(reader.Field, reader.UInt64());
             else if (reader.Field == 4)
                 writer.Fixed64(4, reader.Fixed64());
@@ -94,7 +96,7 @@ internal static class EventCodec
     public static AggregateEvent Read(ReadOnlyMemory<byte> bytes, Akka.Serialization.Serialization? serialization)
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
-        var (transaction, stamp) = ((string?)null, 0L);
+        var (transaction, stamp, missing) = ((string?)null, 0L, 0L);
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
         var reader = new ProtoReader(bytes);
@@ -129,6 +131,9 @@ internal static class EventCodec
                 case 15:
                     stamp = (long)reader.Fixed64();
                     break;
+                case 420:
+                    missing = reader.Count();
+                    break;
             }
         }
 
@@ -142,6 +147,7 @@ internal static class EventCodec
             IsLast = isLast,
             TransactionId = transaction,
             Stamp = stamp,
+            MissingBefore = missing,
             Follows = follows?.ToArray() ?? [],
         };
     }
