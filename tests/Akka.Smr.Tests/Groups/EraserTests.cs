@@ -100,6 +100,9 @@ public sealed class EraserTests : IDisposable
                 }
                 akka.smr.node-name = {{_node}}
                 akka.smr.group { request-timeout = 30 s, journal-write-timeout = 30 s, trim-records = 3 }
+
+                # A command that is sent again is logged again, and the two groups would then differ in size.
+                akka.smr.group.retry-interval = 25 s
                 """).WithFallback(LogPersistence.DefaultConfig).WithFallback(SqlPersistence.DefaultConfiguration));
             try
             {
