@@ -234,6 +234,22 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         }
 
         [Fact]
+        public async Task A_second_job_imports_nothing_into_an_aggregate_that_has_ended_meanwhile()
+        {
+            await PutIn(Start("ann"), times: 2);
+            var overtaken = new DelayedRead(PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
+            var second = new ActorMigration(_new, _accounts, new AccountsPast(), overtaken, "akka.persistence.snapshot-store.sql")
+                .Copy("account-ann");
+            await overtaken.Reached.Task.WaitAsync(Patience);
+            await _migration.Finish("account-ann");
+            await Moving.Of(_new, _new.ActorOf(Props.Create(() => new ClosingRelay(_accounts, 1)))).Finish("account-ann");
+
+            overtaken.Released.SetResult(true);
+
+            Assert.Equal((2, 0m), (await second.WaitAsync(Patience), await Balance("ann")));
+        }
+
+        [Fact]
         public async Task What_fits_no_command_is_named()
         {
             var (ann, bob) = (Start("ann"), Start("bob"));
@@ -314,6 +330,20 @@ public abstract class ActorMigrationTests : IAsyncLifetime
                     await region.Ask<decimal>(new ShardingEnvelope(request.EntityId, new Close()), Patience);
                 region.Forward(request);
             });
+        }
+    }
+
+    private sealed class DelayedRead(SqlReadJournal journal) : ICurrentEventsByPersistenceIdQuery
+    {
+        public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource<bool> Released { get; } = new();
+
+        public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr)
+        {
+            Reached.TrySetResult();
+            var events = journal.CurrentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr);
+            return Source.FromTask(Released.Task).ConcatMany(_ => events);
         }
     }
 

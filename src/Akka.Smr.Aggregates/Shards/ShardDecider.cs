@@ -179,6 +179,11 @@ internal sealed partial class ShardDecider(
     private DecisionDraft? DecideImport(ChangeWriter writer, ImportEvents import, AggregateRecord? record, out string refusal)
     {
         var change = writer.Change;
+        refusal = "";
+
+        // A second job is still copying an aggregate that has ended. The store has its record until that end is applied.
+        if (record is null && (store.EndedImports.Find(change.Id) > 0 || store.Find(change.Id)?.Metadata.LastImported > 0))
+            return Draft(writer, import.After + import.Events.Count, record, StateOf(record), turn: null);
         var batch = ImportBatch.For(change.Id, import, record, aggregate);
         refusal = batch.Refusal ?? "";
         if (batch.Refusal is not null)
