@@ -33,6 +33,46 @@ public sealed class RuleLevelTests
         Assert.Equal(expected, string.Join(", ", found.Select(static one => $"{one.Id} {one.Severity}")));
     }
 
+    [Theory]
+    [InlineData("1.1.0", DiagnosticSeverity.Info)]
+    [InlineData("latest", DiagnosticSeverity.Error)]
+    public async Task Attributes_without_effect_on_a_replicated_type_are_errors_from_their_level(string level, DiagnosticSeverity severity)
+    {
+        var project = new UserProject(("Cards.cs", $"// editorconfig: akka_smr.rule_level = {level}\n" + """
+            using System.Text.Json.Serialization;
+            using Akka.Smr;
+            using Akka.Smr.Aggregates;
+            record Card([property: JsonIgnore] string Code, List<Money> Limits); // SMR0021
+            [JsonConverter(typeof(object))] record Money(long Cents); // SMR0021
+            record Issue([property: JsonPropertyName("first_name")] string FirstName, Harmless Rest); // SMR0021
+            record Issued([property: JsonConverter(typeof(object))] DateTime At); // SMR0021
+            record Receipt([property: JsonIgnore] int Number); // SMR0021
+            record View([property: JsonIgnore] int Number); // SMR0021
+            record OnlyForHttp([property: JsonIgnore] int Number);
+            record Harmless(
+                [property: JsonIgnore, Newtonsoft.Json.JsonProperty] string Hash,
+                [property: JsonIgnore, Newtonsoft.Json.JsonIgnore] string Secret,
+                [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyName("note")] string Note,
+                [FormerName("Sum")][property: JsonPropertyName("Sum")] int Total,
+                [property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek? Day)
+            {
+                [JsonIgnore] public int Computed => 2 * Total;
+            }
+            class Cards : Aggregate<Card>
+            {
+                public Cards()
+                {
+                    Command<Issue>((_, _) => Persist(new Issued(default)).Reply(_ => new Receipt(1)));
+                    Event<Issued>((card, _) => card);
+                    Query<int>((_, number) => number > 0 ? new View(number) : "none");
+                }
+            }
+            """));
+
+        await project.AssertExpectedDiagnostics();
+        Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(severity, found.Severity));
+    }
+
     /// <summary>A further rule needs the default severity of a suggestion, and a level from which it is a warning.</summary>
     [Fact]
     public void Only_the_rules_of_1_1_0_and_the_check_of_the_level_are_warnings_by_default() => Assert.Equal(

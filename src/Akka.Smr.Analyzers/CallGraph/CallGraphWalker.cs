@@ -57,7 +57,11 @@ internal sealed class CallGraphWalker
         foreach (var handler in _handlers)
             mutations.Check(handler, _report);
         _fields.Check(_report);
-        new StoredTypes(_code, _implementations, _report).Check(_functions.Values);
+        var stored = new StoredTypes(_code, _implementations, _report);
+        stored.Check(_functions.Values);
+        var replying = _handlers.Where(handler => handler.Kind is HandlerKinds.Command or HandlerKinds.Query);
+        new IgnoredAttributes(_code, _implementations, stored, _report)
+            .Check(_functions.Values, replying.Select(handler => _functions[handler.Symbol]));
     }
 
     private void ReportFindings(List<Step> steps)

@@ -49,10 +49,13 @@ internal sealed class Report(AggregateStates states, AggregateFields fields)
     public void Add(DiagnosticDescriptor rule, IOperation operation, params object[] arguments) =>
         Add(rule, LocationOf(operation), [NameOf(operation), .. arguments]);
 
-    public void Add(DiagnosticDescriptor rule, Location location, params object[] arguments)
+    public void Add(DiagnosticDescriptor rule, Location location, params object[] arguments) =>
+        Add(Diagnostic.Create(rule, location, arguments));
+
+    public void Add(Diagnostic diagnostic)
     {
-        if (_reportedAt.Add((location, rule)))
-            _diagnostics.Add(Diagnostic.Create(rule, location, arguments));
+        if (_reportedAt.Add((diagnostic.Location, diagnostic.Descriptor)))
+            _diagnostics.Add(diagnostic);
     }
 
     private bool IsRelevant(Finding finding, Step step)

@@ -21,9 +21,11 @@ internal static class RuleLevel
 
     /// <summary>Returns the severity in a file of a rule that a version has introduced.</summary>
     public static DiagnosticSeverity SeverityOf(Version introduced, AnalyzerConfigOptions file) =>
-        file.TryGetValue(Key, out var text) && Parse(text) is { } level && level >= introduced
-            ? DiagnosticSeverity.Warning
-            : DiagnosticSeverity.Info;
+        Includes(introduced, file) ? DiagnosticSeverity.Warning : DiagnosticSeverity.Info;
+
+    /// <summary>Returns true if a file's level includes the rules that a version has introduced.</summary>
+    public static bool Includes(Version introduced, AnalyzerConfigOptions file) =>
+        file.TryGetValue(Key, out var text) && Parse(text) is { } level && level >= introduced;
 
     /// <summary>Reports each invalid value once, in the first file that has it.</summary>
     public static void Check(CompilationAnalysisContext context)

@@ -27,4 +27,9 @@ internal static class StateRules
     public static readonly DiagnosticDescriptor AggregateField = new(
         "SMR0018", "An aggregate or a table state machine keeps data in a field",
         "'{0}' {1}, or mark a cache with [Transient]", Category, DiagnosticSeverity.Warning, true);
+
+    /// <summary>Its arguments are the attribute, its target, and the advice. <see cref="RuleLevel"/> makes it an error.</summary>
+    public static readonly DiagnosticDescriptor IgnoredAttribute = new(
+        "SMR0021", "An attribute of System.Text.Json has no effect on a replicated type",
+        "System.Text.Json's [{0}] has no effect when '{1}' is replicated: {2}", Category, DiagnosticSeverity.Info, true);
 }

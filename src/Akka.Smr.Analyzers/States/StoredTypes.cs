@@ -28,6 +28,9 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
     private readonly HashSet<ITypeSymbol> _visited = new(SymbolEqualityComparer.Default);
     private HashSet<string>? _namesInSerializers;
 
+    /// <summary>Hyperion is commonly bound to all types, and serializes private fields.</summary>
+    public bool MayUseHyperion => code.Compilation.ReferencedAssemblyNames.Any(assembly => assembly.Name == "Akka.Serialization.Hyperion");
+
     /// <summary>The identifiers in the project's own serializers and JSON converters.</summary>
     private HashSet<string> NamesInSerializers => _namesInSerializers ??=
     [
@@ -41,8 +44,7 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
     /// <summary>Checks the state of each aggregate, and the types that the functions declare as events or snapshots, or publish.</summary>
     public void Check(IEnumerable<Function> functions)
     {
-        // Hyperion is commonly bound to all types, and serializes private fields.
-        if (code.Compilation.ReferencedAssemblyNames.Any(assembly => assembly.Name == "Akka.Serialization.Hyperion"))
+        if (MayUseHyperion)
             return;
         foreach (var aggregate in implementations.Types)
         {
@@ -122,12 +124,17 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
     }
 
     private bool HasOwnSerialization(INamedTypeSymbol type) =>
-        type.HasAttribute("JsonConverter", "JsonObject", "DataContract", "TypeConverter")
-        || type.HasAttribute("ProtoContract", "MessagePackObject", "MemoryPackable")
+        type.HasAttribute("JsonConverter", "JsonObject", "DataContract") || HasOwnSerializer(type)
+        || (type.BaseType is { } inherited && !inherited.IsIn("System") && HasOwnSerialization(inherited));
+
+    /// <summary>Returns true on any sign that a type is not written member by member.</summary>
+    public bool HasOwnSerializer(INamedTypeSymbol type) =>
+        type.GetAttributes().Any(attribute => attribute.AttributeClass.Is("Newtonsoft.Json.JsonConverterAttribute"))
+        || type.HasAttribute("TypeConverter", "ProtoContract", "MessagePackObject", "MemoryPackable")
         || NamesInSerializers.Contains(type.Name)
         || type.AllInterfaces.Any(one => one.Is("System.Runtime.Serialization.ISerializable") || one.Is("Akka.Util.ISurrogated")
             || one.Is("Google.Protobuf.IMessage") || (!one.IsIn("System") && NamesInSerializers.Contains(one.Name)))
-        || (type.BaseType is { } inherited && !inherited.IsIn("System") && HasOwnSerialization(inherited));
+        || (type.BaseType is { } inherited && !inherited.IsIn("System") && HasOwnSerializer(inherited));
 
     private bool IsOwn(ISymbol symbol) => symbol.IsInSource() && symbol.ContainingAssembly.IsSame(code.Compilation.Assembly);
 
