@@ -209,6 +209,9 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.LeaderZoneWarning"/>.</summary>
     public string? LeaderZoneWarning { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.FormatWarning"/>.</summary>
+    public string? FormatWarning { get; init; }
+
     public static ReplicaView Of(GroupStatus status, GroupVerdict verdict) => new(
         status.Role,
         status.Term,
@@ -235,6 +238,7 @@ internal sealed record ReplicaView(
         Zone = NullIfEmpty(status.Zone),
         LeaderZone = NullIfEmpty(status.LeaderZone),
         LeaderZoneWarning = status.LeaderZoneWarning,
+        FormatWarning = status.FormatWarning,
     };
 
     public static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;

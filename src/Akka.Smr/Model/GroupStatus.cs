@@ -163,6 +163,12 @@ public sealed record GroupStatus
     /// </summary>
     public string? UpgradeWarning { get; init; }
 
+    /// <summary>
+    /// For the leader: names the nodes of the standby because of which the group still writes the formats of an earlier version. Null if
+    /// there are none.
+    /// </summary>
+    public string? FormatWarning { get; init; }
+
     /// <summary>For the leader: true while timers and effects wait for <c>ResumeAfterRestore</c>.</summary>
     public bool IsScheduledWorkSuspended { get; init; }
 

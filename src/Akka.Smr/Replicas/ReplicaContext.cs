@@ -61,6 +61,10 @@ internal sealed class ReplicaContext
     public bool OtherSiteReportsLessThan(int version) =>
         SiteSettings.OtherNodes.Any(node => _sites.EntryVersions.GetValueOrDefault(node.Address, version) < version);
 
+    /// <summary>Returns the names of the other site's nodes that have not reported this entry version.</summary>
+    public IEnumerable<string> OtherNodesBefore(int version) => SiteSettings.OtherNodes
+        .Where(node => _sites.EntryVersions.GetValueOrDefault(node.Address) < version).Select(static node => node.Name);
+
     /// <summary>True if the site, or for a shard its region's plan, allows this group to be bootstrapped.</summary>
     public bool MayBootstrap => Site.TakesCommands && !AwaitsPlan && SiteObstacle is null;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.HistoricalQueries;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -43,6 +44,7 @@ internal sealed partial class ReplicaIncarnation
                     ReplicatesDecisions = Requests.Switch.IsOn,
                     HandlerChangeWarning = Requests.Switch.Warning,
                     LeaderZoneWarning = LeaderZone.Warning,
+                    FormatWarning = CommandKinds.DescribeWaitForStandby(this),
                 };
                 status = request.ChecksLinks ? status.WithLinks(this, Leader?.LeaderName) : status;
                 var role = IsCopy ? StandbyRole : Role.ToString();

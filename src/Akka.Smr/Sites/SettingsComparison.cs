@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Sites;
 
-/// <summary>Compares the keys of <c>akka.smr.site</c> that all nodes of both sites must share.</summary>
+/// <summary>Compares the keys of <c>akka.smr.site</c> that all nodes of both sites must share, and their cultures.</summary>
 internal static class SettingsComparison
 {
     private const string LeaseMembers = "lease.members";
@@ -34,6 +34,18 @@ internal static class SettingsComparison
                 + (nodes.Count > 1 ? " Give all nodes of both sites the same value." : "")
                 + (inForce is null ? "" : $" The lease keeps the agreed \"{inForce}\" until both sites have agreed on a change.");
         }
+    }
+
+    /// <summary>Describes the cultures of the nodes that run handlers, if they differ; otherwise returns null.</summary>
+    public static string? CultureDifference(IEnumerable<SiteReport> reports)
+    {
+        var nodes = reports.Where(static report => report.Culture is not null && report.Replicas.Any(static one => !one.IsWitness))
+            .ToLookup(static report => report.Culture, static report => report.Node);
+        var cultures = nodes.Select(static one => $"{one.Key} on {SitePicture.List(one)}");
+        return nodes.Count < 2 ? null
+            : $"Handlers run under the culture {string.Join(", and under ", cultures)}. A handler that formats, parses or sorts text "
+                + "without naming a culture gives different results there. Give all nodes of both sites the same culture, with the LANG "
+                + "variable or CultureInfo.DefaultThreadCurrentCulture.";
     }
 
     // A node of version 1.1.0 reports only whether it has a lease.

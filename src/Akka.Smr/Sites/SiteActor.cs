@@ -18,6 +18,7 @@ namespace Akka.Smr.Sites;
 /// </summary>
 internal sealed class SiteActor : UntypedActor, IDisposable
 {
+    private readonly HandlerCulture _culture = HandlerCulture.Of(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorTimers _timers = new(Context);
     private readonly SiteContext _site = SiteContext.Of(Context.System);
@@ -255,6 +256,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
                 LeaseProblem = _site.Lease!.Problem,
                 LacksLease = !_site.Lease.IsHeld,
                 Settings = request.WantsSettings ? SettingsComparison.ValuesOf(Settings) : null,
+                Culture = request.WantsSettings ? _culture.Description : null,
             };
             if (request.Step == SiteStep.Update)
                 requester.Tell(WithProgress(report), self);

@@ -162,6 +162,8 @@ internal sealed class SitePicture
             yield return $"On {List(same.Select(static report => report.Node))}: {same.Key}";
         foreach (var difference in SettingsComparison.Differences(Own.Concat(Others), Lease.Agreement.Current))
             yield return difference;
+        if (SettingsComparison.CultureDifference(Own.Concat(Others)) is { } cultures)
+            yield return cultures;
         if (Lease.IsLeaseExpected && standby.Count > 0 && Record.RoleOf(other) == SiteRole.Standby
             && Lease.Obstacle(other, primary) is { } obstacle)
             yield return $"A promotion would need the operator's confirmation. {obstacle}";

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Smr.StateMachines;
@@ -17,12 +18,14 @@ public sealed class StrictEntryTests
             sites.Machine = Props.Create<Machine>();
             sites.Start([.. East, "w1", "w2"]);
             Assert.False(IsStrict(sites));
+            Assert.Contains("or later: w3.", Assert.Single(FormatWarnings(sites)), StringComparison.Ordinal);
             var probe = new Probe { Included = "sent" };
             Assert.Contains("need version 1.2.0", sites.Await(sites["e1"].Execute<Probe>(probe)).Detail, StringComparison.Ordinal);
 
             sites.Start("w3");
             sites.World.RunFor(TimeSpan.FromSeconds(5));
             Assert.True(IsStrict(sites));
+            Assert.Empty(FormatWarnings(sites));
             Assert.Equal(probe, sites.Await(sites["e1"].Execute<Probe>(probe)).Value);
 
             sites.World.RunFor(TimeSpan.FromSeconds(5));
@@ -32,6 +35,22 @@ public sealed class StrictEntryTests
             Assert.True(IsStrict(sites));
         },
         "akka.smr.site.retain-for = 0 s\nakka.smr.group.raft.trailing-entries = 0");
+
+    [Fact]
+    public void Site_status_names_a_standby_node_with_another_culture() => RunStopped(1, sites =>
+    {
+        sites.Start([.. East, "w1", "w2"]);
+        var usual = CultureInfo.CurrentCulture;
+        CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NumberDecimalSeparator = "!" } };
+        sites.Start("w3");
+        CultureInfo.CurrentCulture = usual;
+
+        sites.AwaitStatus("e1", static status => status.Problems.Any(
+            static problem => problem.Contains("234!5; 12/31/2000) on w3.", StringComparison.Ordinal)));
+    });
+
+    private static List<string> FormatWarnings(SiteWorld sites) =>
+        [.. East.Select(node => sites.Await(sites[node].Status()).FormatWarning).OfType<string>()];
 
     private static bool IsStrict(SiteWorld sites)
     {

@@ -68,6 +68,8 @@ internal static class AdministrationCodec
             message.HandlerChangeWarning = warning;
         if (status.UpgradeWarning is { } upgrade)
             message.UpgradeWarning = upgrade;
+        if (status.FormatWarning is { } format)
+            message.FormatWarning = format;
         if (status.ScheduledWorkFault is { } blocked)
             message.ScheduledWorkFault = blocked;
         if (status.SerializationLoss is { } loss)
@@ -118,6 +120,7 @@ internal static class AdministrationCodec
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
             UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,
+            FormatWarning = message.HasFormatWarning ? message.FormatWarning : null,
             IsScheduledWorkSuspended = message.IsScheduledWorkSuspended,
             Origin = message.Origin <= (uint)GroupOriginKind.Recovery ? (GroupOriginKind)message.Origin : GroupOriginKind.Unknown,
             OriginIndex = message.OriginIndex,

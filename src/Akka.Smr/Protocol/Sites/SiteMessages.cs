@@ -137,6 +137,10 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.Culture"/>; null unless the settings were requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Culture { get; init; }
+
     /// <summary>True at a primary that has lost a group or region, and does not bootstrap it. <see cref="Problem"/> names it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasLostData { get; init; }

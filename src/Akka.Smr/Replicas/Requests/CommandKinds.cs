@@ -11,6 +11,14 @@ internal static class CommandKinds
     public static bool AreStrict(IReplicaIncarnation leader) => leader.Core.CommonVersion >= EntryCodec.StrictVersion
         && (leader.Core.VersionSeen >= EntryCodec.StrictVersion || leader.Host.OtherSiteReads(EntryCodec.StrictVersion));
 
+    /// <summary>See <see cref="GroupStatus.FormatWarning"/>.</summary>
+    public static string? DescribeWaitForStandby(IReplicaIncarnation leader) =>
+        leader.Core.CommonVersion >= EntryCodec.StrictVersion && !AreStrict(leader)
+            ? "The group writes the formats of version 1.1.0, which omit unset members, until these nodes of the standby have answered "
+                + $"with 1.2.0 or later: {string.Join(", ", leader.Host.OtherNodesBefore(EntryCodec.StrictVersion))}. Start or upgrade "
+                + "them, or remove them from akka.smr.site.nodes."
+            : null;
+
     /// <summary>
     /// Returns the reason to refuse idempotency keys for a replica that cannot object itself, or null. A member that does not read vetted
     /// entries would skip the command, and an older standby would stop at it. A node that is merely down does not block keys.
