@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Tables;
 using Xunit;
 
@@ -58,6 +59,21 @@ public sealed class TextJsonTests : ChangedTypesTest
         Assert.Single(WarningsOf(() => Load<Named>(Save(new Named("a", "b"), 4)))),
         StringComparison.Ordinal);
 
+    [Theory]
+    [MemberData(nameof(Formats))]
+    public void Rename_that_only_JsonPropertyName_declares_is_unreadable(int format) => Assert.Contains(
+        "[FormerName(\"First_Name\")]",
+        Assert.Throws<UnknownMemberException>(() => Read(Replace(Write(new Named("a", "b"), format), "FirstName", "First_Name"))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Message_whose_content_only_an_ignored_converter_would_store_is_refused()
+    {
+        using var check = new PayloadCheckScope(LossGuard.Outputs);
+
+        Assert.Contains("Cents._value", Assert.Throws<LossyStateException>(() => Write(Cents.Of(5), 4)).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Elements_and_nodes_keep_their_text()
     {
@@ -85,6 +101,16 @@ public sealed class TextJsonTests : ChangedTypesTest
 
     public sealed record Documents(
         JsonElement Element, JsonNode Node, List<object> Others, JsonElement? Absent = null, JsonElement Undefined = default);
+
+    [JsonConverter(typeof(JsonConverter<Cents>))]
+    public sealed class Cents
+    {
+        private long _value;
+
+        public static Cents Of(long value) => new() { _value = value };
+
+        public override string ToString() => $"{_value}";
+    }
 
     public sealed class Counter
     {

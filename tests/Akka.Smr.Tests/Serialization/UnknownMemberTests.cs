@@ -73,6 +73,25 @@ public sealed class UnknownMemberTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Message_with_a_renamed_member_is_unreadable_in_the_fourth_format() => Assert.All(
+        new (object Message, string Member)[]
+        {
+            (new Before(700), "Sum"), (new List<object> { new Before(0), new Before(700) }, "Sum"),
+            (new Extended(7) { Count = 1 }, "Count"),
+            (new Extended(7) { Tags = ["a"] }, "Tags"), (new Holder(1, new Renamed(2)), "Kept"),
+            (new Active { IsActive = false }, "IsActive"),
+            (new Shelf<Before>(ImmutableDictionary<int, Before>.Empty.Add(1, new Before(700))), "Sum"),
+        },
+        one => Assert.Contains(
+            $"lacks \"{one.Member}\", and has the member \"Old\"",
+            Assert.Throws<UnknownMemberException>(() => Read(Replace(Write(one.Message, 4), $"\"{one.Member}\"", "\"Old\""))).Message,
+            StringComparison.Ordinal));
+
+    [Fact]
+    public void Older_code_reads_a_message_with_an_added_member() =>
+        Assert.Equal(new Before(7), Read(Retype<Extended, Before>(Write(new Extended(7) { Note = "a" }, 4))));
+
+    [Fact]
     public void Member_that_is_no_longer_stored_is_refused() =>
         Assert.Throws<UnreadablePartException>(() => Load<Computed>(Retype<Before, Computed>(Save(new Before(700), 2))));
 

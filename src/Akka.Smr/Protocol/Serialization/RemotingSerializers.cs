@@ -57,6 +57,9 @@ internal sealed class RemotingSerializers
             new(of, null),
         ]);
 
+    /// <summary>Returns true for a serializer of Akka.Remote.</summary>
+    public static bool Contains(Serializer serializer) => serializer.GetType().Assembly == typeof(RemoteSettings).Assembly;
+
     /// <summary>Deserializes a payload, with a serializer of Akka.Remote if it needs one that this node lacks.</summary>
     public static object? Deserialize(Akka.Serialization.Serialization serialization, byte[] body, int id, string manifest)
     {
@@ -77,7 +80,7 @@ internal sealed class RemotingSerializers
     {
         var own = _serialization.FindSerializerFor(message);
         var fallback = _serialization.FindSerializerForType(typeof(object));
-        if (own != fallback && own.GetType().Assembly != typeof(RemoteSettings).Assembly)
+        if (own != fallback && !Contains(own))
             return (own, own.Identifier);
         return _bindings.Find(binding => binding.Type.IsInstanceOfType(message)) is { Serializer: not null } found
             ? (found.Serializer, found.Id)

@@ -4,6 +4,7 @@ using Akka.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Serialization;
 
@@ -136,6 +137,10 @@ internal static class UserPayload
 
     /// <summary>Returns true if the payload is JSON of the fourth format.</summary>
     public static bool HasAllMembers(ReadOnlySpan<byte> payload) => payload is [OfJson, UserJson.CompleteMark, ..];
+
+    /// <summary>Returns true if the payload is JSON of an earlier format, in which a missing member may have been unset.</summary>
+    public static bool OmitsMembers(ReadOnlySpan<byte> payload) =>
+        payload is [OfJson, not UserJson.CompleteMark, ..] || IsAkkaJson(payload);
 
     /// <summary>Returns true if the payload is in Akka.NET's own JSON.</summary>
     public static bool IsAkkaJson(ReadOnlySpan<byte> payload) => payload is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, ..];
@@ -300,7 +305,7 @@ internal static class UserPayload
         var chosen = _variant?.For(message);
         var serializer = chosen?.Serializer ?? serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
-        if (isDefault && format != PayloadFormatVersion.First)
+        if (isDefault ? format != PayloadFormatVersion.First : chosen is null && NeedsEscapes(message, serializer, format))
             return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, format);
 
         var body = !isDefault ? serializer.ToBinary(message)
@@ -319,6 +324,14 @@ internal static class UserPayload
         body.CopyTo(bytes[(HeaderBytes + manifestBytes)..]);
         return whole;
     }
+
+    /// <summary>
+    /// Returns true for a string in which Akka.Remote's serializer would replace an unpaired surrogate. A variant does replace it, and so
+    /// matches the receipt of a leader that has read the text from an earlier format.
+    /// </summary>
+    private static bool NeedsEscapes(object message, Serializer serializer, PayloadFormatVersion format) =>
+        format == PayloadFormatVersion.Fourth && message is string text && RemotingSerializers.Contains(serializer)
+        && Identifiers.Problem(text, "text") is not null;
 
     private static void WriteHead(Span<byte> bytes, byte formatByte, int serializerId, string manifest)
     {

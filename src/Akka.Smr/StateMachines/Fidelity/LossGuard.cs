@@ -25,10 +25,16 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
     {
+        var model = TypeModel.Of(message.GetType());
+
         // The recipient of a request may run an earlier version.
         if (rule == ComparisonRule.Request && UserPayload.HasAllMembers(payload.Span) && UnpairedSurrogates.AreIn(payload.Span))
+        {
             payload = UnpairedSurrogates.Replace(payload.Span);
-        var model = TypeModel.Of(message.GetType());
+            if (message is string && FindLoss(serialization, message, model, payload) is { } replaced)
+                throw new LossyStateException(replaced);
+        }
+
         if (model.PlainData.IsOwn || serialization.FindSerializerFor(message) is not NewtonSoftJsonSerializer json
             || json.GetType() != typeof(NewtonSoftJsonSerializer) || (IsOrdinary(json, payload.Span) && model.PlainData.Covers(message))
             || FindLoss(serialization, message, model, payload) is not { } loss)

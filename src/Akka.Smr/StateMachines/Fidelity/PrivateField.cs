@@ -11,6 +11,17 @@ internal sealed class PrivateField(StateMember member)
 
     private readonly FieldInfo _field = member.Field;
     private readonly Type _owner = member.Field.DeclaringType!;
+    private object? _isRunning;
+
+    /// <summary>True for a <see cref="RunningValue"/>.</summary>
+    public bool IsRunning => (bool)(_isRunning ??= member.Model.Kind == TypeKind.Scalar && !KnownTypes.IsLibrary(_owner)
+        && RunningValue.IsIn(
+            _field, MethodsOf(_owner).Where(static method => !IsGenerated(method)).Select(MethodCode.Of).OfType<List<Instruction>>()));
+
+    /// <summary>True if JSON has the value: the field is marked for that, or a stored property merely returns it.</summary>
+    public bool IsStored => member.Declaration.CustomAttributes.Any(static mark =>
+            mark.AttributeType.Name is "JsonPropertyAttribute" or "JsonIncludeAttribute")
+        || Array.Exists(_owner.GetProperties(Declared), IsStoredBy);
 
     /// <summary>True if every method that reads the field can also fill it, and assigns no public member.</summary>
     public bool IsFilledOnUse => Fillers.Length > 0;
@@ -46,6 +57,12 @@ internal sealed class PrivateField(StateMember member)
         type.GetMethods(Declared).Concat(type.GetNestedTypes(Declared).SelectMany(MethodsOf));
 
     private static bool IsGenerated(MethodBase method) => method.IsDefined(typeof(CompilerGeneratedAttribute));
+
+    private bool IsStoredBy(PropertyInfo property) =>
+        property.GetMethod is { IsPublic: true } getter && !IsGenerated(getter) && !StateMember.IsMarked(property)
+        && MethodCode.Of(getter)?.FindAll(static one => one.Member is not null) is [var only] && only.Reads(_field)
+        && (property.CanWrite || _owner.GetConstructors().SelectMany(static one => one.GetParameters())
+            .Any(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)));
 
     private IEnumerable<StateMember> AssignedBy(Computation filler) =>
         TypeModel.Of(_owner).Content.Where(other => filler.Assigns(other.Field));

@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -25,11 +27,12 @@ internal static class StateComparison
             && AreEvidentlyEqual(original, readBack, TypeModel.Of(original.GetType()), depth: 0))
             return null;
         var root = new Step(null, null, 0, (original ?? readBack)?.GetType(), IsPrivate: false);
-        var loss = new Walk(null, rule, fillsCaches: false).Run(original, readBack, root);
+        var unfilled = new Walk(null, rule, fillsCaches: false);
+        var loss = unfilled.Run(original, readBack, root);
 
         // A private field that a getter computes on first use is a cache, even if it is not marked as one.
         return loss is { IsPrivate: true } && rule != ComparisonRule.WithoutCaches
-            ? new Walk(null, rule, fillsCaches: true).Run(original, readBack, root)
+            ? new Walk(null, rule, fillsCaches: true).Run(original, readBack, root) ?? unfilled.LostHistory
             : loss;
     }
 
@@ -120,6 +123,12 @@ internal static class StateComparison
         private readonly Walk? _outer = outer;
         private StateLoss? _loss;
 
+        /// <summary>The first <see cref="RunningValue"/> that differs. Filling the caches could hide that.</summary>
+        public StateLoss? LostHistory { get; private set; }
+
+        // Version 1.1 stores such a row, and may apply the same entry.
+        private bool ChecksHistory => rule != ComparisonRule.Row || !EarlierFormatScope.AppliesToWriting;
+
         private bool IsDecided => _loss is not null && (!_loss.IsPrivate || _outer is not null);
 
         private bool IsMessage => rule is ComparisonRule.Output or ComparisonRule.Request;
@@ -146,6 +155,12 @@ internal static class StateComparison
                 item is not null && KnownTypes.DefinitionOf(item.GetType()) == typeof(KeyValuePair<,>)
                     ? TypeModel.Of(item.GetType()).Content[0].Get(item)
                     : item);
+
+        /// <summary>True for private content that a converter of System.Text.Json is meant to store.</summary>
+        private static bool IsLeftToConverter(StateMember member, TypeModel owner, Step path) =>
+            (TextJsonAttributes.HasConverter(owner.Type) || TextJsonAttributes.HasConverter(path.Member?.Declaration))
+            && ((member.Model.Kind == TypeKind.Scalar && member.Field.IsInitOnly)
+                || !Array.Exists(owner.Content, static one => one.IsPublic));
 
         private void Report(StateLoss loss) => _loss = _loss is null || (_loss.IsPrivate && !loss.IsPrivate) ? loss : _loss;
 
@@ -208,6 +223,10 @@ internal static class StateComparison
                 if (AreSame(before, after, member.Model) || (!member.IsPublic && IsCache(member.Private, original, readBack)))
                     continue;
                 var step = path.To(member, model.Type);
+                if (!member.IsPublic && ChecksHistory && member.Private.IsRunning && !Equals(before, after))
+                    LostHistory ??= step.Loss("it depends on earlier values, and is read back without them");
+                if (fillsCaches && IsMessage && !member.IsPublic && IsLeftToConverter(member, model, path))
+                    step = step with { IsPrivate = path.IsPrivate };
                 if (fillsCaches && IsMessage && !member.IsPublic && member.Private.ChangedView(original, readBack) is { } view)
                     Report(step.Loss($"{view} is read back with another value") with { IsPrivate = path.IsPrivate });
                 else

@@ -29,6 +29,7 @@ internal sealed class StateMember
         Name = field.Name.StartsWith('<') ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name.TrimEnd('@');
         Type = field.FieldType;
         var property = Name == field.Name ? null : Array.Find(owner.GetProperties(Declared), each => each.Name == Name);
+        Declaration = property ?? (MemberInfo)field;
 
         // A hand-written getter that uses the keyword "field" may fill the field lazily.
         IsPublic = field.IsPublic || (property?.GetMethod is { IsPublic: true } getter
@@ -37,19 +38,22 @@ internal sealed class StateMember
 
         // A data contract stores only the members that it lists.
         IsPublic &= !owner.IsDefined(typeof(DataContractAttribute), inherit: false)
-            || (property ?? (MemberInfo)field).IsDefined(typeof(DataMemberAttribute));
+            || Declaration.IsDefined(typeof(DataMemberAttribute));
         IsTransient = IsMarked(field) || (property is not null && IsMarked(property)) || owner.GetEvent(field.Name, Declared) is not null;
     }
 
     private StateMember(FieldDescriptor field, Type message)
     {
-        (Name, IsPublic) = (field.PropertyName, true);
+        (Name, IsPublic, Declaration) = (field.PropertyName, true, message);
         Type = message.GetProperty(Name, Declared)?.PropertyType ?? typeof(object);
         _get = owner => field.Accessor.GetValue((IMessage)owner);
     }
 
     /// <summary>The name in the source code.</summary>
     public string Name { get; }
+
+    /// <summary>The field or property in the source code, which has the attributes. For a protobuf member, its message.</summary>
+    public MemberInfo Declaration { get; }
 
     /// <summary>The declared type.</summary>
     public Type Type { get; }

@@ -59,6 +59,31 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         }
     }
 
+    [Fact]
+    public void Running_value_is_a_loss_even_while_it_equals_its_recomputation()
+    {
+        AssertLost("_peak", static gauge => gauge.Peak);
+        AssertLost("_high", static gauge => gauge.High());
+        AssertLost("_low", static gauge => gauge.Low());
+        AssertLost("_wasFull", static gauge => gauge.WasFull());
+
+        void AssertLost(string field, Func<Gauge, object> read)
+        {
+            var gauge = new Gauge { Level = 7 };
+            read(gauge);
+            Assert.Equal($"Gauge.{field}", LossOf(gauge)?.Member);
+        }
+    }
+
+    [Fact]
+    public void Caches_with_a_cursor_a_version_or_a_sentinel_are_no_running_values()
+    {
+        var totals = new Totals { Items = [3, 4], Version = 1 };
+        Assert.Equal((7, 4, 3, 2), (totals.Sum, totals.Last, totals.First, totals.Size));
+
+        Assert.Null(LossOf(totals));
+    }
+
     private StateLoss? LossOf(object state)
     {
         var codec = new StateCodec(Sys.Serialization, state.GetType());
@@ -80,6 +105,72 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         public int Max() => _max ??= Items.Max(static item => Math.Abs(item));
 
         public bool Has(int price) => (_index ??= [.. Items]).Contains(price);
+    }
+
+    private sealed class Gauge
+    {
+        private int _peak;
+        private decimal _high;
+        private long? _low;
+        private bool _wasFull;
+
+        public int Level { get; set; }
+
+        public int Peak => _peak = Math.Max(_peak, Level);
+
+        public decimal High()
+        {
+            if (Level > _high)
+                _high = Level;
+            return _high;
+        }
+
+        public long Low()
+        {
+            if (_low is null || _low > Level)
+                _low = Level;
+            return _low.Value;
+        }
+
+        public bool WasFull() => _wasFull |= Level > 5;
+    }
+
+    private sealed class Totals
+    {
+        private int _sum;
+        private int _summed;
+        private int _last;
+        private int _version;
+        private long? _first;
+        private decimal _size = -1;
+
+        public List<int> Items { get; init; } = [];
+
+        public int Version { get; init; }
+
+        public long? First => _first > 0 ? _first : _first = Items[0];
+
+        public decimal Size => _size < 0 ? _size = Math.Max(Items.Count, Version) : _size;
+
+        public int Sum
+        {
+            get
+            {
+                while (_summed < Items.Count)
+                    _sum += Items[_summed++];
+                return _sum;
+            }
+        }
+
+        public int Last
+        {
+            get
+            {
+                if (_version < Version)
+                    (_last, _version) = (Items[^1], Version);
+                return _last;
+            }
+        }
     }
 
     private sealed class Order

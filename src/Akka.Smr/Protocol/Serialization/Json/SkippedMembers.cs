@@ -12,14 +12,16 @@ internal sealed class SkippedMembers
     private const int MaxMembers = 32;
     private const int MaxNameCharacters = 200;
 
-    private readonly List<(Type Type, string Member)> _filled = [];
-
-    // The first occurrence of each member that was unset.
-    private readonly Dictionary<(Type Type, string Member), (JsonObjectContract Contract, IJsonLineInfo Position)> _unset = [];
+    // The first occurrence of each member with a value, and the first without one.
+    private readonly List<Occurrence> _filled = [];
+    private readonly List<Occurrence> _unset = [];
 
     // A shared object is stored where it first occurs, under an id. Json.NET reads a reference to a skipped id as null.
     private readonly Dictionary<string, (Type Type, string Member)> _objects = [];
     private readonly Dictionary<string, int> _references = [];
+    private JContainer? _root;
+
+    private sealed record Occurrence((Type Type, string Member) Key, JsonObjectContract Contract, IJsonLineInfo Position);
 
     /// <summary>The first value that lost content in a conversion to its member's type; see <see cref="LossyConversions"/>.</summary>
     public (Type Type, string Path, string Loss)? Conversion { get; set; }
@@ -31,15 +33,9 @@ internal sealed class SkippedMembers
     {
         var type = Nullable.GetUnderlyingType(contract.UnderlyingType) ?? contract.UnderlyingType;
         var member = (type, name.Length <= MaxNameCharacters ? name : name[..MaxNameCharacters]);
-        if (!isDropped && !StoredDefaults.IsUnset(value))
-        {
-            if (_filled.Count < MaxMembers && !_filled.Contains(member))
-                _filled.Add(member);
-        }
-        else if (!isDropped && value is not null && _unset.Count < MaxMembers)
-        {
-            _unset.TryAdd(member, (contract, value));
-        }
+        var found = StoredDefaults.IsUnset(value) ? _unset : _filled;
+        if (!isDropped && value is not null && found.Count < MaxMembers && !found.Exists(one => one.Key == member))
+            found.Add(new Occurrence(member, contract, value));
 
         foreach (var property in (value as JContainer)?.Descendants().OfType<JProperty>() ?? [])
         {
@@ -56,25 +52,34 @@ internal sealed class SkippedMembers
     /// </summary>
     public List<(Type Type, string Member)> Losses(ReadOnlySpan<byte> json)
     {
-        JContainer? root = null;
-        var losses = new List<(Type Type, string Member)>(_filled);
-        foreach (var (member, (contract, position)) in _unset)
+        var losses = _filled.ConvertAll(static one => one.Key);
+        foreach (var unset in _unset)
         {
-            var initialized = contract.Properties.Where(property => IsAlwaysStored(property)
-                && (contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is { } parameter
-                    ? DeclaredDefaults.AppliesTo(parameter)
-                    : !MemberInitialization.StaysDefault(contract, property))).ToList();
-            if (initialized.Count == 0 || losses.Contains(member))
-                continue;
-            root ??= Parse(json);
-            var owner = root.Descendants().OfType<JProperty>().FirstOrDefault(one => one.Name == member.Member
-                && one.Value is IJsonLineInfo at && (at.LineNumber, at.LinePosition) == (position.LineNumber, position.LinePosition));
-            var stored = (owner?.Parent as JObject)?.Properties().Select(one => contract.Properties.GetClosestMatchProperty(one.Name));
-            if (stored is not null && initialized.Except(stored).Any())
-                losses.Add(member);
+            if (!losses.Contains(unset.Key) && FindMissing(unset, json, property => IsInitialized(unset.Contract, property)) is not null)
+                losses.Add(unset.Key);
         }
 
         return losses;
+    }
+
+    /// <summary>
+    /// Returns a lost member that has probably been renamed, and the member that lacks its value; null if there is none. Newer code that
+    /// has only added a member still writes all the others in the fourth format. In the earlier ones, only an attribute shows a rename.
+    /// </summary>
+    public (Type Type, string Member, string Missing)? FindRename(ReadOnlySpan<byte> json)
+    {
+        var isComplete = UserJson.IsReadAsComplete(json);
+        foreach (var skipped in _filled.Concat(_unset))
+        {
+            var hasAll = isComplete && skipped.Contract.ItemNullValueHandling != NullValueHandling.Ignore;
+            var missing = FindMissing(skipped, json, property =>
+                (TextJsonAttributes.Names(property, skipped.Key.Member) || (hasAll && IsAlwaysStored(property)))
+                && (_filled.Contains(skipped) || IsInitialized(skipped.Contract, property)));
+            if (missing is not null)
+                return (skipped.Key.Type, skipped.Key.Member, missing.PropertyName!);
+        }
+
+        return null;
     }
 
     /// <summary>Returns a skipped member that holds an object to which a member that was read refers, or null.</summary>
@@ -94,7 +99,25 @@ internal sealed class SkippedMembers
     }
 
     private static bool IsAlwaysStored(JsonProperty property) =>
-        property is { Ignored: false, Writable: true, NullValueHandling: null, DefaultValueHandling: null, ShouldSerialize: null };
+        property is { Readable: true, NullValueHandling: null, DefaultValueHandling: null, ShouldSerialize: null, GetIsSpecified: null };
+
+    private static bool IsInitialized(JsonObjectContract contract, JsonProperty property) => property.Writable && IsAlwaysStored(property)
+        && (contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is { } parameter
+            ? DeclaredDefaults.AppliesTo(parameter)
+            : !MemberInitialization.StaysDefault(contract, property));
+
+    /// <summary>Returns the first expected member that the object with a skipped member lacks, or null.</summary>
+    private JsonProperty? FindMissing(Occurrence skipped, ReadOnlySpan<byte> json, Func<JsonProperty, bool> isExpected)
+    {
+        var (properties, position) = (skipped.Contract.Properties, skipped.Position);
+        var expected = properties.Where(property => !property.Ignored && isExpected(property)).ToList();
+        if (expected.Count == 0)
+            return null;
+        var owner = (_root ??= Parse(json)).Descendants().OfType<JProperty>().FirstOrDefault(one => one.Name == skipped.Key.Member
+            && one.Value is IJsonLineInfo at && (at.LineNumber, at.LinePosition) == (position.LineNumber, position.LinePosition));
+        var stored = (owner?.Parent as JObject)?.Properties().Select(one => properties.GetClosestMatchProperty(one.Name));
+        return stored is null ? null : expected.Except(stored).FirstOrDefault();
+    }
 
     private static JContainer Parse(ReadOnlySpan<byte> json)
     {

@@ -31,6 +31,13 @@ internal static class TextJsonAttributes
     public static ConstructorInfo? ConstructorOf(Type type) =>
         Array.Find(type.GetConstructors(Declared), static one => one.IsDefined(typeof(TextJson.JsonConstructorAttribute)));
 
+    /// <summary>Returns true if a type or member has <c>[JsonConverter]</c>.</summary>
+    public static bool HasConverter(MemberInfo? declared) => declared?.IsDefined(typeof(TextJson.JsonConverterAttribute)) == true;
+
+    /// <summary>Returns true if a member has this name in its <c>[JsonPropertyName]</c>.</summary>
+    public static bool Names(JsonProperty member, string name) =>
+        string.Equals(Find<TextJson.JsonPropertyNameAttribute>(member)?.Name, name, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Applies <c>[JsonInclude]</c> and <c>[JsonRequired]</c>.</summary>
     public static void Apply(JsonProperty property, MemberInfo member)
     {
@@ -50,7 +57,7 @@ internal static class TextJsonAttributes
     {
         if (contract.Converter is not null)
             return;
-        List<string> unsupported = type.IsDefined(typeof(TextJson.JsonConverterAttribute)) ? [$"[JsonConverter] on {type.Name}"] : [];
+        List<string> unsupported = HasConverter(type) ? [$"[JsonConverter] on {type.Name}"] : [];
         foreach (var member in contract.Properties.Where(static member => !member.Ignored))
         {
             if (IsIgnored(member))

@@ -12,8 +12,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>
 /// Reports stored members that their class no longer has, unless they are unset or declared as dropped. They are an error in state that
 /// ends with <see cref="StateMark"/>. Elsewhere they are a warning: state of version 1.0.0 must keep opening, and a message from a node
-/// that already runs newer code must not stop this one. The same holds for <see cref="LossyConversions"/>, except that
-/// they are always an error in the fourth format.
+/// that already runs newer code must not stop this one. In the fourth format, a renamed member and
+/// <see cref="LossyConversions"/> are always an error.
 /// </summary>
 internal sealed class UnknownMembers(ActorSystem system)
 {
@@ -120,6 +120,14 @@ internal sealed class UnknownMembers(ActorSystem system)
                     $"The member \"{owner.Member}\" of {owner.Type} cannot be dropped: it stores an object to which another member "
                     + "refers. Restore the member, clear it with a command, take a snapshot, and then remove it.");
             }
+        }
+
+        // Version 1.1 ignores the member, and may apply the same entry.
+        if (losses.Count > 0 && !EarlierFormatScope.AppliesToReading && findings.FindRename(json) is var (changed, former, missing))
+        {
+            throw new UnknownMemberException(
+                $"Serialized data of {changed} lacks \"{missing}\", and has the member \"{former}\", which the type does not have. "
+                + Remedy(former));
         }
 
         // A state of version 1.0.0 has no mark, but it has reference ids.
