@@ -22,6 +22,7 @@ namespace Akka.Smr.Aggregates.Shards;
 ///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
 ///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
 ///   uint32 summary_without_defaults = 300;   // only if it differs from summary
+///   fixed64 full_fingerprint = 410;          // like fingerprint; only if that is a sample, and not in every change
 ///   uint64 fork = 100;            // of the slice, with the aggregate's first event after that fork
 ///   uint64 unpublished = 420;     // events that an imported snapshot has replaced since the last published one
 /// }
@@ -62,6 +63,8 @@ internal sealed class AggregateChange(string id)
     public bool IsEnd { get; set; }
 
     public (uint Shape, uint Value) Fingerprint { get; set; }
+
+    public (uint Shape, uint Value) FullFingerprint { get; set; }
 
     public uint Summary { get; set; }
 
@@ -126,12 +129,13 @@ internal sealed class AggregateChange(string id)
         foreach (var effect in Effects)
             writer.Bytes(8, effect.Span);
         writer.Bool(9, IsEnd);
-        writer.Fixed64(10, ((ulong)Fingerprint.Shape << 32) | Fingerprint.Value);
+        writer.Fixed64(10, Join(Fingerprint));
         writer.Bytes(11, TimerAnswers.Span);
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
         writer.UInt64(14, Summary);
         writer.UInt64(300, SummaryWithoutDefaults ?? 0);
+        writer.Fixed64(410, Join(FullFingerprint));
         writer.Int64(100, Sequence > 0 ? Fork : 0);
         writer.Int64(420, Unpublished);
         return writer.ToArray();
@@ -177,8 +181,10 @@ internal sealed class AggregateChange(string id)
                 IsEnd = reader.Bool();
                 break;
             case 10:
-                var both = reader.Fixed64();
-                Fingerprint = ((uint)(both >> 32), (uint)both);
+                Fingerprint = Split(reader.Fixed64());
+                break;
+            case 410:
+                FullFingerprint = Split(reader.Fixed64());
                 break;
             case 11:
                 TimerAnswers = reader.Bytes();
@@ -203,6 +209,10 @@ internal sealed class AggregateChange(string id)
                 break;
         }
     }
+
+    private static ulong Join((uint Shape, uint Value) fingerprint) => ((ulong)fingerprint.Shape << 32) | fingerprint.Value;
+
+    private static (uint Shape, uint Value) Split(ulong both) => ((uint)(both >> 32), (uint)both);
 
     private static TimerChange ReadTimer(ProtoReader reader)
     {

@@ -116,7 +116,7 @@ internal sealed partial class ShardDecider
         var own = FingerprintOf(state);
         if (own.Shape == change.Fingerprint.Shape)
         {
-            if (own.Value != change.Fingerprint.Value)
+            if (own.Value != change.Fingerprint.Value || DiffersInFull(change, state))
                 throw new ResultMismatchException($"{Describe(change, events)} {OtherState} {EventHandlerRemedy}");
             return;
         }
@@ -129,6 +129,10 @@ internal sealed partial class ShardDecider
                 $"{Describe(change, events)} {OtherState} The members of {_definition.StateType.Name} have changed too. A new member must "
                 + $"stay unset for existing events, and a removed one needs [DroppedMember]. {EventHandlerRemedy}");
     }
+
+    private bool DiffersInFull(AggregateChange change, object? state) => change.FullFingerprint != default
+        && FullFingerprint.Of(state, _definition.StateType) is var own
+        && own.Shape == change.FullFingerprint.Shape && own.Value != change.FullFingerprint.Value;
 
     /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>
     private void ThrowIfEventIsIncomplete(AggregateChange change, object[] events)

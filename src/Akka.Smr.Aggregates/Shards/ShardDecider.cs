@@ -125,8 +125,17 @@ internal sealed partial class ShardDecider(
     /// </summary>
     private void AddFingerprint(AggregateChange change, object? state)
     {
-        if (state is null || !shard.Losses.ToleratesPublicLoss(serialization, state))
-            (change.Fingerprint, change.Summary) = (FingerprintOf(state), FingerprintSummary.Of(state));
+        if (state is not null && shard.Losses.ToleratesPublicLoss(serialization, state))
+            return;
+        change.Fingerprint = Fingerprint.Of(state, _definition.StateType, out var isSample);
+        if (isSample)
+        {
+            var bytes = change.StartState.Length + change.Events.Sum(static published => (long)published.Length);
+            var budget = FullFingerprint.BudgetAt(change.Sequence, change.Events.Count, bytes);
+            change.FullFingerprint = FullFingerprint.Of(state, _definition.StateType, budget);
+        }
+
+        change.Summary = FingerprintSummary.Of(state);
         if (change.Summary != 0 && FingerprintSummary.Of(state, omitsDefaults: true) is var summary && summary != change.Summary)
             change.SummaryWithoutDefaults = summary;
     }
@@ -164,9 +173,9 @@ internal sealed partial class ShardDecider(
             state = RunEventHandlers(StartOfEvents(change, record), events);
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
-            AddFingerprint(change, state);
             for (var i = 0; i < events.Length; i++)
                 writer.Publish(++change.Sequence, (bodies[i], events[i]), apply.UtcNow, isLast: decision.IsEnd && i == events.Length - 1);
+            AddFingerprint(change, state);
         }
 
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);

@@ -38,6 +38,24 @@ public sealed class MixedReleaseRules : IDisposable
         Assert.Contains("have changed too", mismatch.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Changed_event_handler_is_noticed_in_a_large_collection()
+    {
+        var (leader, follower) = (Start(factor: 1), Start(factor: 2));
+
+        var decision = leader.Decide("a", new Move(7, null));
+
+        Assert.Null(Start(factor: 1).Apply(decision));
+        Assert.Throws<ResultMismatchException>(() => follower.Apply(decision));
+
+        LoggedShard Start(int factor)
+        {
+            var shard = new LoggedShard(_system, Props.Create<Street>(factor), 1);
+            shard.Apply(EntryKind.DecisionsOn, []);
+            return shard;
+        }
+    }
+
     private object? ApplyOnOlderFollower<TNewer>(int? floor, int number = 7)
         where TNewer : AggregateBase
     {
@@ -63,6 +81,18 @@ public sealed class MixedReleaseRules : IDisposable
     internal sealed record Home2(int Number, int? Floor, int Rooms = 2, bool IsOwned = true)
     {
         public string Country { get; init; } = "NL";
+    }
+
+    internal sealed record Numbers(HashSet<int> Taken);
+
+    internal sealed class Street : Aggregate<Numbers>
+    {
+        public Street(int factor)
+            : base(new Numbers([]))
+        {
+            Command<Move>((_, move) => Persist(new Moved1(move.Number)));
+            Event<Moved1>((_, moved) => new Numbers([.. Enumerable.Range(factor * moved.Number, 100)]));
+        }
     }
 
     internal sealed class Older : Aggregate<Home1>

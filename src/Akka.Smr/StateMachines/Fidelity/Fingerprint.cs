@@ -29,12 +29,17 @@ internal static class Fingerprint
     /// The type as which the state is declared. It matters only for a state that is itself a collection, which is otherwise treated as
     /// unordered. All replicas must pass the same type.
     /// </param>
-    public static (uint Shape, uint Value) Of(object? state, Type? declared = null)
+    public static (uint Shape, uint Value) Of(object? state, Type? declared = null) => Of(state, declared, out _);
+
+    /// <summary>Also tells whether the result has left out content that a <see cref="FullFingerprint"/> covers.</summary>
+    public static (uint Shape, uint Value) Of(object? state, Type? declared, out bool isSample)
     {
+        isSample = false;
         try
         {
             var walk = new Walk(tracksShape: true);
             var value = walk.Hash(state, declared is null ? Undeclared : TypeModel.Of(declared), Budget, 0);
+            isSample = walk.IsSample;
             return (Fold(walk.Shape + 1), Fold(value));
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
@@ -64,11 +69,11 @@ internal static class Fingerprint
         return value ^ (value >> 31);
     }
 
-    private static ulong Append(ulong hash, ulong next) => Mix((hash * 31) + next);
+    public static ulong Append(ulong hash, ulong next) => Mix((hash * 31) + next);
 
-    private static uint Fold(ulong hash) => (uint)(Mix(hash) >> 32);
+    public static uint Fold(ulong hash) => (uint)(Mix(hash) >> 32);
 
-    private static ulong OfScalar(object value) => value switch
+    public static ulong OfScalar(object value) => value switch
     {
         string { Length: <= MaxCharacters } text => OfText(text),
         string text => Append(
@@ -124,6 +129,8 @@ internal static class Fingerprint
         /// <summary>The sum of the shapes of the visited types and of all types that they declare.</summary>
         public ulong Shape { get; private set; }
 
+        public bool IsSample { get; private set; }
+
         public ulong Hash(object? value, TypeModel declared, int budget, int depth)
         {
             if (value is null || declared.Kind is TypeKind.Handle or TypeKind.Service)
@@ -133,9 +140,11 @@ internal static class Fingerprint
             {
                 if (value is Enum)
                     Include(model);
+                IsSample |= value is string { Length: > MaxCharacters };
                 return OfScalar(value);
             }
 
+            IsSample |= budget == 0 || depth == MaxDepth;
             if (budget == 0 || depth == MaxDepth)
                 return 0;
             if (model.Kind == TypeKind.Collection)
@@ -143,6 +152,7 @@ internal static class Fingerprint
 
             Include(model);
             var (plan, hash) = (model.FingerprintPlan, 0UL);
+            IsSample |= tracksShape && plan.StoredFields.Length > 0;
             foreach (var member in plan.Members)
                 hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
             return hash;
@@ -156,6 +166,7 @@ internal static class Fingerprint
             if (declared?.Order == ItemOrder.Indexed && count is { } length)
             {
                 var (samples, sampled) = (Math.Min(length, Math.Min(MaxSamples, budget)), (ulong)length);
+                IsSample |= samples < length;
 
                 // The hash of a byte is its value. Reading it directly saves a box for each sample.
                 var bytes = item.Type == typeof(byte) && collection.GetType() == typeof(byte[]) ? (byte[])collection : null;
@@ -172,6 +183,7 @@ internal static class Fingerprint
             var isOrdered = declared?.Order == ItemOrder.Sequential;
             var limit = Math.Min(isOrdered ? MaxSamples : MaxUnorderedItems, budget);
             var size = count ?? actual.Items(collection).Cast<object?>().Take(limit + 1).Count();
+            IsSample |= size > limit;
             if (size == 0 || (size > limit && !isOrdered))
                 return (ulong)size;
             var (taken, left, hash) = (Math.Min(size, limit), Math.Min(size, limit), (ulong)size);

@@ -28,6 +28,10 @@ internal sealed class FingerprintPlan
     /// <summary>The covered members, ordered by name.</summary>
     public StateMember[] Members { get; }
 
+    /// <summary>The non-public members that are stored, ordered by name. Only a <see cref="FullFingerprint"/> covers them.</summary>
+    public StateMember[] StoredFields => field ??=
+        HasShape ? [.. _model.Content.Where(static member => !member.IsPublic && !IsHashCode(member) && member.Private.IsStored)] : [];
+
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
 
