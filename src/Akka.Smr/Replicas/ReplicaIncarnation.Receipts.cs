@@ -37,6 +37,8 @@ internal sealed partial class ReplicaIncarnation
         Divergence.OnApplied(applied);
         Accepting.OnApplied(applied);
         Transfers.Check();
+        if (applied.IsSnapshotOutdated)
+            Step(Input.OptionalSnapshotWanted());
         ReceiptWriter.LogWhenDue();
     }
 

@@ -17,6 +17,9 @@ namespace Akka.Smr.StateMachines;
 internal readonly record struct CommandResult(
     Akka.Serialization.Serialization Serialization, Entry Entry, ReadOnlyMemory<byte> Reply, ChangeRecord Changes)
 {
+    /// <summary>The enums that these bytes have unset; empty unless the entry is strict.</summary>
+    public required UnsetEnum[] UnsetEnums { get; init; }
+
     /// <summary>Returns the hashes that this result has on each kind of node.</summary>
     /// <param name="command">The serialized command, which determines the format of its result.</param>
     public IEnumerable<uint> PossibleHashes(ReadOnlyMemory<byte> command)

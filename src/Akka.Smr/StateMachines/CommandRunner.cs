@@ -18,6 +18,7 @@ internal sealed class CommandRunner(
     NonDeterministicFailure failureClassifier)
 {
     private readonly CommandReader _reader = new(definition.Handlers, serialization, failureClassifier);
+    private readonly List<UnsetEnum> _unsetEnums = [];
 
     // Sessions store outcomes, so a long failure text would be stored once per session.
     private const int MaxFailureCharacters = 1024;
@@ -53,6 +54,8 @@ internal sealed class CommandRunner(
             entry, UserPayload.OutputFormatOf(payload, entry.Kind), serialization, entry.Kind.IsChecked ? _reader : null);
         definition.Watch.Enter(command);
         CanonicalOrder.IsEnabled = entry.Kind.IsChecked;
+        _unsetEnums.Clear();
+        UnsetEnum.Written = entry.Kind.IsStrict ? _unsetEnums : null;
         using var rows = EarlierFormatScope.ForWriting(!entry.Kind.IsStrict && definition.Decider is null);
         try
         {
@@ -83,6 +86,7 @@ internal sealed class CommandRunner(
         finally
         {
             CanonicalOrder.IsEnabled = false;
+            UnsetEnum.Written = null;
             definition.Rows?.Discard();
             definition.Watch.Exit();
             ScheduledWork.Leave();
@@ -178,7 +182,10 @@ internal sealed class CommandRunner(
 
     /// <summary>Returns the result of the last command, which has succeeded with this reply.</summary>
     public CommandResult ResultOf(Entry entry, ReadOnlyMemory<byte> reply) =>
-        new(serialization, entry, UserPayload.IsAkkaJson(reply.Span) ? HashedFormOf(reply) : reply, ScheduledWork.CopyChanges());
+        new(serialization, entry, UserPayload.IsAkkaJson(reply.Span) ? HashedFormOf(reply) : reply, ScheduledWork.CopyChanges())
+        {
+            UnsetEnums = [.. _unsetEnums],
+        };
 
     /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
     public static Outcome TextOutcome(ReplyKind kind, EntryId at, string text) =>

@@ -107,6 +107,7 @@ internal sealed partial class MachineHost
 
         Adopt(restorer);
         BeginRollbackLog(restorer.Checkpoint);
+        _isSnapshotOutdated = restorer.OmitsMembers;
         if (restorer.Checkpoint is null)
         {
             _rollback?.MarkLarge();

@@ -13,6 +13,8 @@ internal sealed partial class MachineHost
     {
         Confirmed = _entries.Results.ConfirmedUpTo(applied.UpTo),
         Hashes = _entries.Results.TakeHashes(),
+        ZeroMembers = _entries.Results.TakeZeroMembers(),
+        IsSnapshotOutdated = !applied.IsRestored && TakeOutdatedSnapshot(),
         ExpectsReceipts = _entries.Results.ExpectsReceipts,
         HasStrictEntries = _entries.HasStrictEntries,
         IsAccepting = _entries.Results.PendingAcceptance is not null,

@@ -11,6 +11,18 @@ namespace Akka.Smr.StateMachines;
 internal sealed partial class MachineHost
 {
     private SnapshotTaker? _taker;
+    private bool _isSnapshotOutdated;
+
+    /// <summary>
+    /// Returns true once if the restored snapshot has an earlier format. A default that is added later does not apply to that format, so
+    /// no member may keep it longer than the others. A receipt or a strict entry shows that the group has left version 1.0.0 for good.
+    /// </summary>
+    private bool TakeOutdatedSnapshot()
+    {
+        var isDue = _isSnapshotOutdated && (_entries.Results.ExpectsReceipts || _entries.HasStrictEntries);
+        _isSnapshotOutdated &= !isDue;
+        return isDue;
+    }
 
     private void OnTakeSnapshot(TakeSnapshot request)
     {

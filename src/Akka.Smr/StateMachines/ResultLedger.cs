@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines;
@@ -13,6 +14,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
 {
     private readonly Queue<Result> _unconfirmed = [];
     private readonly List<uint> _unreported = [];
+    private readonly List<UnsetEnum> _unreportedEnums = [];
     private LinkedList<Receipt> _upcoming = [];
 
     private readonly record struct Result(LogIndex Index, uint Hash, ReadOnlyMemory<byte> Command, CommandResult? Bytes);
@@ -37,6 +39,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     {
         _unconfirmed.Clear();
         _unreported.Clear();
+        _unreportedEnums.Clear();
         ExpectsReceipts = expectsReceipts;
     }
 
@@ -85,6 +88,11 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
             ComparedCount++;
         _unconfirmed.Enqueue(result);
         _unreported.Add(result.Hash);
+        foreach (var unset in bytes?.UnsetEnums ?? [])
+        {
+            if (!_unreportedEnums.Contains(unset))
+                _unreportedEnums.Add(unset);
+        }
     }
 
     /// <summary>Applies a receipt entry. Throws <see cref="ResultMismatchException"/> if it contradicts this replica.</summary>
@@ -119,6 +127,16 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
         return hashes;
     }
 
+    /// <summary>Returns what the unset enums stand for in the results that were recorded since the last call.</summary>
+    public ReadOnlyMemory<ZeroMember> TakeZeroMembers()
+    {
+        if (_unreportedEnums.Count == 0)
+            return default;
+        var members = _unreportedEnums.SelectMany(static unset => unset.ZeroMembers).ToArray();
+        _unreportedEnums.Clear();
+        return members;
+    }
+
     // In a receipt, zero marks an entry that ran no command.
     private static uint NonZero(uint hash) => hash == 0 ? 1 : hash;
 
@@ -127,13 +145,20 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     {
         if (PendingAcceptance is not null || receipt.HashAt(result.Index.Value) is not { } recorded)
             return false;
-        if (recorded == result.Hash || result.Bytes?.PossibleHashes(result.Command).Select(NonZero).Contains(recorded) == true)
-            return true;
-        throw new ResultMismatchException(
-            $"The command {nameOf(result.Command)} has another result than the leader recorded: its success or failure, its reply, or its "
-            + "events, timers or effects differ.")
+        if (recorded != result.Hash && result.Bytes?.PossibleHashes(result.Command).Select(NonZero).Contains(recorded) != true)
+            throw Mismatch(result, "its success or failure, its reply, or its events, timers or effects differ.");
+        foreach (var unset in result.Bytes?.UnsetEnums ?? [])
         {
-            Index = result.Index,
-        };
+            foreach (var member in unset.ZeroMembers)
+            {
+                if (receipt.Contradicts(member))
+                    throw Mismatch(result, unset.DescribeChange());
+            }
+        }
+
+        return true;
     }
+
+    private ResultMismatchException Mismatch(in Result result, string difference) =>
+        new($"The command {nameOf(result.Command)} has another result than the leader recorded: {difference}") { Index = result.Index };
 }

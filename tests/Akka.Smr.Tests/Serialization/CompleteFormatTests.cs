@@ -7,6 +7,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
+using Akka.Smr.Storage.Tables;
 using Newtonsoft.Json;
 using Xunit;
 
@@ -96,6 +97,28 @@ public sealed class CompleteFormatTests : ChangedTypesTest
     [Fact]
     public void Snapshot_records_that_entries_are_strict() =>
         Assert.True(SnapshotHeader.Decode(new SnapshotHeader(default, []) { HasStrictEntries = true }.Encode()).HasStrictEntries);
+
+    [Fact]
+    public void Hash_of_a_row_survives_an_added_member() => Assert.Equal(
+        TableRow.Create(KeySpace.Rows, [1], Save(new OldWallet(7), 4), index: 5).Hash,
+        TableRow.Create(KeySpace.Rows, [1], Save(new Wallet(7), 4), index: 5).Hash);
+
+    [Fact]
+    public void Restored_snapshot_of_an_earlier_format_is_reported_as_outdated_once()
+    {
+        var (old, upgraded) = (Start(Props.Create(() => new Echo())), Start(Props.Create(() => new Echo())));
+        old.Apply(Script.Noop());
+        upgraded.Restore(Script.All[^1].Id, old.Capture(Script.All[^1].Id));
+
+        Assert.Equal([false, true, false], new[] { EntryKind.VettedCommand, EntryKind.VettedCommand.Strict, EntryKind.VettedCommand.Strict }
+            .Select(IsOutdatedAfter).ToList());
+
+        bool IsOutdatedAfter(EntryKind kind)
+        {
+            upgraded.Tell(new ApplyEntries(new[] { Script.Write(kind, Write(new Wallet(7), 4)) }, WantReplies: true));
+            return upgraded.Probe.ExpectMsg<EntriesApplied>().IsSnapshotOutdated;
+        }
+    }
 
     private byte[] Run(EntryKind kind, byte[] command) =>
         Assert.Single(Start(Props.Create(() => new Echo())).Apply(new StateMachines.LogScript(Sys).Write(kind, command))).Payload.ToArray();

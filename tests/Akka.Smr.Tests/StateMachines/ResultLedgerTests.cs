@@ -22,6 +22,19 @@ public sealed class ResultLedgerTests
         Assert.Equal("01" + "0500000000000000" + "04030201" + "00000000", Convert.ToHexString(Results(5, 0x01020304, 0).Payload.Span));
 
     [Fact]
+    public void Receipt_with_zero_members_has_the_stored_format_and_contradicts_only_another_name()
+    {
+        var bytes = Receipt.Encode(ReceiptKind.Results, 5, [7], [ZeroMember.Of("a", "b"), ZeroMember.Of("b", null)]);
+        var receipt = Receipt.In(EntryOf(bytes))!.Value;
+
+        Assert.Equal("040500000000000000" + "02000000" + "2C290CE4E52D0CE7" + "E52D0CE700000000" + "07000000", Convert.ToHexString(bytes));
+        Assert.Equal((ReceiptKind.Results, 5, 7u), (receipt.Kind, receipt.Last, receipt.HashAt(5)));
+        Assert.True(receipt.Contradicts(ZeroMember.Of("a", "c")));
+        Assert.All(["a", "b", "added"], subject => Assert.False(receipt.Contradicts(ZeroMember.Of(subject, "b"))));
+        Assert.Null(Receipt.In(EntryOf(bytes[..^8])));
+    }
+
+    [Fact]
     public void Result_hash_is_the_crc32c_of_kind_length_and_reply()
     {
         var chain = new DigestChain();

@@ -25,29 +25,62 @@ internal enum ReceiptKind : byte
 /// <param name="Hashes">The encoded hashes.</param>
 internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyMemory<byte> Hashes)
 {
-    public const int HeaderBytes = 1 + sizeof(long);
+    private const int HeaderBytes = 1 + sizeof(long);
+
+    // Replaces the kind Results if a count (uint32) and that many ZeroMembers precede the hashes. Only strict entries have any.
+    private const byte ResultsWithZeroMembers = 4;
 
     /// <summary>The last index of the range.</summary>
     public long Last => Number + (Hashes.Length / sizeof(uint)) - 1;
 
-    public static byte[] Encode(ReceiptKind kind, long number = 0, ReadOnlySpan<uint> hashes = default)
+    /// <summary>What the unset enums in these results stood for on the leader; null if there are none.</summary>
+    public ZeroMember[]? ZeroMembers { get; private init; }
+
+    /// <summary>Returns the size of a receipt without its hashes.</summary>
+    public static int BytesBeforeHashes(int zeroMembers) =>
+        HeaderBytes + (zeroMembers == 0 ? 0 : sizeof(uint) + (zeroMembers * ZeroMember.Bytes));
+
+    public static byte[] Encode(
+        ReceiptKind kind, long number = 0, ReadOnlySpan<uint> hashes = default, ReadOnlySpan<ZeroMember> zeroMembers = default)
     {
-        var bytes = new byte[HeaderBytes + (hashes.Length * sizeof(uint))];
-        bytes[0] = (byte)kind;
+        var (bytes, length) = (new byte[BytesBeforeHashes(zeroMembers.Length) + (hashes.Length * sizeof(uint))], HeaderBytes);
+        bytes[0] = zeroMembers.IsEmpty ? (byte)kind : ResultsWithZeroMembers;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), number);
-        for (var i = 0; i < hashes.Length; i++)
-            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(HeaderBytes + (i * sizeof(uint))), hashes[i]);
+        if (!zeroMembers.IsEmpty)
+            Append((uint)zeroMembers.Length);
+        foreach (var (subject, name) in zeroMembers)
+        {
+            Append(subject);
+            Append(name);
+        }
+
+        foreach (var hash in hashes)
+            Append(hash);
         return bytes;
+
+        void Append(uint value)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(length), value);
+            length += sizeof(uint);
+        }
     }
 
     /// <summary>Returns the receipt in an entry; null if the entry is not a valid receipt.</summary>
     public static Receipt? In(Entry entry)
     {
         var bytes = entry.Payload.Span;
-        if (entry.Kind != EntryKind.Receipt || bytes.Length < HeaderBytes || (bytes.Length - HeaderBytes) % sizeof(uint) != 0
-            || (ReceiptKind)bytes[0] is not (ReceiptKind.Results or ReceiptKind.End or ReceiptKind.Acceptance))
+        if (entry.Kind != EntryKind.Receipt || bytes.Length < HeaderBytes || (bytes.Length - HeaderBytes) % sizeof(uint) != 0)
             return null;
-        return new Receipt((ReceiptKind)bytes[0], BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), entry.Payload[HeaderBytes..]);
+        var (number, rest) = (BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), entry.Payload[HeaderBytes..]);
+        if ((ReceiptKind)bytes[0] is ReceiptKind.Results or ReceiptKind.End or ReceiptKind.Acceptance)
+            return new Receipt((ReceiptKind)bytes[0], number, rest);
+        var count = rest.IsEmpty ? 0 : NumberAt(rest, 0);
+        if (bytes[0] != ResultsWithZeroMembers || count == 0 || count > (rest.Length - sizeof(uint)) / ZeroMember.Bytes)
+            return null;
+        var members = new ZeroMember[count];
+        for (var i = 0; i < members.Length; i++)
+            members[i] = new ZeroMember(NumberAt(rest, (2 * i) + 1), NumberAt(rest, (2 * i) + 2));
+        return new Receipt(ReceiptKind.Results, number, entry.Payload[BytesBeforeHashes(members.Length)..]) { ZeroMembers = members };
     }
 
     /// <summary>Returns the receipts among these entries that hold at least one hash.</summary>
@@ -64,7 +97,22 @@ internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyM
     }
 
     /// <summary>Returns the hash of an entry; null if the index is outside the range.</summary>
-    public uint? HashAt(long index) => index < Number || index > Last
-        ? null
-        : BinaryPrimitives.ReadUInt32LittleEndian(Hashes.Span[((int)(index - Number) * sizeof(uint))..]);
+    public uint? HashAt(long index) => index < Number || index > Last ? null : NumberAt(Hashes, (int)(index - Number));
+
+    /// <summary>Returns true if the leader had another member for the same subject. A value without a name may have got one.</summary>
+    public bool Contradicts(ZeroMember own)
+    {
+        var isListed = false;
+        foreach (var (subject, name) in ZeroMembers ?? [])
+        {
+            if (subject == own.Subject && (name == own.Name || name == 0))
+                return false;
+            isListed |= subject == own.Subject;
+        }
+
+        return isListed;
+    }
+
+    private static uint NumberAt(ReadOnlyMemory<byte> numbers, int index) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(numbers.Span[(index * sizeof(uint))..]);
 }

@@ -24,6 +24,9 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
     private readonly List<uint> _hashes = [];
     private long _first;
 
+    // The zero members in those results. There are at most two for each property of the application's messages.
+    private readonly List<ZeroMember> _zeroMembers = [];
+
     // The last index that a receipt of this leadership covers.
     private long _loggedUpTo;
     private TimeSpan _nextAt;
@@ -56,11 +59,18 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
             while (_first + _hashes.Count < start)
                 _hashes.Add(0);
             _hashes.AddRange(applied.Hashes.Span);
+            foreach (var member in applied.ZeroMembers.Span)
+            {
+                if (!_zeroMembers.Contains(member))
+                    _zeroMembers.Add(member);
+            }
         }
 
         var confirmed = (int)Math.Clamp(applied.Confirmed.Value - _first + 1, 0, _hashes.Count);
         _hashes.RemoveRange(0, confirmed);
         _first += confirmed;
+        if (_hashes.Count == 0)
+            _zeroMembers.Clear();
     }
 
     /// <summary>Logs an empty receipt before the group's first command, so that every replica waits for that command's receipt.</summary>
@@ -103,13 +113,15 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
     /// <summary>Logs the outstanding receipt regardless of the interval, as before a leadership transfer.</summary>
     public void LogNow()
     {
-        var limit = Math.Min(MaxHashesPerEntry, (_host.Settings.Raft.MaxCommandBytes - Receipt.HeaderBytes) / sizeof(uint));
+        var maxBytes = _host.Settings.Raft.MaxCommandBytes;
+        var zeroMembers = _zeroMembers.Take(maxBytes / 2 / ZeroMember.Bytes).ToArray();
+        var limit = Math.Min(MaxHashesPerEntry, (maxBytes - Receipt.BytesBeforeHashes(zeroMembers.Length)) / sizeof(uint));
         while (_isReady && Unlogged is > 0 and var unlogged)
         {
             _nextAt = _host.Clock + Interval;
             var (offset, count) = (_hashes.Count - unlogged, Math.Min(unlogged, limit));
             var hashes = CollectionsMarshal.AsSpan(_hashes).Slice(offset, count);
-            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes)))
+            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes, zeroMembers)))
                 return;
             _loggedUpTo = _first + offset + count - 1;
         }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Keys;
@@ -37,6 +38,9 @@ internal sealed class SnapshotRestorer(
 
     /// <summary>The serialized user state, if it is small enough. Read it after the last piece.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
+
+    /// <summary>True if an earlier version has stored the user's state without its unset members.</summary>
+    public bool OmitsMembers { get; private set; }
 
     /// <summary>The request for the next piece.</summary>
     public ReadSnapshot Request => new(snapshot, _piece);
@@ -100,6 +104,7 @@ internal sealed class SnapshotRestorer(
             default:
                 versions.Current.Declared.Restore(versions.Current.Codec.Decode(frame));
                 _checkpoint.Add(frame);
+                OmitsMembers |= !Header.HasStrictEntries && UserPayload.OmitsMembers(frame.Span);
                 break;
         }
     }

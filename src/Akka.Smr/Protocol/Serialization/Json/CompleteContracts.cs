@@ -15,6 +15,7 @@ internal sealed class CompleteContracts(
     ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool isCompared = false)
     : UserContracts(system, converters, isGraph, sorts: isCompared)
 {
+    private readonly ExtendedActorSystem _system = system;
     private readonly bool _isCompared = isCompared;
 
     // A contract does not reveal the constructor that Json.NET has chosen.
@@ -67,7 +68,7 @@ internal sealed class CompleteContracts(
         if (_isCompared)
         {
             foreach (var property in contract.Properties)
-                UnsetMembers.Mark(property, IsPart(contract, property));
+                UnsetMembers.Mark(property, IsPart(contract, property), property.PropertyType!.IsEnum ? new(property, _system) : null);
         }
     }
 }

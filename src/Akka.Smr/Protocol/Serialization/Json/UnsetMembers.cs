@@ -55,7 +55,8 @@ internal static class UnsetMembers
     /// </summary>
     /// <param name="property">The member.</param>
     /// <param name="isArgument">True if a constructor receives it. An empty value then counts as set, as in the third format.</param>
-    public static void Mark(JsonProperty property, bool isArgument)
+    /// <param name="unsetEnum">Records the member when it is unset; null unless it is an enum.</param>
+    public static void Mark(JsonProperty property, bool isArgument, UnsetEnum? unsetEnum)
     {
         if (property.Ignored || !property.Readable)
             return;
@@ -67,6 +68,8 @@ internal static class UnsetMembers
             var value = values.GetValue(owner);
             var isUnset = property.DefaultValue is null && (isDefault(value) || (!isArgument && IsEmpty(value)));
             PayloadWriter.UnsetMember = isUnset ? property.PropertyName : null;
+            if (isUnset)
+                unsetEnum?.Record();
             return true;
         };
     }
