@@ -6,8 +6,8 @@ using Newtonsoft.Json.Serialization;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Detects the constructor parameters that data of an earlier format leaves unset, although they declare a default. If such a parameter was
-/// added later, a replica that holds the same state in the fourth format reads the default instead; see <see cref="DeclaredDefaults"/>.
+/// Detects the constructor parameters that data of an earlier format leaves unset, although they declare a default. The data does not
+/// show whether such a parameter was unset or was added later; see <see cref="DeclaredDefaults"/>.
 /// </summary>
 internal static class IgnoredDefaults
 {
@@ -39,6 +39,6 @@ internal static class IgnoredDefaults
     /// <summary>Returns the warning about such a parameter in a state.</summary>
     public static string WarningFor(Type type, string member) =>
         $"A state in the format of a version before 1.2.0 lacks \"{member}\" of {type}, which is read as null, zero or false instead of "
-        + "its declared default. That is correct if the member existed when the state was stored. If it was added later, replicas that "
-        + "have stored the state again read another value: replace the parameter with an init property that has an initializer.";
+        + "its declared default. That is correct if the member existed when the state was stored. If it was added later, replace "
+        + "the parameter with an init property that has an initializer.";
 }

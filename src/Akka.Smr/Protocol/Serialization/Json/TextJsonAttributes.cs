@@ -57,7 +57,8 @@ internal static class TextJsonAttributes
     {
         if (contract.Converter is not null)
             return;
-        List<string> unsupported = HasConverter(type) ? [$"[JsonConverter] on {type.Name}"] : [];
+        List<string> unsupported =
+            HasConverter(type) && !type.IsDefined(typeof(JsonObjectAttribute)) ? [$"[JsonConverter] on {type.Name}"] : [];
         foreach (var member in contract.Properties.Where(static member => !member.Ignored))
         {
             if (IsIgnored(member))
@@ -74,7 +75,7 @@ internal static class TextJsonAttributes
                 && contract.Properties.GetClosestMatchProperty(named.Name) != member)
                 unsupported.Add($"[JsonPropertyName] on {member.UnderlyingName}");
             if (Find<TextJson.JsonConverterAttribute>(member) is not null && Find<JsonConverterAttribute>(member) is null
-                && !EnumConverter.Instance.CanConvert(member.PropertyType!))
+                && !member.HasMemberAttribute && !EnumConverter.Instance.CanConvert(member.PropertyType!))
                 unsupported.Add($"[JsonConverter] on {member.UnderlyingName}");
         }
 
