@@ -137,9 +137,12 @@ public sealed class MistakeTests
         },
         members: 1, machine: Props.Create(() => new Prices("prices")));
 
-    [Fact]
-    public void Uncommitted_first_row_of_a_renamed_table_prevents_the_switch() => TableGroup.Run(
-        static group =>
+    public static TheoryData<int> WriteDelays => [0, 200, 400, 600, 800, 1000, 1200];
+
+    [Theory]
+    [MemberData(nameof(WriteDelays))]
+    public void First_row_of_a_renamed_table_stays_readable_if_it_is_written_around_the_switch(int milliseconds) => TableGroup.Run(
+        group =>
         {
             group.AssertConverged();
             Array.ForEach(["n1", "n2", "n3"], node => group.World[node].Kill());
@@ -147,17 +150,13 @@ public sealed class MistakeTests
             var leader = group.Leader();
             group.World.RunFor(TimeSpan.FromSeconds(5));
 
-            // The command cannot commit while the followers' disks stall, so the trials of all members find an empty table.
+            // With slow disks, the command is in the log but uncommitted when the last member confirms the version, for one of the delays.
+            foreach (var node in group.Running)
+                group.World[node].Disk.WriteLatency = Latency.Between(TimeSpan.FromMilliseconds(240), TimeSpan.FromMilliseconds(250));
             group.Group.Start("n3", Props.Create<RenamedInVersion2>());
-            var last = group.Status(leader).LastLogIndex;
-            group.Until(() => group.Status("n3").AppliedIndex >= last);
-            var disks = group.Running.Where(node => node != leader).Select(node => group.World[node].Disk).ToList();
-            disks.ForEach(static disk => disk.Stall());
-            var write = group[leader].Execute<int>(new SetPrice("tea", 3));
-            group.World.RunFor(TimeSpan.FromMilliseconds(1200));
-            disks.ForEach(static disk => disk.Resume());
+            group.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+            group.Execute<int>(new SetPrice("tea", 3), leader);
 
-            TableGroup.Done(group.Await(write));
             group.World.RunFor(TimeSpan.FromSeconds(5));
             Assert.Equal("3 euros", group.Query<string>(new GetPrice("tea"), group.Leader()));
         },
