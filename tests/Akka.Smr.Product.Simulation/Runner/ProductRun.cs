@@ -26,8 +26,11 @@ internal sealed class ProductRun : IRun
                 ?? throw new FormatException($"There is no workload '{name}'.");
         }
 
-        if (log is not null)
-            world.Trace.Logged = (node, text) => Note($"  {node} {text}");
+        world.Trace.Logged = (node, text) =>
+        {
+            if (log is not null && !text.Contains("/endpointManager", StringComparison.Ordinal))
+                Note($"  {node} {text}");
+        };
     }
 
     public Plan Plan { get; }
