@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Akka.Remote;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
@@ -110,7 +111,10 @@ public sealed class SimulatedNode
     /// <summary>Replaces the settings and the setup of the previous release, from the node's next start on.</summary>
     internal void Install(Config? overrides, ActorSystemSetup setup)
     {
-        _releaseConfig = overrides is { IsEmpty: false } ? SimulatedConfiguration.For(Name, overrides.WithFallback(Given)) : null;
+        // The root has all layers merged. Akka.NET's lookups take time that grows with the square of the number of layers.
+        _releaseConfig = overrides is { IsEmpty: false }
+            ? new Config(new HoconRoot(SimulatedConfiguration.For(Name, overrides.WithFallback(Given)).Root))
+            : null;
         _setup = setup;
     }
 

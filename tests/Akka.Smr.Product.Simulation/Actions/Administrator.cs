@@ -54,8 +54,12 @@ internal sealed class Administrator(ProductRun run)
         return result;
     }
 
-    public void Do(string step, Func<Host, Task> call, IReadOnlyList<Host>? through = null) =>
-        Call(step, host => Completion(call(host)), null, through);
+    public void Do(string step, Func<Host, Task> call, IReadOnlyList<Host>? through = null, string? doneIfRefusedAs = null) =>
+        Until(step, () =>
+        {
+            var refusal = Try(Any(through), host => Completion(call(host)), out _);
+            return doneIfRefusedAs is not null && refusal?.Contains(doneIfRefusedAs, StringComparison.Ordinal) == true ? null : refusal;
+        });
 
     public T Done<T>(string step, Func<Host, Task<SmrResult<T>>> call, IReadOnlyList<Host>? through = null) =>
         Call(step, call, static result => result.IsDone ? null : $"{result.Outcome}: {result.Detail}", through).Value!;

@@ -13,8 +13,9 @@ internal static class SiteRunbooks
         run.Hurry(0.5);
         if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)
             _ = second.Smr.Site.SwitchOver();
-        run.Admin.Do("switch over", static host => host.Smr.Site.SwitchOver(), standbys);
+        run.Admin.Do("switch over", static host => host.Smr.Site.SwitchOver(), standbys, doneIfRefusedAs: "already the primary");
         run.Fleet.Primary = run.Fleet.Standby;
+        run.Fleet.Primaries.ForEach(run.Admin.AddToGroups);
         run.Health.Settle();
         return true;
     }
