@@ -4,7 +4,7 @@ using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
-/// <summary>Three ways to lose one server's disk, each followed by the runbook "A disk is lost".</summary>
+/// <summary>Ways to lose one server's disk, each followed by the runbook "A disk is lost".</summary>
 internal static class LostDisk
 {
     public static bool Wipe(ProductRun run, SeededRandom random) => Lose(run, random, static _ => { });
@@ -30,6 +30,19 @@ internal static class LostDisk
             run.Note($"damaged row {number} of {key}");
         }
 
+        RunDamaged(run, random, host);
+    });
+
+    /// <summary>Cuts the power during a write, on a store that then shows the torn row.</summary>
+    public static bool TearWrite(ProductRun run, SeededRandom random) => Lose(run, random, host =>
+    {
+        var (disk, latency) = (host.Node.Disk, host.Node.Disk.WriteLatency);
+        (disk.ShowsTornWrites, disk.WriteLatency) = (true, Latency.Of(TimeSpan.FromMilliseconds(5)));
+        run.Wait(2, () => disk.IsWriting);
+        run.Wait(0.002);
+        run.Fleet.Stop(host);
+        (disk.ShowsTornWrites, disk.WriteLatency) = (false, latency);
+        run.Count(disk.IsDamaged ? "write torn" : "write not torn");
         RunDamaged(run, random, host);
     });
 

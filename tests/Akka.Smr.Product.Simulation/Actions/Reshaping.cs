@@ -11,10 +11,15 @@ internal static class Reshaping
     private const int MaxShards = 3;
 
     public static bool Split(ProductRun run, SeededRandom random) => InRegions(
-        run, (region, shards) => shards.Count < MaxShards ? region.Split(random.Pick(shards)) : null);
+        run, (region, plan) => plan.Slices.Distinct().Count() < MaxShards ? region.Split(random.Pick(plan.Slices)) : null);
 
     public static bool Merge(ProductRun run, SeededRandom random) => InRegions(
-        run, (region, shards) => random.Shuffle(shards) is [var shard, var into, ..] ? region.Merge(shard, into) : null);
+        run, (region, plan) => random.Shuffle(plan.Slices.Distinct()) is [var shard, var into, ..] ? region.Merge(shard, into) : null);
+
+    public static bool MoveReplica(ProductRun run, SeededRandom random) => InRegions(run, (region, plan) =>
+        random.Pick(plan.Groups) is var group && run.Fleet.Primaries.Find(host => !group.Needs(host.Name)) is { } free
+            ? region.Move(group.Number, random.Pick(group.Members), free.Name)
+            : null);
 
     /// <summary>Sometimes starts a split or merge, so that the caller's next step meets it.</summary>
     public static void Maybe(ProductRun run, SeededRandom random)
@@ -48,13 +53,13 @@ internal static class Reshaping
         return true;
     }
 
-    private static bool InRegions(ProductRun run, Func<RegionClient, List<int>, Task<SmrResult<RegionPlan>>?> change)
+    private static bool InRegions(ProductRun run, Func<RegionClient, RegionPlan, Task<SmrResult<RegionPlan>>?> change)
     {
         var isStarted = false;
         foreach (var region in run.Regions)
         {
             if (run.Admin.Any() is { IsRunning: true } host && RegionExtension.Find(host.System, region)?.Plan is { IsFounded: true } plan
-                && change(host.Smr.Region(region), [.. plan.Slices.Distinct()]) is { } call)
+                && change(host.Smr.Region(region), plan) is { } call)
                 isStarted |= run.Admin.Try(host, _ => call, out var result) is null && result.IsDone;
         }
 

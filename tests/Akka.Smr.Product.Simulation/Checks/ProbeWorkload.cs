@@ -18,6 +18,16 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
 
     public long Acknowledged { get; private set; }
 
+    public string Settings(Host host) => $$"""
+        akka.smr.groups.{{Group}} {
+          lease.duration = {{run.Choose("probe: read lease", 0, 0, 1500)}} ms
+          raft.sleep-after = {{run.Choose("probe: sleep-after", 0, 0, 50)}} ms
+          past-entries = {{run.Choose("probe: past-entries", 0, 100)}}
+          storage-name = "{{run.Choose("probe: storage-name", "", Group)}}"
+          snapshot-window-chunks = 2
+        }
+        """;
+
     public void Start(Host host)
     {
         foreach (var part in Parts)
@@ -28,8 +38,8 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
     {
         if (_random.Chance(0.5 / Parts.Count) && run.Pick(_random) is { } writer)
             _ = Probe(writer);
-        if (_random.Chance(0.2) && _judgedForks == run.Forks.Count && _random.Pick(run.Hosts) is { IsRunning: true } reader)
-            _ = Observe(reader, _random.Pick(Parts).Name);
+        if (_random.Chance(0.6) && _judgedForks == run.Forks.Count && _random.Pick(run.Hosts) is { IsRunning: true } reader)
+            _ = _random.Chance(0.3) ? Observe(reader, _random.Pick(Parts).Name) : ProbeReads.Check(run, _history, _random, reader, Group);
     }
 
     public async Task<bool> Probe(Host host)

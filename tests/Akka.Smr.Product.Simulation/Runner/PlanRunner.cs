@@ -51,6 +51,7 @@ internal static class PlanRunner
             run.Health.AwaitService(host);
         SliceCheck.Verify(run);
         run.Health.AwaitStandby(allowsProblems: false);
+        DigestCheck.Verify(run);
         foreach (var workload in run.Workloads.Values)
             workload.Verify();
 

@@ -1,0 +1,19 @@
+using Akka.Smr.Product.Simulation.Runner;
+
+namespace Akka.Smr.Product.Simulation.Checks;
+
+/// <summary>Checks that the replicas of each group and shard, at both sites, have equal digests at equal indexes.</summary>
+internal static class DigestCheck
+{
+    public static void Verify(ProductRun run)
+    {
+        foreach (var group in run.Health.AwaitPrimary())
+        {
+            var hosts = run.Fleet.Primaries.Where(host => group.Seen.Members.Any(member => member.Name == host.Name))
+                .Concat(run.Fleet.Standbys.Where(host => host.Smr.HasReplica(group.Name))).ToList();
+            var digests = run.Admin.Call("read digests", _ => Task.WhenAll(hosts.Select(host => host.Smr.Client(group.Name).Digest())));
+            var agree = digests.GroupBy(static digest => digest.AppliedIndex).All(static same => same.Distinct().Count() == 1);
+            run.Require(agree, "digests differ", $"{group.Name}: {string.Join("; ", hosts.Zip(digests))}");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Akka.Smr.Product.Simulation.Plans;
+using Akka.Smr.Product.Simulation.Runner;
+using Xunit;
+
+namespace Akka.Smr.Product.Simulation;
+
+public sealed class PlanTests
+{
+    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 1000).Select(static seed => Plan.Draw((ulong)seed))];
+
+    [Fact]
+    public void Printed_plan_parses_to_the_same_plan() => Assert.All(Drawn, static plan =>
+    {
+        var parsed = Plan.Parse(plan.ToString());
+        Assert.Equal((plan.Seed, plan.Layout), (parsed.Seed, parsed.Layout));
+        Assert.Equal(plan.Workloads, parsed.Workloads);
+        Assert.Equal(plan.Actions, parsed.Actions);
+    });
+
+    [Fact]
+    public void Seeds_of_a_soak_run_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
+        from plan in Drawn from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
+
+    [Fact]
+    public void Shrinking_keeps_only_what_the_same_check_needs_to_fail()
+    {
+        var failed = Run(Plan.Parse("5/4+3+lease/a,b,c/kill:1,split:2,crash:3,pause:4,restore:5,idle:6"));
+
+        Assert.Equal("5/3/b/split:2,restore:5", PlanShrinker.Shrink(failed, Run).Plan.ToString());
+
+        static RunResult Run(Plan plan) => new(plan)
+        {
+            Failure = plan.Workloads.Contains("b") && plan.Actions.Any(static action => action.Name == "restore")
+                ? new RunFailure(plan.Actions.Any(static action => action.Name == "split") ? "first" : "another", "")
+                : null,
+        };
+    }
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using Akka.Smr.Product.Simulation.Plans;
+using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Product.Simulation.Workloads;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Smr.Product.Simulation;
+
+/// <summary>Runs the fixed seeds, and the plans that have once failed.</summary>
+public sealed class ProductSimulationTests(ITestOutputHelper output)
+{
+    private const int RegularSeeds = 40;
+    private const int SoakSeeds = 1000;
+
+    [Fact]
+    public void Every_seed_passes_all_checks()
+    {
+        var seeds = Soak.Range(RegularSeeds, SoakSeeds);
+        var campaign = AssertPass(seeds.Select(static seed => Plan.Draw(seed)));
+        if (seeds.Count >= SoakSeeds)
+            Assert.Empty(campaign.MissingPairs);
+    }
+
+    [Fact]
+    public void Plans_that_have_once_failed_pass() => AssertPass(
+        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt")).Where(static line => line is [not '#', ..])
+            .Select(Plan.Parse));
+
+    /// <summary>String hash codes differ between processes, and so does everything that depends on the order of a hash table.</summary>
+    [Fact]
+    public async Task Plan_has_the_same_trace_in_another_process()
+    {
+        var plan = $"1/3/{string.Join(',', WorkloadCatalog.All.Select(static workload => workload.Name))}/split:1,crash:1,restore:1";
+        using var child = Process.Start(
+            new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, "--plan", plan]) { RedirectStandardOutput = true })!;
+        var there = child.StandardOutput.ReadToEndAsync();
+
+        var here = PlanRunner.Run(Plan.Parse(plan));
+
+        Assert.Null(here.Failure);
+        Assert.Contains($"Trace {here.TraceHash:x16}, {here.Steps} steps", await there, StringComparison.Ordinal);
+    }
+
+    private Campaign AssertPass(IEnumerable<Plan> plans)
+    {
+        var campaign = new Campaign();
+        campaign.Run(plans, static plan => PlanRunner.Run(plan));
+        output.WriteLine($"{campaign}\n{campaign.Outcomes}");
+        if (campaign.Failures is [var first, ..])
+            Assert.Fail($"{campaign}\n{first}\nShrunk:\n{PlanShrinker.Shrink(first, static plan => PlanRunner.Run(plan), maxRuns: 20)}");
+        return campaign;
+    }
+}
