@@ -17,6 +17,7 @@ internal static class Program
         --workloads A,B   Runs these workloads, or "none"
         --actions A,B     Draws only these actions, or "none"
         --plan PLAN       Repeats one plan and prints its steps and warnings; several plans are separated by spaces
+        --trace FILE      With one plan, writes every message, timer and disk operation to a file
         --shrink          Shrinks each failing plan
         --logs FOLDER     Writes the steps and warnings of each failing plan to a file
         --outcomes        Prints how often each counted outcome has occurred
@@ -76,7 +77,10 @@ internal static class Program
     private static RunResult Run(Plan plan, Dictionary<string, string> options, bool isVerbose)
     {
         var (lines, folder) = (new List<string>(), options.GetValueOrDefault("--logs"));
-        var result = PlanRunner.Run(plan, folder is not null ? lines.Add : isVerbose ? Console.WriteLine : null);
+        var result = PlanRunner.Run(
+            plan,
+            folder is not null ? lines.Add : isVerbose ? Console.WriteLine : null,
+            isVerbose ? options.GetValueOrDefault("--trace") : null);
         if (result.Failure is not null && folder is not null)
             File.WriteAllLines(Path.Combine(Directory.CreateDirectory(folder).FullName, $"{plan.Seed}.log"), [.. lines, result.ToString()]);
         if (result.Failure is not null && options.ContainsKey("--shrink"))

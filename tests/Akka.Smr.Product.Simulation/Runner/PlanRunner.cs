@@ -8,12 +8,13 @@ namespace Akka.Smr.Product.Simulation.Runner;
 internal static class PlanRunner
 {
     /// <summary>Runs a plan on a thread of its own.</summary>
-    public static RunResult Run(Plan plan, Action<string>? log = null) => SimulatedWorld.Run(() => RunOnThisThread(plan, log));
+    public static RunResult Run(Plan plan, Action<string>? log = null, string? traceFile = null) =>
+        SimulatedWorld.Run(() => RunOnThisThread(plan, log, traceFile));
 
-    public static RunResult RunOnThisThread(Plan plan, Action<string>? log = null)
+    public static RunResult RunOnThisThread(Plan plan, Action<string>? log = null, string? traceFile = null)
     {
         var folder = Path.Combine(Path.GetTempPath(), $"akka-smr-simulation-{Guid.NewGuid():n}");
-        var run = new ProductRun(plan, new SimulatedWorld(plan.Seed) { MaxStepsPerInstant = 500_000 }, folder, log);
+        var run = new ProductRun(plan, new SimulatedWorld(plan.Seed, traceFile is not null) { MaxStepsPerInstant = 500_000 }, folder, log);
         Directory.CreateDirectory(folder);
         try
         {
@@ -28,6 +29,8 @@ internal static class PlanRunner
             Directory.Delete(folder, recursive: true);
         }
 
+        if (traceFile is not null)
+            File.WriteAllLines(traceFile, run.World.Trace.Lines);
         (run.Result.TraceHash, run.Result.Steps, run.Result.VirtualTime) = (run.World.Trace.Hash, run.World.Steps, run.World.Now);
         return run.Result;
     }
