@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Smr.Product.Simulation.Plans;
 using Akka.Smr.Product.Simulation.Runner;
 using Akka.Smr.Product.Simulation.Workloads;
+using Akka.Smr.Raft.Tests;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -14,6 +15,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     private const int SoakSeeds = 1000;
 
     [Fact]
+    [Hazard(77)]
     public void Every_seed_passes_all_checks()
     {
         var seeds = Soak.Range(RegularSeeds, SoakSeeds);

@@ -27,7 +27,7 @@ internal static class Program
     {
         try
         {
-            return Run(Parse(arguments));
+            return arguments is ["--help"] ? throw new FormatException("Options:") : Run(Parse(arguments));
         }
         catch (Exception thrown) when (thrown.GetBaseException() is FormatException wrong)
         {

@@ -8,7 +8,7 @@ namespace Akka.Smr.Product.Simulation.Actions;
 /// <summary>Makes an operator's calls, and repeats them as the runbooks say. A step that does not succeed in time fails the run.</summary>
 internal sealed class Administrator(ProductRun run)
 {
-    private const int PatienceSeconds = 60;
+    private const int PatienceSeconds = 45;
 
     private readonly SeededRandom _random = run.World.RandomOf("administrator");
 
@@ -42,7 +42,7 @@ internal sealed class Administrator(ProductRun run)
             if (problem != last)
                 run.Note($"{step}: {last = problem}");
             run.Require(run.World.Now < end || attempts < 3, $"stuck: {step}", problem);
-            run.Wait(Math.Min(0.25 * attempts, 1));
+            run.Wait(Math.Min(0.25 * attempts, 2));
         }
     }
 

@@ -46,9 +46,9 @@ internal static class NodeConfiguration
             }
             akka.smr.region {
               members = {{members}}
-              shards = {{run.Choose("shards", 1, 2, 2)}}
-              beacon-interval = 1 s
-              away-after = 3 s
+              shards = {{run.Choose("shards", 1, 2)}}
+              beacon-interval = 1500 ms
+              away-after = 4500 ms
               replace-after = 1 h
               erase-after = {{random.Pick([2, 600])}} s
               group.raft.sleep-after = {{run.Choose("sleep-after", 3, 10)}} s

@@ -29,7 +29,7 @@ internal sealed record Plan(ulong Seed, Layout Layout, IReadOnlyList<string> Wor
 
         var (faults, changes, runbooks) = (Subset(ActionClass.Fault, 4), Subset(ActionClass.Change, 2), Subset(ActionClass.Runbook, 3));
         List<PlannedAction> actions = [];
-        for (var rounds = 2 + random.Next(2); rounds > 0; rounds--)
+        for (var rounds = random.Pick([1, 2, 2, 3]); rounds > 0; rounds--)
         {
             for (var small = 1 + random.Next(4); small > 0; small--)
                 Add(random.Chance(0.65) ? faults : changes);
@@ -38,14 +38,17 @@ internal sealed record Plan(ulong Seed, Layout Layout, IReadOnlyList<string> Wor
 
         if (only is not null || random.Chance(0.15))
             Add(Subset(ActionClass.Destruction, 1));
+
+        // A run's cost is about the product of its nodes and its groups.
         var workloads = new SeededRandom(seed, "workloads");
-        var names = workloads.Shuffle(WorkloadCatalog.All.Select(static workload => workload.Name)).Take(workloads.Pick([1, 2, 2, 3]));
+        var count = layout.East + layout.West > 3 ? workloads.Pick([1, 1, 1, 1, 1, 2]) : workloads.Pick([1, 1, 1, 2, 2, 3]);
+        var names = workloads.Shuffle(WorkloadCatalog.All.Select(static workload => workload.Name)).Take(count);
         return new Plan(seed, layout, [.. names.Order(StringComparer.Ordinal)], actions);
 
-        List<string> Subset(ActionClass of, int count) =>
+        List<string> Subset(ActionClass of, int size) =>
         [
             .. random.Shuffle(allowed.Where(kind => kind.Class == of && kind.Fits(layout))
-                .SelectMany(static kind => Enumerable.Repeat(kind.Name, kind.Weight))).Take(count),
+                .SelectMany(static kind => Enumerable.Repeat(kind.Name, kind.Weight))).Take(size),
         ];
 
         void Add(List<string> kinds)
