@@ -18,7 +18,7 @@ internal sealed record RecordedRun(Situations Seen, string? Error)
         return full with { Operations = 100, FaultDuration = full.FaultDuration / 2 };
     }
 
-    /// <summary>Runs the fault phase of a simulation, and writes its trace into a folder.</summary>
+    /// <summary>Runs a simulation without its liveness phase, and writes its trace into a folder.</summary>
     public static RecordedRun Of(SimulationParameters parameters, string folder)
     {
         using var file = File.Create(Path.Combine(folder, $"seed-{parameters.Seed}.ndjson"));
@@ -27,7 +27,10 @@ internal sealed record RecordedRun(Situations Seen, string? Error)
         string? error = null;
         try
         {
-            new SimulatedGroup(parameters, Schedule.Of(parameters), recorder) { IsMonitored = false }.RunUntil(parameters.FaultDuration);
+            var group = new SimulatedGroup(parameters, Schedule.Of(parameters), recorder) { IsMonitored = false };
+            group.RunUntil(parameters.FaultDuration);
+            if (parameters.Lease is null)
+                DeposedLeaderPhase.Run(group);
         }
         catch (Exception defect) when (defect is not OutOfMemoryException)
         {
