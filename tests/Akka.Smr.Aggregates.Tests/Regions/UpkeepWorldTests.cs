@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.TestKit;
-using Akka.Smr.Coordination.Tests.Nemesis;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

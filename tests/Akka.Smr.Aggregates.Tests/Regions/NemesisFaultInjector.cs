@@ -1,6 +1,6 @@
 using Akka.Smr.TestKit;
 
-namespace Akka.Smr.Coordination.Tests.Nemesis;
+namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Injects the faults of a run, chosen by its seed.</summary>
 /// <param name="world">The world.</param>
