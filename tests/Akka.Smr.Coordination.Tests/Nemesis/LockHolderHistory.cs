@@ -8,11 +8,6 @@ internal sealed class LockHolderHistory
     private readonly SortedDictionary<long, HoldInterval> _intervals = [];
     private readonly List<(string Who, AcquiredLock Holding)> _holders = [];
 
-    public int Taken => _intervals.Count;
-
-    /// <summary>The node that acquired the lock last, or null if it was never acquired.</summary>
-    public string? Last => _intervals.Count > 0 ? _intervals.Values.Last().Who : null;
-
     /// <summary>
     /// Registers the given holder if it is new, then records every holder that currently believes that it holds the lock.
     /// </summary>

@@ -20,9 +20,6 @@ internal sealed class RevisionHistoryChecker(KeyList? start = null)
     /// <summary>All revisions up to this one are known. The first change to a store creates revision 2.</summary>
     public long Complete { get; private set; } = start?.Revision ?? 1;
 
-    /// <summary>The number of watches that ended because their next revision was compacted.</summary>
-    public int Compacted { get; private set; }
-
     public WatchRecord StartWatch(string owner, string prefix, long from)
     {
         var watch = new WatchRecord(owner, prefix, from);
@@ -48,7 +45,6 @@ internal sealed class RevisionHistoryChecker(KeyList? start = null)
     {
         lock (_lock)
         {
-            Compacted++;
             if (firstLeft <= watch.Last + 1)
                 _contradictions.Add(
                     $"{watch} has ended at revision {watch.Last} since it is compacted, but the first that is left is {firstLeft}.");

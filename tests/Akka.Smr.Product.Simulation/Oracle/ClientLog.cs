@@ -24,6 +24,9 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     /// <summary>The number of attempts that were done.</summary>
     public long Acknowledged { get; private set; }
 
+    /// <summary>The time at which a write was last acknowledged.</summary>
+    public TimeSpan LastWriteAt { get; private set; }
+
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);
 
@@ -47,6 +50,7 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
 
         (attempt.AnsweredAt, attempt.Answer) = (run.World.Now, answer);
         Acknowledged += answer.IsDone ? 1 : 0;
+        LastWriteAt = answer.IsDone && operation.IsWrite ? run.World.Now : LastWriteAt;
         run.Count($"answer {(answer.IsFinal ? answer.Outcome : answer)}");
         if (answer.Rejection is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey)
             run.Fail(Violations.UnexpectedError, $"{operation}: {answer.Detail}");

@@ -31,7 +31,7 @@ internal sealed class ExternalSystem(IRun run, ClientLog log)
         {
             var count = _executed.Count(one => one.Value == values[0] && forks.All(fork => one.At < fork.KeptBefore));
             if (count > (final[list].Contains(values[0]) ? 1 : 0))
-                run.Fail(count > 1 ? Violations.AppliedTwice : Violations.RefusedButApplied, $"{values[0]} of {list} has caused {count} effects.");
+                run.Fail(count > 1 ? Violations.AppliedTwice : Violations.RefusedButApplied, $"{values[0]} has caused {count} effects.");
         }
     }
 }

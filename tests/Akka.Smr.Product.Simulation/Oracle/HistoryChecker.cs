@@ -151,5 +151,5 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
     }
 
     private string Describe(int history) => $"history {history}" + string.Concat(_histories.Forks.Take(history).Select(static fork =>
-        $" ({fork.Kind} {fork.StartedAt.TotalSeconds:0.000}-{fork.EndedAt?.TotalSeconds:0.000} keeps {fork.KeptBefore.TotalSeconds:0.000})"));
+        $" ({fork.Kind} {fork.StartedAt.TotalSeconds:f3}-{fork.EndedAt?.TotalSeconds:f3} keeps {fork.KeptBefore.TotalSeconds:f3})"));
 }

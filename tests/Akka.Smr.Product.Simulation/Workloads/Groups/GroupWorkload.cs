@@ -18,7 +18,7 @@ internal sealed class GroupWorkload : ListWorkload
     private (int Number, long Sequence) _session;
 
     private GroupWorkload(IRun run, string group, params Props[] versions)
-        : base(run, listsPerPart: 3, new Part(group))
+        : base(run, listsPerPart: 4, new Part(group))
     {
         (_group, _versions, _keys) = (group, versions, new IdempotencyKeys(Clients, group));
         (_trimsFeed, _padding) = (run.Choose($"{group} trims its feed", false, false, true), run.Choose($"{group} padding", 0, 3000));
@@ -104,7 +104,7 @@ internal sealed class GroupWorkload : ListWorkload
         if (read.IsDone
             ? !read.Lists[0].AsSpan().StartsWith(write.Answer.Lists[0])
             : read.Rejection == SmrRejection.NotHandled && histories.Binds(write, histories.Last))
-            Run.Fail(Violations.Token, $"A read on {host} with the entry {write.Answer.Entry} of {write.Operation} got {read} {read.Detail}");
+            Run.Fail(Violations.Token, $"A read on {host} at {write.Answer.Entry} of {write.Operation} got {read} {read.Detail}");
     }
 
     private Source<ReadEvent, NotUsed> Events(Host host, object? last, bool acceptsTrimmed)

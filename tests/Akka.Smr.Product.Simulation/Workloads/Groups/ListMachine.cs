@@ -12,7 +12,7 @@ internal class ListMachine : StateMachineActor
         Command<Append>(Handle);
         Command<EffectGivenUp>(givenUp => Handle(((Charge)givenUp.Message).Cause.FollowUp()));
         Query<ReadList>(read => Numbers.Of(Lists.GetValueOrDefault(read.List, [])));
-        Snapshot(() => Lists.Select(static list => new SavedList(list.Key, [.. list.Value])).ToList(), Lists.Clear, (SavedList saved) => Take(saved));
+        Snapshot<SavedList>(() => [.. Lists.Select(static list => new SavedList(list.Key, [.. list.Value]))], Lists.Clear, Take);
     }
 
     private SortedDictionary<string, List<int>> Lists { get; } = new(StringComparer.Ordinal);

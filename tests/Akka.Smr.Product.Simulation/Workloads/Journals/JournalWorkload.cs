@@ -19,12 +19,14 @@ internal sealed class JournalWorkload : ListWorkload
         : base(run, listsPerPart: 4, new Part("journal")) =>
         Projections.Add(new Projection(Clients, "the journal", Events) { Covers = static list => !DeletesEvents(list) });
 
+    private ClientLinks Links => field ??= new ClientLinks(Clients);
+
     public override string Settings(Host host) => $$"""
         akka.smr.persistence.page-events = {{PerNode(host, "page", 5, 1000)}}
         akka.smr.groups.journal.tables.overlay-bytes = {{PerNode(host, "overlay", 4096, 1 << 20)}}
         """;
 
-    public override void Start(Host host) => ReplicatedJournal.Get(host.System);
+    public override void Start(Host host) => ReplicatedJournal.Get(host.System).Client();
 
     /// <summary>Lets the actors that have outlived the fork save their states, which may have lost events.</summary>
     public override void Forked(Fork fork)
@@ -37,8 +39,10 @@ internal sealed class JournalWorkload : ListWorkload
     {
         _actors.RemoveAll(static actor => actor.IsStopped);
 
-        // Only the probes use the first list, so that they are not fenced.
+        // The first list is for probes and disturbed writes, which a busy list would fence.
         list = list == Lists[0] ? Lists[1] : list;
+        if (Links.TakeTurn() is { } client)
+            Clients.Watch(LoseWriteAfterRestart(client));
         var running = _actors.FindAll(actor => actor.List == list);
         var actor = running.Count == 0 || Random.Chance(0.15) ? Spawn(host, list) : Random.Chance(0.1) ? Random.Pick(running) : running[^1];
         switch (Random.Next(10))
@@ -84,6 +88,18 @@ internal sealed class JournalWorkload : ListWorkload
     private static bool DeletesEvents(ListId list) => list.Name[^1] % 2 == 1;
 
     private static void Tell(ListActor.Handle actor, object message) => actor.Actor.Tell(message, ActorRefs.NoSender);
+
+    /// <summary>Makes the first write after a restart time out, while the next one already waits in the plugin.</summary>
+    private async Task LoseWriteAfterRestart(Host client)
+    {
+        var actor = Spawn(client, Lists[0]);
+        Persist(actor);
+        Tell(actor, ListActor.Command.Throw);
+        Persist(actor);
+        Persist(actor);
+        await actor.Restarted.Task;
+        await Links.Block(client, blocksReplies: false, seconds: 3.2, losesFrames: true);
+    }
 
     private async Task<Answer> Recover(ListActor.Handle actor)
     {

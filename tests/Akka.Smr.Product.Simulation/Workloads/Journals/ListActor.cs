@@ -57,13 +57,14 @@ internal sealed class ListActor : UntypedPersistentActor
                 break;
             case Appended appended:
                 if (appended.After != _values.LastOrDefault())
-                    Run.Fail(Violations.Order, $"{_handle.List} recovers {appended.Value} after {Numbers.Of(_values)}, not after {appended.After}.");
+                    Run.Fail(Violations.Order, $"{_recovery.Operation} gets {appended} after {Numbers.Of(_values)}.");
                 _values.Add(appended.Value);
                 break;
             case RecoveryCompleted:
                 _lastSent = _values.LastOrDefault();
                 _handle.Clients.Log.Answered(_recovery, Done());
-                _handle.Recovered.TrySetResult(Done());
+                if (!_handle.Recovered.TrySetResult(Done()))
+                    _handle.Restarted.TrySetResult();
                 break;
         }
     }
@@ -122,7 +123,7 @@ internal sealed class ListActor : UntypedPersistentActor
         var (values, events, next) = (write.Append.Values, new List<object>(), 0);
         foreach (var value in values)
         {
-            var appended = new Appended(PersistenceId, value) { After = _lastSent, Padding = new string('x', write.Append.Padding) };
+            var appended = new Appended(PersistenceId, value) { After = _lastSent };
             events.Add(_handle.DeletesEvents ? appended : new Tagged(appended, [Tag]));
             _lastSent = value;
         }
@@ -159,6 +160,8 @@ internal sealed class ListActor : UntypedPersistentActor
         public IActorRef Actor { get; set; } = ActorRefs.Nobody;
 
         public TaskCompletionSource<Answer> Recovered { get; } = new();
+
+        public TaskCompletionSource Restarted { get; } = new();
 
         public List<Write> Writes { get; } = [];
 

@@ -9,6 +9,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Lists;
 internal abstract class ListWorkload : IWorkload
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan LongOutage = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, ListId> _byName = [];
@@ -41,7 +42,8 @@ internal abstract class ListWorkload : IWorkload
     protected List<Projection> Projections { get; } = [];
 
     /// <summary>A running node of the primary, once the faults have ended.</summary>
-    protected Host Server => Random.Pick([.. Run.Hosts.Where(host => host is { IsRunning: true, IsClient: false } && host.Site == Run.Primary)]);
+    protected Host Server =>
+        Random.Pick([.. Run.Hosts.Where(host => host is { IsRunning: true, IsClient: false } && host.Site == Run.Primary)]);
 
     public abstract string Settings(Host host);
 
@@ -50,13 +52,17 @@ internal abstract class ListWorkload : IWorkload
     public void Tick()
     {
         Projections.ForEach(static projection => projection.Tick());
-        if (Run.Pick(Random) is { } host)
+
+        // Requests during a long outage cost time, and all end alike.
+        if ((Clients.Now - Clients.Log.LastWriteAt < LongOutage || Random.Chance(0.4)) && Run.Pick(Random) is { } host)
             Clients.Watch(Operate(host, Random.Pick(Lists)));
     }
 
-    public async Task<bool> Probe(Host host) => Array.TrueForAll(
-        await Task.WhenAll(Lists.DistinctBy(static list => list.Part).Select(list => Write(host, list, new(list.Name, [Clients.NextValue()])))),
-        static attempt => attempt.Answer.IsDone);
+    public async Task<bool> Probe(Host host)
+    {
+        var writes = Lists.DistinctBy(static list => list.Part).Select(list => Write(host, list, new(list.Name, [Clients.NextValue()])));
+        return Array.TrueForAll(await Task.WhenAll(writes), static attempt => attempt.Answer.IsDone);
+    }
 
     public virtual void Forked(Fork fork)
     {

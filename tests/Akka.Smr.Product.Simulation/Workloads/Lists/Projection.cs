@@ -64,7 +64,8 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         while (_running == own && materializer.Supervisor is Actor.RepointableActorRef { IsStarted: false });
         if (_running != own || host.Starts != own.Value.Starts || host.Node.State == NodeState.Down)
             return;
-        open(host, _last?.Source, _model.StartsLate).Via(own.Value.Stop.Token.AsFlow<ReadEvent>(cancelGracefully: true)).Where(_ => _running == own).Select(Add)
+        open(host, _last?.Source, _model.StartsLate).Via(own.Value.Stop.Token.AsFlow<ReadEvent>(cancelGracefully: true))
+            .Where(_ => _running == own).Select(Add)
             .RunWith(Sink.OnComplete<ReadEvent>(() => End(new InvalidOperationException("A live stream has ended.")), End), materializer);
 
         void End(Exception failure)

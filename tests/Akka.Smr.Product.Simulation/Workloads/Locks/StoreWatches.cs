@@ -57,7 +57,7 @@ internal sealed class StoreWatches(ClientPool clients, params string[] prefixes)
         {
             clients.Run.Count("watch compacted");
             if (watch.From is { } from && compacted.FirstRevision <= from)
-                clients.Run.Fail(Violations.Coordination, $"{watch.Record} needs {from}, and the first revision is {compacted.FirstRevision}.");
+                clients.Run.Fail(Violations.Coordination, $"{watch.Record} needs {from}, and {compacted.FirstRevision} is retained.");
             watch.From = null;
         }
         catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)

@@ -48,7 +48,8 @@ internal sealed class DecisionWorkload : RegionWorkload
         {
             var append = Clients.NextAppend(list) with { Padding = Random.Chance(0.15) ? 9000 : 0 };
             object command = Random.Chance(0.15) ? new AppendSlowly(append, Random.Next(60)) : append;
-            sent.Add(Clients.Send(host, new Operation("pipelined command", [ClientPool.StepOf(list, append)]), _ => Ask(host, list, command)));
+            var operation = new Operation("pipelined command", [ClientPool.StepOf(list, append)]);
+            sent.Add(Clients.Send(host, operation, _ => Ask(host, list, command)));
             if (Random.Chance(0.2))
                 Clients.Watch(base.Operate(host, list));
             await Clients.DelayUpTo(Random.Pick([0, 1, 5]));

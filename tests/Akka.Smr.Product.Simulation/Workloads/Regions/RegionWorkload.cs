@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Events;
@@ -12,6 +13,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 internal abstract class RegionWorkload : ListWorkload
 {
     private readonly Dictionary<ListId, (int Number, long Sequence)> _sessions = [];
+    private readonly Dictionary<(Host Host, string Region), IActorRef> _regions = [];
 
     protected RegionWorkload(IRun run, int listsPerPart, params Part[] parts)
         : base(run, listsPerPart, parts) => Keys = new IdempotencyKeys(Clients, parts[0].Name);
@@ -44,16 +46,17 @@ internal abstract class RegionWorkload : ListWorkload
         var entropy = BootstrapsWithCommands ? null : Run.World.RandomOf($"handlers of {host} {host.Starts}");
         foreach (var region in Regions)
         {
-            var settings = RegionSettings.Create(region, host.System.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
-            _ = host.IsClient
+            var settings = RegionSettings.Create(region, host.System.Settings.Config)
+                with { BootstrapsWithCommands = BootstrapsWithCommands };
+            _regions[(host, region)] = host.IsClient
                 ? host.Smr.StartAggregatesProxy(settings)
                 : host.Smr.StartAggregates(
                     settings, new AggregateRelease(host.Release, Clients, entropy).Props, effects: EffectWorker.PropsOn(host, Clients));
         }
     }
 
-    protected static Task<Answer> Ask(Host host, ListId list, object message) => Answers.Of(
-        host.Smr.StartAggregatesProxy(list.Part).AskWithoutTimeout<Numbers>(host.System, new ShardingEnvelope(list.Name, message)));
+    protected Task<Answer> Ask(Host host, ListId list, object message) => Answers.Of(
+        _regions[(host, list.Part)].AskWithoutTimeout<Numbers>(host.System, new ShardingEnvelope(list.Name, message)));
 
     /// <summary>Returns further settings of the shards.</summary>
     protected virtual string GroupSettings(Host host) => "";
@@ -82,7 +85,8 @@ internal abstract class RegionWorkload : ListWorkload
         Source<ReadEvent, NotUsed> Open(Host host, object? last, bool acceptsTrimmed)
         {
             var (after, options) = ((RegionEvent?)last, new EventStreamOptions { FailIfTrimmed = !acceptsTrimmed });
-            return host.Smr.AggregateEvents(region, after?.Places, options, Random.Chance(0.5) ? after?.PlaceTimestamps : null).Select(read =>
+            var timestamps = Random.Chance(0.5) ? after?.PlaceTimestamps : null;
+            return host.Smr.AggregateEvents(region, after?.Places, options, timestamps).Select(read =>
             {
                 onEvent?.Invoke(read.Happened);
                 var value = ((Appended)read.Happened.Event).Value;

@@ -7,7 +7,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <summary>Mixes transactions, conditions, consistent reads and single requests on the lists of two regions.</summary>
 internal sealed class TransactionWorkload : RegionWorkload
 {
-    private readonly List<(ListId List, Expectation Seen)> _versions = [];
+    private readonly List<Request> _versions = [];
     private readonly Dictionary<int, AggregateEvent> _events = [];
     private readonly List<(Attempt Attempt, ListId List, int Length)> _conflicts = [];
     private long _sequence;
@@ -16,8 +16,19 @@ internal sealed class TransactionWorkload : RegionWorkload
         : base(run, listsPerPart: 3, new Part("orders", IsRegion: true), new Part("wallets", IsRegion: true)) =>
         Project("orders", stored => _events[((Appended)stored.Event).Value] = stored);
 
+    private ClientLinks Links => field ??= new ClientLinks(Clients);
+
+    // A client gives up on a commit before the shards resolve its locks.
+    protected override string GroupSettings(Host host) => host.IsClient ? "request-timeout = 1 s" : "";
+
     protected override async Task Operate(Host host, ListId list)
     {
+        if (Links.TakeTurn() is { } client)
+        {
+            await InterruptCommits(client);
+            return;
+        }
+
         Clients.Watch(OperateOnce(host, list));
 
         // Calls that start at nearly the same moment compete for locks.
@@ -71,10 +82,37 @@ internal sealed class TransactionWorkload : RegionWorkload
         < 3 => base.Operate(host, list),
         3 => Clients.RetryOld(),
         < 6 => ReadTogether(host, list),
-        6 when _versions.Count > 0 && Random.Pick(_versions) is var (old, seen) && Lists.Contains(old) =>
-            Commit(host, [NextWrite(list), new(old, seen)]),
+        6 when _versions.Count > 0 && Random.Pick(_versions) is var old && Lists.Contains(old.List) =>
+            Commit(host, [old, NextWrite(list)]),
         _ => Commit(host, [NextWrite(list), .. Enumerable.Range(0, 1 + Random.Next(3)).Select(_ => NextStep(Random.Pick(Lists)))]),
     };
+
+    /// <summary>Cuts a client off while its transactions on separate lists are in different phases.</summary>
+    private async Task InterruptCommits(Host client)
+    {
+        if (Random.Chance(0.2))
+        {
+            await Links.Repeat(client, () => Transfer([.. Lists.Take(2)]));
+            return;
+        }
+
+        // The first transfer shows how long one takes.
+        var (start, starts) = (Clients.Now, client.Starts);
+        await Transfer([.. Lists.Take(2)]);
+        var duration = Clients.Now - start;
+        foreach (var lists in Lists.Reverse().Chunk(Random.Pick([2, 3])))
+        {
+            if (Clients.IsStopped || client.Starts != starts || duration > TimeSpan.FromMilliseconds(500))
+                return;
+            Clients.Watch(Transfer(lists));
+            await Clients.Delay(Random.Next(duration / 4, duration * 0.8));
+        }
+
+        await Links.Block(client, Random.Chance(0.5), Random.Pick([1.3, 2.5]), losesFrames: Random.Chance(0.3));
+
+        Task Transfer(ListId[] lists) => Commit(
+            client, [.. lists.Select(list => new Request(list, new Append(list.Name, [Clients.NextValue()])))], Deduplication.None);
+    }
 
     private Request NextWrite(ListId list) => new(list, Clients.NextAppend(list, mayCancel: false));
 
@@ -89,20 +127,19 @@ internal sealed class TransactionWorkload : RegionWorkload
 
         // Without the conditions, a write that relies on this read would be write skew.
         if (read.Answer.IsDone && Random.Chance(0.4) && !Clients.IsStopped && Lists.Contains(first))
-            await Commit(host, [.. _versions.TakeLast(Math.Min(2, lists.Count)).Select(static one => new Request(one.List, one.Seen)), NextWrite(first)]);
+            await Commit(host, [.. _versions.TakeLast(Math.Min(2, lists.Count)), NextWrite(first)]);
     }
 
-    private async Task Commit(Host host, List<Request> steps)
+    private async Task Commit(Host host, List<Request> steps, Deduplication? chosen = null)
     {
-        // A condition refers to the state before the transaction.
-        steps = [.. steps.OrderBy(static step => step.Message is not Expectation)];
-        var (owner, way) = (steps[0].List, Random.Next(3));
-        var sequence = way == 0 ? ++_sequence : 0;
-        var operation = OperationOf(way switch { 0 => $"transaction {sequence}", 1 => "keyed transaction", _ => "transaction" }, steps);
+        var (owner, way) = (steps[0].List, chosen ?? Random.Pick(Enum.GetValues<Deduplication>()));
+        var sequence = way == Deduplication.Session ? ++_sequence : 0;
+        var operation = OperationOf($"transaction ({way} {sequence})", steps);
         await (way switch
         {
-            0 => Clients.SendWithRetries(operation, through => Send(through.Smr.Transaction("queue", sequence))),
-            1 => Keys.Send(host, operation, (through, key) => Send(through.Smr.Transaction().WithIdempotencyKey(owner.Part, owner.Name, key))),
+            Deduplication.Session => Clients.SendWithRetries(operation, through => Send(through.Smr.Transaction("queue", sequence))),
+            Deduplication.Key => Keys.Send(host, operation, (through, key) =>
+                Send(through.Smr.Transaction().WithIdempotencyKey(owner.Part, owner.Name, key))),
             _ => Clients.Send(host, operation, through => Send(through.Smr.Transaction())),
         });
 
@@ -112,13 +149,13 @@ internal sealed class TransactionWorkload : RegionWorkload
             var result = await Declare(transaction, steps).Commit();
             if (result.IsConflict && steps[result.FailedStep!.Value] is (var list, Expectation expected))
                 _conflicts.Add((attempt, list, expected.Values.Length));
-            if (way == 0 && result.Rejection is SmrRejection.KeyReused or SmrRejection.InvalidSession)
+            if (way == Deduplication.Session && result.Rejection is SmrRejection.KeyReused or SmrRejection.InvalidSession)
                 Run.Fail(Violations.RetryDiffers, $"{operation} got {result}.");
             if (result.IsDone && Random.Chance(0.3))
                 Clients.Watch(ReadBack(Random.Pick(steps).List));
 
             // A key does not store a conflict, so a retry may have another outcome.
-            return way == 1 && result.IsConflict ? new Answer(SmrOutcome.Rejected) : AnswerOf(steps, result);
+            return way == Deduplication.Key && result.IsConflict ? new Answer(SmrOutcome.Rejected) : AnswerOf(steps, result);
         }
     }
 
@@ -146,7 +183,7 @@ internal sealed class TransactionWorkload : RegionWorkload
         {
             var seen = message as Expectation ?? new Expectation(result.Versions[position], result.Reply<Numbers>(position).ToArray());
             lists[position] = seen.Values;
-            _versions.Add((list, seen));
+            _versions.Add(new Request(list, seen));
             Clients.Log.Means($"{seen.Version} of {list}", Numbers.Of(seen.Values).Text);
         }
 
@@ -160,6 +197,13 @@ internal sealed class TransactionWorkload : RegionWorkload
             Unknown = result.Unknown,
             Detail = result.Detail,
         };
+    }
+
+    private enum Deduplication
+    {
+        None,
+        Session,
+        Key,
     }
 
     private sealed record Request(ListId List, object Message);
