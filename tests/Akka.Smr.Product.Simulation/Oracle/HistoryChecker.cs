@@ -128,9 +128,7 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
             foreach (var (list, values) in operation.Steps.Where(step => step.HasFollowUp && final.ContainsKey(step.List)))
             {
                 var (cause, followUp) = (Array.IndexOf(final[list], values[0]), Array.IndexOf(final[list], -values[0]));
-
-                // The workload waits for missing follow-ups. A list that it has given up was last read too early to have them all.
-                if (followUp >= 0 && (cause < 0 || followUp < cause))
+                if (cause < 0 ? followUp >= 0 : followUp < cause)
                     run.Fail(Violations.ScheduledWork, $"{operation} is at position {cause} of {list}, and its follow-up at {followUp}.");
             }
         }

@@ -78,6 +78,8 @@ internal abstract class ListWorkload : IWorkload
     {
         Clients.IsStopped = true;
         Dictionary<ListId, int[]> final = [];
+        var histories = Clients.Log.Histories();
+        var intact = _byName.Values.Where(list => histories.IsIntact(list, histories.Last)).ToList();
         var followUps = Clients.Log.Operations.SelectMany(static one => one.Steps).Where(static step => step.HasFollowUp).ToList();
 
         // Timers, effects and late requests may still append, so the lists are read again until everything agrees with them.
@@ -88,7 +90,7 @@ internal abstract class ListWorkload : IWorkload
                 ?? Problem(Violations.Reader, Projections.Select(projection => projection.Difference(final)));
         });
         Projections.ForEach(static projection => projection.Stop());
-        if (problem?.Check != Violations.Unavailable || final.Count == Lists.Count)
+        if (problem?.Check != Violations.Unavailable || final.Count == intact.Count)
         {
             new HistoryChecker(Run, Clients.Log).Check();
             Clients.External.Check(final);
@@ -99,7 +101,7 @@ internal abstract class ListWorkload : IWorkload
         else
             Check(final);
 
-        (string, string)? ReadAll() => Problem(Violations.Unavailable, Lists.Select(list =>
+        (string, string)? ReadAll() => Problem(Violations.Unavailable, intact.Select(list =>
         {
             var read = Await(Read(Server, list)).Answer;
             if (read.IsDone)
@@ -172,7 +174,7 @@ internal abstract class ListWorkload : IWorkload
         }
     }
 
-    /// <summary>Gives up the current lists, and continues with new ones.</summary>
+    /// <summary>Continues with new lists. The earlier ones are still judged, unless a fork has damaged them.</summary>
     protected void ReplaceLists()
     {
         var (first, salt) = (_byName.Count, Random.Next(1000));
