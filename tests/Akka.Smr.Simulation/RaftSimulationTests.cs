@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Simulation;
 
 /// <summary>
-/// Simulates the Raft core with many seeds. SMR_SEEDS=n runs n seeds, starting at SMR_FROM. SMR_SEED=n runs one seed. Adding SMR_KEEP=a,b,c
-/// (or all) runs only those actions of its schedule and writes each step to the test output.
+/// Simulates the Raft core with many seeds. SMR_SEEDS=n runs n seeds, starting at SMR_SEED, which alone runs one seed. Adding
+/// SMR_KEEP=a,b,c (or all) runs only those actions of its schedule and writes each step to the test output.
 /// </summary>
 public sealed class RaftSimulationTests(ITestOutputHelper output)
 {
@@ -22,7 +22,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
     [Fact]
     public void Every_seed_passes_and_the_seeds_reach_all_coverage_points()
     {
-        if (Environment.GetEnvironmentVariable("SMR_SEED") is { Length: > 0 } one)
+        if (Environment.GetEnvironmentVariable("SMR_SEED") is { Length: > 0 } one && Soak.Chosen == 1)
         {
             Replay(ulong.Parse(one, CultureInfo.InvariantCulture));
             return;
@@ -31,7 +31,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         var chosen = Soak.Number("SMR_SEEDS");
         var count = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
         var needsCoverage = chosen is null or >= SoakSeeds;
-        var from = NumberOf("SMR_FROM", 1);
+        var from = (long)Soak.First;
         var coverage = new Coverage();
         var failed = new ConcurrentBag<RunReport>();
         var steps = 0L;
@@ -116,7 +116,4 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         output.WriteLine(trace.ToString());
         Assert.True(failure is null, failure?.ToString());
     }
-
-    private static long NumberOf(string variable, long otherwise) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? long.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 }

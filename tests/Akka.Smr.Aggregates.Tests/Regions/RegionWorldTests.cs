@@ -16,16 +16,7 @@ public sealed class RegionWorldTests
 
     public static TheoryData<ulong> Seeds => SeedRange(regular: 1, soak: 3);
 
-    /// <summary>Returns the seeds to run. SMR_REGION_SEEDS sets their number and SMR_REGION_FROM the first seed.</summary>
-    internal static TheoryData<ulong> SeedRange(int regular, int soak)
-    {
-        var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_REGION_FROM") ?? "1");
-        var count = Soak.Number("SMR_REGION_SEEDS") ?? Soak.Seeds(regular, soak);
-        var seeds = new TheoryData<ulong>();
-        for (var number = 0; number < count; number++)
-            seeds.Add(first + (ulong)number);
-        return seeds;
-    }
+    internal static TheoryData<ulong> SeedRange(int regular, int soak) => [.. Soak.Range(regular, soak)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

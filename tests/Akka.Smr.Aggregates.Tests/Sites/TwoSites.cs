@@ -81,7 +81,7 @@ internal sealed class TwoSites : IProgress<string>
             Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{node[0]}1:2552"));
         Subscribe<SmrEvent>(node, published => OnEvent(node, published));
         foreach (var region in Regions)
-            Smr.Get(system).StartAggregates(region, Props.Create<Purse>(), effects: Props.Create<Payer>());
+            Smr.Get(system).StartAggregates(region, Props.Create<Purse>());
     }
 
     /// <summary>Adds a node that no list names, and starts the regions' proxies on it.</summary>
@@ -94,43 +94,6 @@ internal sealed class TwoSites : IProgress<string>
 
     public void Subscribe<T>(string node, Action<object> onEvent) =>
         _world[node].System.EventStream.Subscribe(_world[node].System.ActorOf(Props.Create(() => new Receiver(onEvent))), typeof(T));
-
-    /// <summary>Crashes a random node of a site in which all nodes run, and restarts it soon, unless the whole site is down then.</summary>
-    public void CrashOneNode(string site)
-    {
-        if (Running(site).Count < _size)
-            return;
-        var node = _world[_random.Pick(NodesOf(site))];
-        if (_random.Chance(0.5))
-            node.Crash();
-        else
-            node.Kill();
-        _world.After(_random.Next(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(2)), "node restarts", () =>
-        {
-            if (node.State == NodeState.Down && Running(site).Count > 0)
-                Start(node.Name);
-        });
-    }
-
-    /// <summary>Starts a split, a merge or a move in each region, without waiting for it.</summary>
-    public void Reshape(string site)
-    {
-        foreach (var region in Regions)
-        {
-            var node = _random.Pick(Running(site));
-            if (RegionExtension.Find(_world[node].System, region)!.Plan is not { IsFounded: true } plan)
-                continue;
-            var (shard, admin) = (plan.Find(_random.Pick(plan.Slices))!, On(node).Region(region));
-            var others = plan.Groups.Skip(1).Where(group => group != shard).ToList();
-            var free = NodesOf(site).Except(shard.Members).ToList();
-            _ = _random.Next(5) switch
-            {
-                0 when free.Count > 0 => admin.Move(shard.Number, _random.Pick(shard.Members), free[0]),
-                < 3 when others.Count > 0 => admin.Merge(shard.Number, _random.Pick(others).Number),
-                _ => admin.Split(shard.Number),
-            };
-        }
-    }
 
     /// <summary>Sends a message to an aggregate. The callback is never invoked if the node dies.</summary>
     public void Tell(string node, string region, string id, object message, Action<object> onReply) => On(node).StartAggregatesProxy(region)
@@ -271,7 +234,7 @@ internal sealed class TwoSites : IProgress<string>
             members = {{ListOf(node[0] == East[0] ? East : West)}}
             shards = 2, beacon-interval = 1 s, away-after = 30 s, replace-after = 1 h, erase-after = 2 s
             growth.weigh-interval = 5 s
-            group { digest-interval-entries = 100, effects.max-retry-interval = 2 s }
+            group.digest-interval-entries = 100
             {{more}}
           }
         }

@@ -13,11 +13,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     [SpecFact]
     public async Task Every_trace_is_accepted_and_the_traces_take_every_action()
     {
-        var one = Soak.Number("SMR_SEED");
-        var (from, count) = (one ?? Soak.Number("SMR_FROM"), one is null ? Soak.Number("SMR_SEEDS") : 1);
-        var runs = Enumerable.Range(from ?? 1, count ?? Soak.Seeds(50, 1000))
-            .Select(seed => RecordedRun.Of(RecordedRun.Shortened((ulong)seed), _folder))
-            .ToList();
+        var runs = Soak.Range(regular: 50, soak: 1000).ConvertAll(seed => RecordedRun.Of(RecordedRun.Shortened(seed), _folder));
         KeepTraces();
 
         var (exitCode, report) = await SpecChecker.Current.RunAsync("follow.js", "raft.qnt", _folder);
@@ -27,7 +23,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
             exitCode == 0, $"{report}Replay: SMR_SEED=<seed> SMR_TRACES=traces dotnet test tests/Akka.Smr.Simulation --filter Every_trace");
         if (runs.Find(static run => run.Error is not null) is { } failed)
             Assert.Fail(failed.Error);
-        if (from is null && count is null)
+        if (Soak.Chosen is null)
             Assert.All(Enum.GetValues<Situations>(), situation => Assert.Contains(runs, run => run.Seen.HasFlag(situation)));
     }
 

@@ -37,7 +37,7 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
 
     public static TheoryData<SimulatedRestarts> Restarts => [.. Enum.GetValues<SimulatedRestarts>()];
 
-    private static int Seeds => Soak.Number("SMR_DEPLOYMENT_SEEDS") ?? Soak.Seeds(regular: 2, soak: 40);
+    private static int Seeds => Soak.Chosen ?? Soak.Seeds(regular: 2, soak: 40);
 
     [Fact]
     public void Nemesis_deploys_and_rolls_back_harmless_changes_among_all_other_faults()

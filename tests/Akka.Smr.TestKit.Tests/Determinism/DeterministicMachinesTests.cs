@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Smr.Benchmarks.Machine;
 using Akka.Smr.Cluster.Tests.Systems;
 using Akka.Smr.Simulation.Linearizability;
-using Akka.Smr.TestKit.Tests.Plugin;
 using KeyValue.Store;
 using Xunit;
 
@@ -33,7 +32,7 @@ public sealed class DeterministicMachinesTests
 
     [Fact]
     public void State_machine_that_throws_mid_command_is_deterministic() => DeterminismCheck.Of(
-        Props.Create(() => new Store(0UL)),
+        Props.Create(() => new Store()),
         [
             new StoreCommand(1, OperationKind.Put, 7, 5, 0), new StoreFailure(2, 7), new StoreQuery(7),
             new StoreCommand(3, OperationKind.Put, 3, 6, 0),

@@ -28,7 +28,7 @@ public class ReplayTests(ITestOutputHelper output)
     [Fact]
     public async Task Another_process_has_the_same_run()
     {
-        var there = await Program.RunInChildProcess("upheaval", 4);
+        var there = await Program.RunInChildProcess(4);
         Assert.Equal(Program.Describe(ClusterFaultRun.Of(4).Trace), there);
     }
 

@@ -10,8 +10,7 @@ namespace Akka.Smr.TestKit.Tests.Sites.Leases;
 [Hazard(111)]
 public sealed class ChangedSettingsTests
 {
-    public static TheoryData<ulong> Seeds =>
-        [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("SMR_SOAK") == "1" ? 40 : 2).Select(static seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Soak.Range(regular: 2, soak: 40)];
 
     [Theory]
     [InlineData(true, "is \"akka.tcp://sim@t2:2552\" on e1, e2, e3")]
