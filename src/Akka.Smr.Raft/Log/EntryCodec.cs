@@ -39,7 +39,7 @@ public static class EntryCodec
     /// Returns the version in which entries of a kind are written. For configurations, returns the version of their original format.
     /// </summary>
     public static byte VersionOf(EntryKind kind) =>
-        kind.IsStrict ? StrictVersion
+        kind.IsStrict || kind == EntryKind.AllUpgraded ? StrictVersion
         : kind.IsChecked ? CheckedVersion
         : kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.Receipt
             ? DecisionVersion

@@ -64,6 +64,11 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>The hashes of the outcomes that the leader computed for earlier entries.</summary>
     public static EntryKind Receipt => new(16);
 
+    /// <summary>
+    /// Like <see cref="DecisionsOn"/>, and records that all replicas read strict entries. Decisions have no strict variant to show that.
+    /// </summary>
+    public static EntryKind AllUpgraded => new(17);
+
     /// <summary>True for a command that every member has confirmed it can execute.</summary>
     public bool IsVetted => Unchecked == VettedCommand || Unchecked == VettedSessionCommand;
 
@@ -112,6 +117,7 @@ public readonly record struct EntryKind(byte Value)
         14 => "decision-part",
         15 => "decisions-on",
         16 => "receipt",
+        17 => "all-upgraded",
         _ => $"kind-{Value}",
     };
 }

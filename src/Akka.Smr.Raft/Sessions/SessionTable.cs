@@ -51,9 +51,6 @@ public sealed partial class SessionTable
     /// <summary>True if the session is live.</summary>
     public bool IsLive(long sessionId) => _byId.ContainsKey(sessionId);
 
-    /// <summary>True if the name of a live session satisfies a condition.</summary>
-    public bool HasName(Func<ReadOnlySpan<byte>, bool> matches) => _byName.Keys.Any(name => matches(Convert.FromHexString(name)));
-
     /// <summary>
     /// Switches to new limits that the group has agreed on. The host calls this when it applies their entry, so that all replicas evict the
     /// same data at the same log index. Live sessions are kept even if they exceed the new limit.

@@ -55,7 +55,7 @@ internal sealed class RegionDataCheck(GroupSettings settings, JournalRecovered f
             return SessionCommand.TryDecode(entry.Payload, out var command) && IsRegionPayload(command.Body.Span);
         return kind == EntryKind.Command || kind == EntryKind.VettedCommand
             ? IsRegionPayload(entry.Payload.Span)
-            : kind == EntryKind.DecisionsOn || kind == EntryKind.Decision;
+            : kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded || kind == EntryKind.Decision;
     }
 
     /// <summary>The serializer alone proves nothing, because an application may store a region's events or plan in its own group.</summary>

@@ -53,9 +53,16 @@ internal sealed class ReplicaContext
 
     public SiteSettings SiteSettings => _sites.Settings;
 
-    /// <summary>True if every listed node of the other site has reported that it reads this entry version, or there is none.</summary>
+    /// <summary>True if every listed node of the other site is known to read this entry version, or there is none.</summary>
     public bool OtherSiteReads(int version) =>
-        SiteSettings.OtherNodes.All(node => _sites.EntryVersions.GetValueOrDefault(node.Address) >= version);
+        SiteSettings.OtherNodes.All(node => _sites.EntryVersions.GetValueOrDefault(node.Address, _sites.LoggedVersion) >= version);
+
+    /// <summary>Records that this group has applied an entry of a version for which its leader had to wait for the other site.</summary>
+    public void OnOtherSiteHasRead(int version)
+    {
+        if (IsFollowed && _sites.LoggedVersion < version)
+            _sites.LoggedVersion = version;
+    }
 
     /// <summary>True if a node of the other site has answered, and does not read this entry version.</summary>
     public bool OtherSiteReportsLessThan(int version) =>

@@ -33,6 +33,8 @@ internal sealed partial class ReplicaIncarnation
             Step(Input.VersionUsed(applied.HasStrictEntries ? EntryCodec.StrictVersion : EntryCodec.DecisionVersion));
         }
 
+        if (applied.HasStrictEntries)
+            Host.OnOtherSiteHasRead(EntryCodec.StrictVersion);
         Confirmations.OnApplied(applied);
         Divergence.OnApplied(applied);
         Accepting.OnApplied(applied);

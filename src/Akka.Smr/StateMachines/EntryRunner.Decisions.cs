@@ -49,7 +49,7 @@ internal sealed partial class EntryRunner
     /// <param name="staged">The result of a decision that this replica has made; null otherwise.</param>
     private Outcome RunDecisionEntry(Entry entry, object? staged)
     {
-        if (entry.Kind == EntryKind.DecisionsOn)
+        if (entry.Kind == EntryKind.DecisionsOn || entry.Kind == EntryKind.AllUpgraded)
             Decisions.Switch(entry.Index);
         else if (entry.Kind == EntryKind.DecisionPart)
             Decisions.AddPart(entry.Payload.Span);

@@ -29,7 +29,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     /// <summary>The restores, recoveries and promotions that have led to that group.</summary>
     public ForkHistory Forks { get; set; } = ForkHistory.None;
 
-    /// <summary>True if a strict entry was applied, which shows that all replicas can read such entries.</summary>
+    /// <summary>True if an applied entry has shown that all replicas can read strict entries.</summary>
     public bool HasStrictEntries { get; set; }
 
     public DigestChain Chain { get; } = new();
@@ -90,7 +90,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         versions.CurrentOrNull?.Commands.ClearLastCommand();
         ScheduledWork.ClearLastCommand();
         Body = default;
-        HasStrictEntries |= entry.Kind.IsStrict;
+        HasStrictEntries |= entry.Kind.IsStrict || entry.Kind == EntryKind.AllUpgraded;
         versions.Rows?.Index = entry.Index.Value;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         Keys.Sweep(entry);
@@ -143,7 +143,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             return RunInSession(entry, read);
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return RunWithoutSession(entry, read);
-        if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn)
+        if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded)
             return RunDecisionEntry(entry, read);
         if (kind == EntryKind.TimeDue)
             return FireTimer(entry);

@@ -1,9 +1,10 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 
-/// <summary>What a shard has found for a <see cref="RequestKey"/>, apart from the request's own outcome. The values are stored.</summary>
+/// <summary>The result of a shard's check of a <see cref="RequestKey"/>. The values are stored.</summary>
 internal enum KeyVerdict
 {
     None = 0,
@@ -17,7 +18,7 @@ internal enum KeyVerdict
     /// <summary>The sequence number may have been used, and its outcome has expired.</summary>
     Stale = 3,
 
-    /// <summary>A client session records this transaction, or must do so, as in version 1.1.0. The caller continues in it.</summary>
+    /// <summary>The transaction is recorded in a client session, as in version 1.1.0. The caller must retry in that session.</summary>
     InSession = 4,
 
     /// <summary>The shard does not serve the key's owner. The caller must send a <see cref="ClaimKey"/> first.</summary>
@@ -41,7 +42,10 @@ internal sealed record FindKey(string Id, UInt128 Key) : IRegionMessage;
 /// <summary>
 /// A chunk of a page of keys. These pages precede the aggregates of their batch. A version that would drop the keys refuses this type.
 /// </summary>
-internal sealed record KeyTransfer(TransferChunk Chunk) : IRegionMessage;
+internal sealed record KeyTransfer(TransferChunk Chunk) : IRegionMessage, IVersionedCommand
+{
+    bool IVersionedCommand.NeedsUpgradedReplicas => true;
+}
 
 /// <summary>The keys that the target of a handover has stored for slices that it does not serve yet.</summary>
 /// <param name="Batch">The batch.</param>

@@ -11,7 +11,7 @@ namespace Akka.Smr.Aggregates.Protocol.Keys;
 /// <code>
 /// message RequestKey {
 ///   bytes id = 1; bytes fingerprint = 2; string owner = 3; string session = 4; uint64 number = 5; fixed64 claimed_at = 6;
-///   bool was_claimed = 7; repeated fixed64 subjects = 8; bool assumes_upgrade = 9;
+///   bool was_claimed = 7; repeated fixed64 subjects = 8;
 /// }
 /// </code>
 /// </summary>
@@ -39,9 +39,6 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 
     /// <summary>True if an earlier call has made that claim.</summary>
     public bool WasClaimed { get; init; }
-
-    /// <summary>True if a sequence number may be a shard's first key although some replica's version is unknown.</summary>
-    public bool AssumesUpgrade { get; init; }
 
     /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
@@ -76,7 +73,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     public static RequestKey Read(ProtoReader reader)
     {
         var (id, fingerprint, owner, session) = (UInt128.Zero, default(RequestFingerprint), "", "");
-        var (number, claimedAt, wasClaimed, assumesUpgrade, subjects) = (0L, 0L, false, false, new List<ulong>(1));
+        var (number, claimedAt, wasClaimed, subjects) = (0L, 0L, false, new List<ulong>(1));
         while (reader.Next())
         {
             switch (reader.Field)
@@ -105,9 +102,6 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                 case 8:
                     subjects.Add(reader.Fixed64());
                     break;
-                case 9:
-                    assumesUpgrade = reader.Bool();
-                    break;
             }
         }
 
@@ -118,7 +112,6 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             Number = number,
             ClaimedAt = claimedAt,
             WasClaimed = wasClaimed,
-            AssumesUpgrade = assumesUpgrade,
             Subjects = subjects,
         };
     }
@@ -135,7 +128,6 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
         writer.Bool(7, WasClaimed);
         foreach (var subject in Subjects)
             writer.Fixed64(8, subject);
-        writer.Bool(9, AssumesUpgrade);
         writer.End(start);
     }
 

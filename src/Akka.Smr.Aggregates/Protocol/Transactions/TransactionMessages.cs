@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -8,7 +9,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// merges. Unless stated otherwise, it may be repeated and delayed at will, and its reply is a <see cref="TransactionReply"/>.
 /// </summary>
 /// <param name="Id">The aggregate's id.</param>
-internal abstract record TransactionMessage(string Id) : IEntityMessage
+internal abstract record TransactionMessage(string Id) : IEntityMessage, IVersionedCommand
 {
     public AttemptId Attempt { get; init; }
 
@@ -28,6 +29,8 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
     public bool HoldsLocks { get; init; }
 
     object IEntityMessage.Message => this;
+
+    bool IVersionedCommand.NeedsUpgradedReplicas => Key is { Number: > 0 };
 
     /// <summary>Returns the regions on which this message relies, except for the one that it is sent to.</summary>
     public IEnumerable<string> RegionsOtherThan(string region) =>

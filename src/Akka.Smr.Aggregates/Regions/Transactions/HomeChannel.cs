@@ -14,11 +14,6 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// Version 1.1.0 records a transaction in a client session of its own. That way is still used if the session exists, or if a shard cannot
 /// store keys. Every call then uses that session's numbers from 1 upwards, and goes on only after a recorded reply that is not final.
 /// </para>
-/// <para>
-/// A shard refuses a sequence number as its first key while a replica's version is unknown. If the home has other transactions in client
-/// sessions, an upgrade is under way, and that replica may be old. Otherwise the call is repeated with
-/// <see cref="RequestKey.AssumesUpgrade"/>, so that a node that is merely down does not weaken the guarantees.
-/// </para>
 /// </remarks>
 internal sealed class HomeChannel(ITransactionHost host, TransactionRequest request, AggregateAddress home)
 {
@@ -61,8 +56,7 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
                 _key = _key with { Owner = "" };
                 Claim(() => Send(message, onResult), onResult);
             }
-            else if (TryAssumeUpgrade(result) || TryFallBack(result)
-                || (session is not null && reply is { IsFinal: false } && reply.Attempt != message.Attempt))
+            else if (TryFallBack(result) || (session is not null && reply is { IsFinal: false } && reply.Attempt != message.Attempt))
             {
                 Send(message, onResult);
             }
@@ -94,10 +88,6 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
                 _unclaimed.Dequeue();
                 Claim(proceed, end);
             }
-            else if (TryAssumeUpgrade(result))
-            {
-                ClaimIfHomeAgrees(proceed, end);
-            }
             else if (TryFallBack(result))
             {
                 proceed();
@@ -114,24 +104,6 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
                 Report(result, end);
             }
         });
-    }
-
-    private void ClaimIfHomeAgrees(Action proceed, Action<SmrResult<object?>> end) =>
-        host.Send(home.Region, ReadOutcome(home, _key! with { Owner = "" }), session: null, result =>
-        {
-            if (TryFallBack(result) || result.IsDone || result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply })
-                Claim(proceed, end);
-            else
-                end(result);
-        });
-
-    private bool TryAssumeUpgrade(in SmrResult<object?> result)
-    {
-        if (_key is not { Number: > 0, AssumesUpgrade: false }
-            || result is not { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotYetHandled })
-            return false;
-        _key = _key with { AssumesUpgrade = true };
-        return true;
     }
 
     private bool TryFallBack(in SmrResult<object?> result)

@@ -66,8 +66,6 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     /// <summary>Returns the reply to a request that must not run at its home; null if it may.</summary>
     public TransactionReply? Check()
     {
-        if (key.AssumesUpgrade && Outcome() is null && context.Shard.Sessions.HasName(IsOfTransaction))
-            return TransactionReply.Of(KeyVerdict.InSession);
         if (_ownerSlice is { } unserved && !context.Slices.Serves(unserved))
             return TransactionReply.Of(KeyVerdict.Unclaimed);
         RenewSession();
@@ -110,8 +108,6 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
         var bytes = TransactionReplyCodec.Write(outcome);
         Add(_homeSlice, entry with { Home = null, Fingerprint = key.Fingerprint, Subjects = key.Subjects, Outcome = bytes });
     }
-
-    private static bool IsOfTransaction(ReadOnlySpan<byte> session) => session.Contains((byte)RequestKey.NumberSeparator);
 
     private TransactionReply? ObjectionOf(KeyEntry? claim, int slice)
     {

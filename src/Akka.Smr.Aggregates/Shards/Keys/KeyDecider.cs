@@ -58,14 +58,14 @@ internal sealed class KeyDecider(
         var (time, utc) = ((started as SkippedHandler)?.Time ?? apply.ClusterTime.Ticks, apply.UtcNow.UtcTicks);
         var check = CheckOf(command, key, prepared, time);
         if ((command is ClaimKey ? check.Claim(utc) : check.Check()) is { } reply)
-            return WithRows(new DecisionDraft([], reply, prepared), check, key, time);
+            return WithRows(new DecisionDraft([], reply, prepared), check, time);
 
         var draft = command is AggregateCommand ? Run(command, prepared, started) : inner.Decide(command, prepared, started, out refusal)!;
 
         // A conflict leaves an idempotency key unused, so that its caller can read again and still use the key.
         if (draft.Reply is TransactionReply { IsFinal: true } outcome && (outcome.Status != ReplyStatus.Conflict || key.Number > 0))
             check.Record(outcome, utc);
-        return WithRows(draft, check, key, time);
+        return WithRows(draft, check, time);
     }
 
     public byte[] ChangeOfFailure(object command) => inner.ChangeOfFailure(command);
@@ -146,7 +146,7 @@ internal sealed class KeyDecider(
         return new DecisionDraft([], StepRunner.Failure(ReplyStatus.Refused, 0, refusal), prepared);
     }
 
-    private DecisionDraft WithRows(DecisionDraft draft, KeyCheck check, RequestKey key, long time)
+    private DecisionDraft WithRows(DecisionDraft draft, KeyCheck check, long time)
     {
         if (check.Rows.Count == 0)
             return draft;
@@ -158,16 +158,12 @@ internal sealed class KeyDecider(
                 others.Add((check.TargetIn(row.Slice), row));
         }
 
-        // The leader remembers its verdict by type, so each condition has its own.
-        var required = shard.Keys.IsInUse ? new RequiredMessage(typeof(KeyChange), Sample)
-            : key is { Number: > 0, AssumesUpgrade: false } ? new(typeof(RequestKey), Sample) { NeedsUpgradedReplicas = true }
-            : new RequiredMessage(typeof(KeyEntry), Sample) { NeedsKeys = true };
         var change = new KeyChange(check.Rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change)
         {
             Staged = draft.Staged,
             HasOnlyNewKeys = check.HasOnlyNewKeys,
         };
-        RequiredMessage[] messages = [.. draft.Required, required];
+        var messages = shard.Keys.IsInUse ? draft.Required : [.. draft.Required, new(typeof(KeyEntry), Sample) { NeedsKeys = true }];
         return draft with { Change = change.Encode(), Staged = change, Others = others, Required = messages };
     }
 

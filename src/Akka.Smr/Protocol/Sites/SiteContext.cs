@@ -69,6 +69,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>The newest entry version that each listed node of the other site has reported, by address.</summary>
     public ConcurrentDictionary<string, int> EntryVersions { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The entry version that the other site needs for a group on this node. It stands for the nodes that are silent.</summary>
+    public int LoggedVersion { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The last hello of each other node of this site, by address.</summary>
     public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
 

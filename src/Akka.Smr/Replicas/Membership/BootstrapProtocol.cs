@@ -163,10 +163,11 @@ internal sealed class BootstrapProtocol
 
         // Release 1.0.0 does not check states for serialization loss.
         var isChecked = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.CheckedVersion);
+        var isUpgraded = _settings.IsShard && members.TrueForAll(member => member.SupportedVersion >= EntryCodec.StrictVersion);
         if (founding.Configuration is { } configuration)
             return Restores
                 ? BootstrapFromBackup(newGuid, configuration, members)
-                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked), 0), configuration);
+                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked, isUpgraded), 0), configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
             $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Membership;
 
@@ -262,8 +263,9 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
                     + $"empty storage.";
         }
 
+        var isUpgraded = incarnation.Core.VersionSeen >= EntryCodec.StrictVersion || GroupOrigin.IsUpgraded(incarnation.Core.Group);
         if ((incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion && hello.SupportedVersion < EntryCodec.CheckedVersion)
-            || (incarnation.Core.VersionSeen >= EntryCodec.StrictVersion && hello.SupportedVersion < EntryCodec.StrictVersion))
+            || (isUpgraded && hello.SupportedVersion < EntryCodec.StrictVersion))
             return $"{name} runs a version of Akka.Smr that can't read this group's log: update it first.";
 
         return incarnation.Core.Configuration is { Sessions: not null } && hello.SupportedVersion < EntryCodec.SessionLimitsVersion

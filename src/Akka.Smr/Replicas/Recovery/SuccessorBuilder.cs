@@ -252,7 +252,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
 
     private static bool IsBookkeeping(EntryKind kind) =>
         kind == EntryKind.Noop || kind == EntryKind.Configuration || kind == EntryKind.OpenSession || kind == EntryKind.Receipt
-        || kind == EntryKind.MachineVersion || kind == EntryKind.DecisionsOn;
+        || kind == EntryKind.MachineVersion || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded;
 
     private static IEnumerable<Entry[]> BatchesOf(IEnumerable<Entry> entries)
     {

@@ -111,6 +111,7 @@ internal sealed class CommandAdmission
         // A state machine that has not started yet triggers another attempt when it has.
         if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
+        _requests.Switch.RecordUpgrade();
         if (_isStrict != CommandKinds.AreStrict(_incarnation))
         {
             // The kind of its entry determines how a command is read.
@@ -239,7 +240,9 @@ internal sealed class CommandAdmission
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
-            var keyObjection = candidate.Signature is { HasKey: true } ? CommandKinds.ObjectionToKeys(_incarnation) : null;
+            var keyObjection = candidate.Signature is { HasKey: true } ? CommandKinds.ObjectionToKeys(_incarnation)
+                : !_isStrict && candidate.Command is IVersionedCommand { NeedsUpgradedReplicas: true } ? KeyedPayload.NeedsUpgrade
+                : null;
             if ((candidate.Objection ?? keyObjection ?? candidate.Signature?.Objection) is { } objection)
             {
                 var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;

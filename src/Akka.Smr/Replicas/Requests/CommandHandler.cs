@@ -114,7 +114,7 @@ internal sealed class CommandHandler
     /// <summary>Replies with the outcomes of the entries that the state machine has applied.</summary>
     public void OnApplied(EntriesApplied applied)
     {
-        Switch.OnApplied(applied.Decisions);
+        Switch.OnApplied(applied.Decisions, applied.HasStrictEntries);
         _replies.SetOrigin(Origin);
         _host.Metrics.IdempotencyKeys = applied.IdempotencyKeys;
         var waiters = applied.Waiters.Span;

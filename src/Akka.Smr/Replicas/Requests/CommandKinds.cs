@@ -29,12 +29,10 @@ internal static class CommandKinds
             : KeyedPayload.NeedsUpgrade;
 
     /// <summary>Returns the reason why the replicas' versions rule out a message in a decision, or null.</summary>
-    public static string? ObjectionTo(in RequiredMessage message, IReplicaIncarnation leader) => message switch
-    {
-        { NeedsUpgradedReplicas: true } when !AreStrict(leader) => "A member or a standby may run a version before 1.2.0.",
-        { NeedsKeys: true } => leader.Core.HasMemberBefore(EntryCodec.StrictVersion) ? KeyedPayload.NeedsUpgrade : ObjectionToKeys(leader),
-        _ => null,
-    };
+    public static string? ObjectionTo(in RequiredMessage message, IReplicaIncarnation leader) =>
+        !message.NeedsKeys ? null
+        : leader.Core.HasMemberBefore(EntryCodec.StrictVersion) ? KeyedPayload.NeedsUpgrade
+        : ObjectionToKeys(leader);
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
         AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;

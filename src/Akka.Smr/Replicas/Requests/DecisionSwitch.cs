@@ -3,6 +3,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -10,6 +11,9 @@ namespace Akka.Smr.Replicas.Requests;
 /// Tracks whether a group replicates commands or decisions, and logs the switch on request. The leader admits no command while it does not
 /// know which of the two applies at the end of its log.
 /// </summary>
+/// <remarks>
+/// Once all replicas are known to run 1.2.0, it also logs <see cref="EntryKind.AllUpgraded"/>, so that a later leader need not hear them.
+/// </remarks>
 internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHandler requests, DecisionProposer proposer)
 {
     private const int MaxDoublings = 8;
@@ -18,6 +22,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
     private DecisionProgress _progress;
     private bool _isReady;
     private bool _isProposed;
+    private bool _isUpgradeApplied;
+    private bool _isUpgradeProposed;
     private bool _hasWarned;
     private int _snapshotRequests;
     private TimeSpan _readySince;
@@ -45,6 +51,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     private bool NeedsSnapshot => IsOn && incarnation.Core.SnapshotId.Index < _progress.LastCommandAt;
 
+    private bool AwaitsUpgrade => _isReady && IsOn && !_isUpgradeApplied && !_isUpgradeProposed;
+
     private TimeSpan ElectionTimeout => _host.Settings.Raft.ElectionTimeoutMin;
 
     private bool HasOlderMember => incarnation.Core.Configuration is { } configuration && configuration.Members.ToArray().Any(
@@ -52,10 +60,10 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
             && incarnation.Core.VersionReadBy(member.Identity) is > 0 and < EntryCodec.DecisionVersion);
 
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
-    public void OnApplied(in DecisionProgress progress)
+    public void OnApplied(in DecisionProgress progress, bool isUpgraded)
     {
         var wasOn = IsOn;
-        _progress = progress;
+        (_progress, _isUpgradeApplied) = (progress, isUpgraded);
         if (IsOn && !wasOn)
             CheckLater(TimeSpan.Zero);
     }
@@ -69,7 +77,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     public void OnLeadershipLost()
     {
-        (_isReady, _isProposed) = (false, false);
+        (_isReady, _isProposed, _isUpgradeProposed) = (false, false, false);
         proposer.Stop();
     }
 
@@ -80,9 +88,19 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         proposer.FailStuck(stuck, reason);
     }
 
+    /// <summary>Logs that all replicas are upgraded, if that is known and the log does not show it yet.</summary>
+    public void RecordUpgrade()
+    {
+        if (AwaitsUpgrade && !requests.Admission.IsPaused && LearnsOfUpgrade())
+            _isUpgradeProposed = TryLog(EntryKind.AllUpgraded);
+    }
+
     /// <summary>Takes the next step of the switch, if there is one.</summary>
     public void Check()
     {
+        RecordUpgrade();
+        if (AwaitsUpgrade)
+            CheckLater(ElectionTimeout);
         if (_isReady && IsOn && !proposer.IsActive)
             proposer.Start();
         if (_isReady && CanDecide && !IsOn && !_isProposed && _host.WantsDecisions)
@@ -105,11 +123,24 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         requests.Admission.ProposeAgain();
     }
 
-    private void Propose()
+    /// <summary>Returns true if all replicas are known to be upgraded. A shard's id may show that for members that are silent.</summary>
+    private bool LearnsOfUpgrade()
+    {
+        if (GroupOrigin.IsUpgraded(incarnation.Core.Group) && _host.OtherSiteReads(EntryCodec.StrictVersion))
+            incarnation.Step(Input.VersionUsed(EntryCodec.StrictVersion));
+        return CommandKinds.AreStrict(incarnation);
+    }
+
+    private bool TryLog(EntryKind kind)
     {
         var before = incarnation.Core.LastEntry;
-        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.DecisionsOn, default) }));
-        _isProposed = _isReady && incarnation.Core.LastEntry != before;
+        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), kind, default) }));
+        return _isReady && incarnation.Core.LastEntry != before;
+    }
+
+    private void Propose()
+    {
+        _isProposed = TryLog(LearnsOfUpgrade() ? EntryKind.AllUpgraded : EntryKind.DecisionsOn);
         if (_isProposed)
             return;
         CheckLater(IsUndetermined ? _host.Settings.Raft.HeartbeatInterval / 4 : ElectionTimeout);

@@ -120,9 +120,6 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 [ExtensionApi]
 internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>True if every member and standby must be known to run version 1.2.0 or later, even one that is down.</summary>
-    public bool NeedsUpgradedReplicas { get; init; }
-
     /// <summary>True if no member or standby must be known to run a version without idempotency keys.</summary>
     public bool NeedsKeys { get; init; }
 }
