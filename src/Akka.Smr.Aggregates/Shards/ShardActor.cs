@@ -48,7 +48,7 @@ internal sealed partial class ShardActor : StateMachineBase
         pending.Store = _store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
         {
             Table = new ShardTable(_api),
-            Keys = new ShardKeys(new DiskKeyRows(_api)),
+            Keys = new ShardKeys(new DiskKeyRows(new KeyTable(() => _api.Rows))),
             RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);

@@ -36,7 +36,7 @@ public sealed class ShardKeysRules
         Use(5000, now: 10);
 
         Assert.Equal(ShardKeys.IdleSessionsPerSlice, Count(KeyRowKind.Session));
-        Assert.NotNull(_keys.Find(7, 1));
+        Assert.NotNull(_keys.Find(7, 1, KeyRowKind.Session));
     }
 
     [Fact]
@@ -59,6 +59,26 @@ public sealed class ShardKeysRules
         for (var session = 10U; session < ShardKeys.IdleSessionsPerSlice + 30; session++)
             _keys.Apply(new KeyRow(7, KeyRowKind.Session, expiresAt: 10, session, []), now: 2);
         Assert.Equal(0, Count(KeyRowKind.Numbers));
+    }
+
+    [Fact]
+    public void Expired_random_number_takes_at_most_12_bytes_and_changes_a_bounded_number_of_bytes()
+    {
+        const int Numbers = 5000;
+        var (random, rows) = (new Random(1), new MemoryKeyRows());
+        rows.Put(new KeyRow(7, KeyRowKind.Session, expiresAt: 1, id: 1, []), isNew: true);
+        void Add() => ExpiredNumbers.Add(rows, rows.Find(7, KeyRowKind.Session, 1)!.Value, random.NextInt64(1, long.MaxValue));
+        List<string> All() => rows.Scan(KeyRow.StartOf(7), int.MaxValue).ConvertAll(static row => Convert.ToHexString(row.Bytes));
+        for (var i = 0; i < Numbers; i++)
+            Add();
+
+        Assert.InRange(rows.Bytes, Numbers, 12 * Numbers);
+        for (var i = 0; i < 200; i++)
+        {
+            var before = All();
+            Add();
+            Assert.InRange(All().Except(before).Sum(static hex => hex.Length / 2), 1, 1400);
+        }
     }
 
     [Fact]

@@ -63,42 +63,20 @@ internal readonly record struct KeyRow(byte[] Bytes) : IComparable<KeyRow>
     /// <summary>Returns the position for a <see cref="Cursor"/>. An empty one precedes all rows.</summary>
     public static KeyRow At(string cursor) => cursor.Length == 0 ? StartOf(0) : Read(Convert.FromHexString(cursor));
 
-    public static KeyRow Read(ReadOnlyMemory<byte> bytes) =>
-        bytes.Length >= PositionBytes && new KeyRow(bytes.ToArray()) is { Slice: < Slices.Count, Kind: <= KeyRowKind.Numbers } row
-            ? row
-            : throw ProtoReader.Malformed("the row of a key has no valid position");
+    public static KeyRow Read(ReadOnlyMemory<byte> bytes)
+    {
+        Validate(bytes.Span);
+        return new KeyRow(bytes.ToArray());
+    }
+
+    public static void Validate(ReadOnlySpan<byte> row)
+    {
+        if (row.Length < PositionBytes || BinaryPrimitives.ReadUInt16BigEndian(row) >= Slices.Count
+            || (KeyRowKind)row[KindOffset] > KeyRowKind.Numbers)
+            throw ProtoReader.Malformed("the row of a key has no valid position");
+    }
 
     public KeyRow WithBody(ReadOnlySpan<byte> body) => new([.. Position, .. body]);
 
     public int CompareTo(KeyRow other) => Position.SequenceCompareTo(other.Position);
-}
-
-/// <summary>
-/// A snapshot part or a page with keys: <c>message KeyPart { repeated bytes rows = 1; }</c>. Each snapshot of a shard that has had a key
-/// contains one, so that a version without keys refuses it.
-/// </summary>
-internal sealed record KeyPart(IReadOnlyList<KeyRow> Rows) : IShardPart
-{
-    /// <summary>The most that the encoding adds to a row.</summary>
-    public const int BytesPerRow = 6;
-
-    public static KeyPart Read(ReadOnlyMemory<byte> bytes)
-    {
-        var rows = new List<KeyRow>();
-        for (var reader = new ProtoReader(bytes); reader.Next();)
-        {
-            if (reader.Field == 1)
-                rows.Add(KeyRow.Read(reader.Bytes()));
-        }
-
-        return new KeyPart(rows);
-    }
-
-    public byte[] Write()
-    {
-        var writer = new ProtoWriter(BytesPerRow + Rows.Sum(static row => row.Bytes.Length + BytesPerRow));
-        foreach (var row in Rows)
-            writer.Bytes(1, row.Bytes);
-        return writer.ToArray();
-    }
 }

@@ -1,61 +1,124 @@
-using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Protocol.Keys;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards.Keys;
 
-/// <summary>The keys of a shard on disk. They are in segment 0 of the replica's table, which no slice's aggregates use.</summary>
+/// <summary>The keys of a shard on disk, in the order of their positions.</summary>
 /// <remarks>
-/// Each <see cref="KeyRow"/> has two rows. After the segment, the byte 0 and the position lead to the body. The byte 1, the slice and the
-/// id lead to the position.
+/// Ids are random, so indexing each key at once would write a page of the file for each. A slice's recent keys are therefore indexed in
+/// memory, and enter the <see cref="KeyBuckets"/> together. They are exactly the keys from a stored expiry on, so a replica that has
+/// restarted finds them with one scan, and writes the same buckets as the others.
 /// </remarks>
-internal sealed class DiskKeyRows(StateMachineApi shard) : IKeyRows
+internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
 {
-    private const int PrefixBytes = sizeof(uint) + 1;
-    private const int BytesPerScan = 256 * 1024;
+    // These determine the replicated state, so they must never change. One scan must be able to return that much.
+    private const int MaxRecentKeys = 256;
+    private const int MaxRecentBytes = 128 * 1024;
 
-    // A test without a log has no index.
-    private long Index => Math.Max(1, shard.Rows.Index);
+    private readonly KeyBuckets _buckets = new(table);
+    private readonly Dictionary<int, RecentKeys> _recent = [];
+    private int _generation;
 
-    public KeyRow? Find(int slice, UInt128 id) => shard.Rows.Find(IdKey(slice, id)) is { Value: var position }
-        ? new KeyRow([.. position.Span, .. shard.Rows.Find(BodyKey(position.Span))!.Value.Value.Span])
-        : null;
+    public KeyRow? Find(int slice, KeyRowKind kind, UInt128 id)
+    {
+        if (kind != KeyRowKind.Key)
+            return table.FindNumber(ExpiryKey(new KeyRow(slice, kind, 0, id, []))) is { } stored ? RowAt(stored) : null;
+        var (recent, tag) = (RecentOf(slice), (uint)id);
+        foreach (var hint in recent.Hints)
+        {
+            if (hint.Tag == tag && RowAt(hint.ExpiresAt) is { } row)
+                return row;
+        }
+
+        foreach (var expiry in recent.From > 0 ? _buckets.ExpiriesOf(slice, tag) : [])
+        {
+            if (RowAt(expiry) is { } row)
+                return row;
+        }
+
+        return null;
+
+        KeyRow? RowAt(long expiresAt) => table.Find(new KeyRow(slice, kind, expiresAt, id, []));
+    }
 
     public void Put(KeyRow row, bool isNew)
     {
-        var idKey = IdKey(row.Slice, row.Id);
-        if (!isNew && shard.Rows.Find(idKey) is { Value: var position })
-            shard.Rows.RemoveUnbuffered(BodyKey(position.Span));
-        shard.Rows.PutUnbuffered(idKey, row.Position, Index);
-        shard.Rows.PutUnbuffered(BodyKey(row.Position), row.Body.Span, Index);
+        if (!isNew && Find(row.Slice, row.Kind, row.Id) is { } replaced)
+            Remove(replaced);
+        var recent = row.Kind == KeyRowKind.Key ? RecentOf(row.Slice) : null;
+        table.Put(KeyTable.KeyOf(row), row.Body.Span);
+        if (recent is null)
+            table.Put(ExpiryKey(row), row.ExpiresAt);
+        else if (row.ExpiresAt < recent.From)
+            AddToBuckets(row.Slice, [HintOf(row)]);
+        else
+            AddRecent(recent, row);
     }
 
     public void Remove(KeyRow row)
     {
-        shard.Rows.RemoveUnbuffered(IdKey(row.Slice, row.Id));
-        shard.Rows.RemoveUnbuffered(BodyKey(row.Position));
+        if (row.Kind != KeyRowKind.Key)
+            table.Remove(ExpiryKey(row));
+        else if (RecentOf(row.Slice) is var recent && row.ExpiresAt >= recent.From && recent.Hints.Remove(HintOf(row)))
+            recent.Bytes -= row.Bytes.Length;
+        table.Remove(KeyTable.KeyOf(row));
     }
 
-    public List<KeyRow> Scan(KeyRow from, int limit) => shard.Rows
-        .Scan(BodyKey(from.Position), StartOf(from.Slice + 1), limit, maxBytes: BytesPerScan)
-        .ConvertAll(static row => new KeyRow([.. row.Key.AsSpan(PrefixBytes), .. row.Value.Span]));
+    public List<KeyRow> Scan(KeyRow from, int limit) => table.Scan(from, KeyRow.StartOf(from.Slice + 1), limit);
 
     public void Drop(int slice)
     {
-        shard.Rows.RemoveRangeUnbuffered(StartOf(slice), StartOf(slice + 1));
-        shard.Rows.RemoveRangeUnbuffered(IdKey(slice, 0), IdKey(slice + 1, 0));
+        table.Drop(slice);
+        _recent.Remove(slice);
     }
 
-    private static byte[] StartOf(int slice) => BodyKey(KeyRow.StartOf(slice).Position);
+    private static KeyHint HintOf(KeyRow row) => new((uint)row.Id, row.ExpiresAt);
 
-    private static byte[] BodyKey(ReadOnlySpan<byte> position) => [0, 0, 0, 0, 0, .. position];
+    private static byte[] ExpiryKey(KeyRow row) =>
+        KeyTable.KeyOf(KeyArea.Expiries, row.Slice, [(byte)row.Kind, .. row.Position[^RequestKey.IdBytes..]]);
 
-    private static byte[] IdKey(int slice, UInt128 id)
+    private void AddRecent(RecentKeys recent, KeyRow row)
     {
-        var key = new byte[PrefixBytes + sizeof(ushort) + RequestKey.IdBytes];
-        key[PrefixBytes - 1] = 1;
-        BinaryPrimitives.WriteUInt16BigEndian(key.AsSpan(PrefixBytes), (ushort)slice);
-        BinaryPrimitives.WriteUInt128BigEndian(key.AsSpan(PrefixBytes + sizeof(ushort)), id);
-        return key;
+        recent.Hints.Add(HintOf(row));
+        recent.Bytes += row.Bytes.Length;
+        if (recent.Hints.Count < MaxRecentKeys && recent.Bytes < MaxRecentBytes)
+            return;
+        AddToBuckets(row.Slice, recent.Hints);
+        (recent.From, recent.Bytes) = (recent.Hints.Max(static hint => hint.ExpiresAt) + 1, 0);
+        recent.Hints.Clear();
+        table.Put(KeyTable.KeyOf(KeyArea.RecentFrom, row.Slice), recent.From);
+    }
+
+    private void AddToBuckets(int slice, List<KeyHint> hints)
+    {
+        // A scan from the slice's start would pass all keys that were removed since the last checkpoint.
+        var recent = RecentOf(slice);
+        var from = Math.Min(recent.Oldest, hints.Min(static hint => hint.ExpiresAt));
+        recent.Oldest = Scan(KeyRow.StartOf(slice, expiresAt: from), limit: 1)[0].ExpiresAt;
+        _buckets.Add(slice, hints, recent.Oldest);
+    }
+
+    private RecentKeys RecentOf(int slice)
+    {
+        if (_generation != table.Generation)
+            _recent.Clear();
+        _generation = table.Generation;
+        if (_recent.TryGetValue(slice, out var recent))
+            return recent;
+        var from = table.FindNumber(KeyTable.KeyOf(KeyArea.RecentFrom, slice)) ?? 0;
+        var rows = table.Scan(KeyRow.StartOf(slice, expiresAt: from), KeyRow.StartOf(slice, KeyRowKind.Session), MaxRecentKeys);
+        return _recent[slice] = new RecentKeys(rows.ConvertAll(HintOf)) { From = from, Bytes = rows.Sum(static row => row.Bytes.Length) };
+    }
+
+    private sealed class RecentKeys(List<KeyHint> hints)
+    {
+        public List<KeyHint> Hints => hints;
+
+        /// <summary>The keys that expire before this time are in the buckets.</summary>
+        public long From { get; set; }
+
+        /// <summary>No key of the slice expires earlier. It only shortens a scan, so replicas may differ in it.</summary>
+        public long Oldest { get; set; }
+
+        public int Bytes { get; set; }
     }
 }

@@ -133,7 +133,8 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
 
     private void RenewSession()
     {
-        if (_session == 0 || _ownerSlice is not { } slice || context.Keys.Find(slice, _session)?.ExpiresAt >= NowIn(slice) + Retention)
+        if (_session == 0 || _ownerSlice is not { } slice
+            || context.Keys.Find(slice, _session, KeyRowKind.Session)?.ExpiresAt >= NowIn(slice) + Retention)
             return;
         Rows.Add(new KeyRow(slice, KeyRowKind.Session, NowIn(slice) + Retention + (Retention / SessionRenewals), _session, []));
     }

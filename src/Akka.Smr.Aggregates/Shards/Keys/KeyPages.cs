@@ -24,7 +24,7 @@ internal static class KeyPages
         var (rows, next) = (new List<KeyRow>(), End);
         foreach (var row in keys.Scan(batch.Slices.Keys, KeyRow.At(after.Length == 0 ? "" : after[Prefix.Length..])))
         {
-            if ((maxBytes -= row.Bytes.Length + KeyPart.BytesPerRow) < 0 && rows.Count > 0)
+            if ((maxBytes -= KeyPart.SizeOf(row)) < 0 && rows.Count > 0)
             {
                 next = Prefix + row.Cursor;
                 break;
@@ -36,7 +36,7 @@ internal static class KeyPages
         var header = batch with { Slices = batch.Slices.Clear(), Timers = [], Calls = [] };
         return rows.Count == 0
             ? null
-            : new TransferPayload(version, header, new ShardPart([]), default) { Keys = new KeyPart(rows), After = after, Next = next };
+            : new TransferPayload(version, header, new ShardPart([]), default) { Keys = KeyPart.Of(rows), After = after, Next = next };
     }
 
     /// <summary>Stores a page if it is the next one of its batch. Returns the progress.</summary>
@@ -46,6 +46,7 @@ internal static class KeyPages
         if (page.After != incoming.After)
             return incoming;
         keys.Restore(page.Keys!);
-        return incoming with { After = page.Next!, Slices = [.. incoming.Slices.Union(page.Keys!.Rows.Select(static row => row.Slice))] };
+        var slices = page.Keys!.ToRows().Select(static row => row.Slice);
+        return incoming with { After = page.Next!, Slices = [.. incoming.Slices.Union(slices)] };
     }
 }

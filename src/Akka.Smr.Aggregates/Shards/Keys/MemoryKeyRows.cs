@@ -6,85 +6,65 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 /// <summary>The keys of a shard that keeps its aggregates in memory.</summary>
 internal sealed class MemoryKeyRows : IKeyRows
 {
-    private readonly Dictionary<int, SliceRows> _slices = [];
+    private const int Kinds = (int)KeyRowKind.Numbers + 1;
 
-    public int Count => _slices.Values.Sum(static slice => slice.ById.Count);
+    // The rows of each slice and kind. No section is empty.
+    private readonly Dictionary<int, Section> _sections = [];
 
-    public long Bytes => _slices.Values.Sum(static slice => slice.Bytes);
+    public int Count => _sections.Values.Sum(static section => section.Expiries.Count);
 
-    public KeyRow? Find(int slice, UInt128 id) =>
-        _slices.TryGetValue(slice, out var rows) && rows.ById.TryGetValue(id, out var row) ? row : null;
+    public long Bytes => _sections.Values.Sum(static section => section.Bytes);
+
+    public KeyRow? Find(int slice, KeyRowKind kind, UInt128 id) =>
+        _sections.TryGetValue(NumberOf(slice, kind), out var section) && section.Expiries.TryGetValue(id, out var expiry)
+            ? Scan(new KeyRow(slice, kind, expiry, id, []), limit: 1)[0]
+            : null;
 
     public void Put(KeyRow row, bool isNew)
     {
-        var rows = CollectionsMarshal.GetValueRefOrAddDefault(_slices, row.Slice, out _) ??= new SliceRows();
-        ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(rows.ById, row.Id, out var exists);
+        var section = CollectionsMarshal.GetValueRefOrAddDefault(_sections, NumberOf(row.Slice, row.Kind), out _) ??= new Section();
+        ref var expiry = ref CollectionsMarshal.GetValueRefOrAddDefault(section.Expiries, row.Id, out var exists);
         if (exists)
-            rows.Ordered.Remove(new(stored));
-        rows.Bytes += row.Bytes.Length - (exists ? stored.Bytes.Length : 0);
-        rows.Ordered.Add(new(stored = row));
+            section.Bytes -= section.Rows.Remove(new KeyRow(row.Slice, row.Kind, expiry, row.Id, []));
+        expiry = row.ExpiresAt;
+        section.Rows.Add(row);
+        section.Bytes += row.Bytes.Length;
     }
 
     public void Remove(KeyRow row)
     {
-        var rows = _slices[row.Slice];
-        rows.ById.Remove(row.Id);
-        rows.Ordered.Remove(new(row));
-        rows.Bytes -= row.Bytes.Length;
-        if (rows.ById.Count == 0)
-            Drop(row.Slice);
+        var section = _sections[NumberOf(row.Slice, row.Kind)];
+        section.Expiries.Remove(row.Id);
+        section.Bytes -= section.Rows.Remove(row);
+        if (section.Expiries.Count == 0)
+            _sections.Remove(NumberOf(row.Slice, row.Kind));
     }
 
     public List<KeyRow> Scan(KeyRow from, int limit)
     {
         List<KeyRow> found = [];
-        if (!_slices.TryGetValue(from.Slice, out var rows))
-            return found;
-
-        // Asking a view for its count would walk all of it.
-        foreach (var ordered in rows.Ordered.GetViewBetween(new(from), OrderedRow.End))
-        {
-            found.Add(ordered.Row);
-            if (found.Count == limit)
-                break;
-        }
-
+        for (var kind = from.Kind; (int)kind < Kinds && found.Count < limit; kind++)
+            _sections.GetValueOrDefault(NumberOf(from.Slice, kind))?.Rows.Scan(from, limit, found);
         return found;
     }
 
-    public void Drop(int slice) => _slices.Remove(slice);
-
-    /// <summary>Copies the references to all rows, in no particular order.</summary>
-    public KeyRow[] View()
+    public void Drop(int slice)
     {
-        var (view, next) = (new KeyRow[Count], 0);
-        foreach (var slice in _slices.Values)
-        {
-            slice.ById.Values.CopyTo(view, next);
-            next += slice.ById.Count;
-        }
-
-        return view;
+        for (var kind = KeyRowKind.Key; (int)kind < Kinds; kind++)
+            _sections.Remove(NumberOf(slice, kind));
     }
 
-    /// <summary>A row with a copy of its kind and the start of its expiry. Most comparisons then need not load the row.</summary>
-    private readonly record struct OrderedRow(ulong Prefix, KeyRow Row) : IComparable<OrderedRow>
+    /// <summary>Returns all rows in order, without copying them. Later changes do not affect the result.</summary>
+    public IEnumerable<KeyPart> View() => _sections.OrderBy(static pair => pair.Key).SelectMany(static pair => pair.Value.Rows.Pages)
+        .ToList().Select(static page => new KeyPart(page));
+
+    private static int NumberOf(int slice, KeyRowKind kind) => (slice * Kinds) + (int)kind;
+
+    private sealed class Section
     {
-        public OrderedRow(KeyRow row)
-            : this(((ulong)row.Kind << 56) | ((ulong)row.ExpiresAt >> 8), row)
-        {
-        }
+        public Dictionary<UInt128, long> Expiries { get; } = [];
 
-        public static OrderedRow End { get; } = new(ulong.MaxValue, KeyRow.StartOf(0));
-
-        public int CompareTo(OrderedRow other) => Prefix != other.Prefix ? Prefix.CompareTo(other.Prefix) : Row.CompareTo(other.Row);
-    }
-
-    private sealed class SliceRows
-    {
-        public Dictionary<UInt128, KeyRow> ById { get; } = [];
-
-        public SortedSet<OrderedRow> Ordered { get; } = [];
+        public PackedRows Rows { get; } = new();
 
         public long Bytes { get; set; }
     }

@@ -16,7 +16,7 @@ internal sealed class ShardKeys(IKeyRows disk)
     public const int IdleSessionsPerSlice = 1024;
 
     private const int RowsPerScan = 256;
-    private const int OverheadBytes = 120;
+    private const int OverheadBytes = 60;
 
     // By slice, a time before which no key expires. It only saves scans, so replicas may differ in it.
     private readonly Dictionary<int, long> _nextExpiry = [];
@@ -36,11 +36,11 @@ internal sealed class ShardKeys(IKeyRows disk)
             ? entry
             : null;
 
-    public KeyRow? Find(int slice, UInt128 id) => IsInUse ? Rows.Find(slice, id) : null;
+    public KeyRow? Find(int slice, UInt128 id, KeyRowKind kind = KeyRowKind.Key) => IsInUse ? Rows.Find(slice, kind, id) : null;
 
     /// <summary>Returns true if the claim of a session's number was removed.</summary>
     public bool HasExpired(int slice, UInt128 session, long number) =>
-        Find(slice, session) is { } row && ExpiredNumbers.Contains(Rows, row, number);
+        Find(slice, session, KeyRowKind.Session) is { } row && ExpiredNumbers.Contains(Rows, row, number);
 
     /// <summary>Returns the latest <see cref="KeyEntry.ClaimedAt"/> of the outcomes that were removed from a slice.</summary>
     public long HorizonOf(int slice) => SummaryOf(slice).Horizon;
@@ -65,7 +65,7 @@ internal sealed class ShardKeys(IKeyRows disk)
             Put(row, isNew);
             Expire(row.Slice, now);
         }
-        else if (Find(row.Slice, row.Id) is not { } session)
+        else if (Find(row.Slice, row.Id, row.Kind) is not { } session)
         {
             AddSession(row, now);
         }
@@ -111,7 +111,8 @@ internal sealed class ShardKeys(IKeyRows disk)
     /// <summary>Continues with the rows on disk, and adds those that are in memory.</summary>
     public void MoveToDisk()
     {
-        Array.ForEach(_memory.View(), row => disk.Put(row, isNew: true));
+        foreach (var row in _memory.View().SelectMany(static part => part.ToRows()))
+            disk.Put(row, isNew: true);
         (_memory, _isOnDisk) = (new MemoryKeyRows(), true);
     }
 
@@ -122,13 +123,12 @@ internal sealed class ShardKeys(IKeyRows disk)
     }
 
     /// <summary>Returns the snapshot parts. Later commands do not change them.</summary>
-    public IEnumerable<KeyPart> TakeParts() =>
-        IsInUse ? _memory.View().Chunk(RowsPerScan).DefaultIfEmpty([]).Select(static rows => new KeyPart(rows)) : [];
+    public IEnumerable<KeyPart> TakeParts() => IsInUse ? _memory.View().DefaultIfEmpty(KeyPart.Of([])) : [];
 
     public void Restore(KeyPart part)
     {
         IsInUse = true;
-        foreach (var row in part.Rows)
+        foreach (var row in part.ToRows())
             Put(row);
     }
 
@@ -152,7 +152,7 @@ internal sealed class ShardKeys(IKeyRows disk)
             PutSummary(row.Slice, entry.ClaimedAt, sessions);
         if (entry.Number == 0)
             return;
-        if (Find(row.Slice, entry.Session) is not { } session)
+        if (Find(row.Slice, entry.Session, KeyRowKind.Session) is not { } session)
             AddSession(session = new KeyRow(row.Slice, KeyRowKind.Session, row.ExpiresAt, entry.Session, []), now);
         ExpiredNumbers.Add(Rows, session, entry.Number);
     }
@@ -173,7 +173,7 @@ internal sealed class ShardKeys(IKeyRows disk)
         PutSummary(session.Slice, horizon, sessions + 1);
     }
 
-    private (long Horizon, long Sessions) SummaryOf(int slice) => Find(slice, 0) is { Body: var body }
+    private (long Horizon, long Sessions) SummaryOf(int slice) => Find(slice, 0, KeyRowKind.Summary) is { Body: var body }
         ? (BinaryPrimitives.ReadInt64LittleEndian(body.Span), BinaryPrimitives.ReadInt64LittleEndian(body.Span[sizeof(long)..]))
         : default;
 
