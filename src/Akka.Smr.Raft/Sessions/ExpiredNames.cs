@@ -20,6 +20,8 @@ internal sealed class ExpiredNames(int maxCount)
 
     public bool Contains(string name) => _hashes.Contains(HashOf(name));
 
+    public bool Contains(UInt128 hash) => _hashes.Contains(hash);
+
     public void Add(string name) => Add(HashOf(name));
 
     /// <summary>Adds a name by its hash, and evicts the oldest if the limit is exceeded.</summary>
@@ -40,7 +42,7 @@ internal sealed class ExpiredNames(int maxCount)
     }
 
     /// <summary>FNV-1a over the characters. The result is stored in snapshots, so it must never change for a given input.</summary>
-    private static UInt128 HashOf(string name)
+    public static UInt128 HashOf(string name)
     {
         var hash = new UInt128(0x6C62272E07BB0142, 0x62B821756295C58D);
         var prime = new UInt128(0x0000000001000000, 0x000000000000013B);

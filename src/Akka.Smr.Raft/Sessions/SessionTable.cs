@@ -26,6 +26,7 @@ public sealed partial class SessionTable
     private SessionOptions _options;
     private readonly Dictionary<long, LinkedListNode<Session>> _byId = [];
     private readonly Dictionary<string, LinkedListNode<Session>> _byName = new(StringComparer.Ordinal);
+    private readonly HashSet<UInt128> _nameHashes = [];
 
     // Least recently active first. Cluster time never decreases, so moving a session to the end preserves the order.
     private readonly LinkedList<Session> _byActivity = new();
@@ -50,6 +51,12 @@ public sealed partial class SessionTable
 
     /// <summary>True if the session is live.</summary>
     public bool IsLive(long sessionId) => _byId.ContainsKey(sessionId);
+
+    /// <summary>Returns the hash of a name for <see cref="Remembers"/>. It is stored, so it never changes.</summary>
+    public static UInt128 HashOf(ReadOnlySpan<byte> name) => ExpiredNames.HashOf(Convert.ToHexString(name));
+
+    /// <summary>True if a session whose name has this hash is live, or is among the remembered ones that have ended.</summary>
+    public bool Remembers(UInt128 nameHash) => _nameHashes.Contains(nameHash) || _expiredNames.Contains(nameHash);
 
     /// <summary>
     /// Switches to new limits that the group has agreed on. The host calls this when it applies their entry, so that all replicas evict the
@@ -248,8 +255,10 @@ public sealed partial class SessionTable
     {
         var node = _byActivity.AddLast(session);
         _byId.Add(session.Id, node);
-        if (session.Name.Length > 0)
-            _byName.Add(session.Name, node);
+        if (session.Name.Length == 0)
+            return;
+        _byName.Add(session.Name, node);
+        _nameHashes.Add(ExpiredNames.HashOf(session.Name));
     }
 
     private void Remove(LinkedListNode<Session> node)
@@ -265,5 +274,6 @@ public sealed partial class SessionTable
         _byActivity.Remove(node);
         _byId.Remove(node.Value.Id);
         _byName.Remove(node.Value.Name);
+        _nameHashes.Remove(ExpiredNames.HashOf(node.Value.Name));
     }
 }

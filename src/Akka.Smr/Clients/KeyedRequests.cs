@@ -20,7 +20,10 @@ internal static class KeyedRequests
             return true;
         try
         {
-            var head = new KeyedPayload(KeyText.Hash(key), RequestFingerprint.Of(serialization, command), retention, default);
+            var head = new KeyedPayload(KeyText.Hash(key), RequestFingerprint.Of(serialization, command), retention, default)
+            {
+                SessionHash = KeyText.HashAsSession(key),
+            };
             head.WriteHead(bytes.AsSpan(request.SessionHeaderBytes));
             return true;
         }

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 
@@ -21,8 +22,10 @@ internal static class Results
         Outcome = SmrOutcome.Rejected,
         Rejection = SmrRejection.KeyReused,
         FirstOutcome = first,
-        Detail = $"{subject} was first used for a different request, which {(first.State == SmrKeyState.Done ? "was done" : "failed")}. "
-            + "This request was not applied, and sending it again gives the same error.",
+        Detail = first.State == SmrKeyState.NotFound
+            ? KeyText.WasSession
+            : $"{subject} was first used for a different request, which {(first.State == SmrKeyState.Done ? "was done" : "failed")}. "
+                + "This request was not applied, and sending it again gives the same error.",
     };
 
     public static SmrResult<object?> Unknown(UnknownReason reason, string detail) =>

@@ -111,6 +111,9 @@ internal static class RetryDecision
             case ReplyKind.Invalid when Text(reply).StartsWith(FeedArchive.BacklogRejection, StringComparison.Ordinal):
                 result = RejectUnlessInDoubt(request, SmrRejection.Overloaded, Text(reply), batch);
                 return NextStep.Finish;
+            case ReplyKind.Invalid when Text(reply) == KeyText.WasKey:
+                result = RejectUnlessInDoubt(request, SmrRejection.InvalidSession, KeyText.WasKey, batch);
+                return NextStep.Finish;
             case ReplyKind.Invalid:
                 result = RejectUnlessInDoubt(
                     request,

@@ -176,6 +176,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             return RunHandler(entry, body, read);
         if (Keys.Judge(keyed, entry) is { } known)
             return known;
+        if (Sessions.Remembers(keyed.SessionHash))
+            return new Outcome(ReplyKind.KeyRecord, entry.Id, default);
         var outcome = RunHandler(entry, keyed.Command, read);
         Keys.Record(keyed, entry, outcome, versions.Current.Commands.Unbuilt);
         return outcome;
@@ -268,6 +270,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         var redirect = versions.CurrentOrNull?.Commands.Redirect(command.Body, entry.Id);
         if (redirect is not null && command.SessionId == 0)
             return redirect.Value;
+        if (Keys.RefusalOf(command, entry) is { } refusal)
+            return refusal;
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
             return OutcomeWithoutRunning(verdict, recorded, entry.Id);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Transactions;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -35,6 +36,25 @@ public sealed class IdempotencyKeyTests
         Assert.Equal([20, 20], [Send(new Deposit(10), "in"), Send(new Deposit(10), "in")]);
         Assert.Equal(SmrKeyOutcome.NotFound, bank.Nodes.Ask<SmrKeyOutcome>(Ann, new SmrKeyLookup("out")));
         bank.AssertHealthy();
+    });
+
+    [Fact]
+    public void Retry_across_a_switch_between_sessions_and_keys_does_not_pay_again() => SimulatedWorld.Run(9, world =>
+    {
+        var bank = new AccountRegions(world);
+        Task<object> InSession(string name) => bank.Send(Ann, new SmrCommand(new Deposit(10), name, 1));
+        Task<object> WithKey(string key) => bank.Send(Ann, new SmrKeyedCommand(new Deposit(10), key));
+        Assert.Equal([10, 20], [bank.Await(InSession("a")), bank.Await(WithKey("b"))]);
+        bank.Commit(bank.Transfer(Ann, Bob, 1, bank.On().Transaction("t", 1)));
+
+        Assert.Equal(KeyText.WasSession, Assert.IsType<SmrKeyReusedException>(bank.Await(WithKey("a"))).Message);
+        Assert.Equal(KeyText.WasKey, Assert.IsType<SmrCommandFailedException>(bank.Await(InSession("b"))).Message);
+        var retry = bank.Await(bank.Transfer(Ann, Bob, 1, bank.On().Transaction().WithIdempotencyKey(Orders, Ann, "t")).Commit());
+        Assert.Equal((SmrRejection.KeyReused, KeyText.WasSession), (retry.Rejection, retry.Detail));
+        Task<object>[] concurrent = [InSession("c"), WithKey("c"), WithKey("d"), InSession("d")];
+        Assert.Equal(2, concurrent.Count(call => bank.Await(call) is int));
+        Assert.Equal([10, 20], [bank.Await(InSession("a")), bank.Await(WithKey("b"))]);
+        Assert.Equal([39, 1], bank.Balances(Ann, Bob));
     });
 
     [Fact]

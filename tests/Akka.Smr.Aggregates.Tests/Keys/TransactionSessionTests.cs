@@ -116,6 +116,8 @@ public sealed class TransactionSessionTests
             Restart(world, bank, "n3", typeof(AggregateSerializer));
 
             Assert.Equal(first.Select(static result => $"{result}"), [$"{Pay(bank, Ann, 2)}", $"{Pay(bank, Bob, 2)}"]);
+            var switched = bank.Transfer(Ann, Bob, 1, bank.On().Transaction().WithIdempotencyKey(Orders, Ann, key: Ann));
+            Assert.Equal(SmrRejection.KeyReused, bank.Await(switched.Commit()).Rejection);
             EvictReplies(bank);
             Assert.Equal(UnknownReason.SessionExpired, Pay(bank, Ann, 1).Unknown);
             Assert.Equal([8, 2], bank.Balances(Ann, Bob));
@@ -156,22 +158,6 @@ public sealed class TransactionSessionTests
             var changed = bank.Await(bank.Transfer(Ann, Bob, 2, bank.On().Transaction(session, 1)).Commit());
             Assert.Equal(SmrRejection.KeyReused, changed.Rejection);
         });
-
-    [Fact]
-    public void Shard_with_transactions_in_client_sessions_stores_no_key_until_it_has_heard_every_member() => SimulatedWorld.Run(8, world =>
-    {
-        var bank = new AccountRegions(world);
-        Restart(world, bank, "n3", typeof(SerializerWithoutKeys));
-        bank.Fill(10, Ann);
-        Assert.True(Pay(bank, Ann, 1).IsDone);
-        ElectLeadersWithout(world, bank, "n3");
-
-        Assert.All([Ann, Bob], session => Assert.True(Pay(bank, session, 2).IsDone));
-
-        // Only a client session, which does not know the amount, answers this with the first result.
-        Assert.All([Ann, Bob], session => bank.Commit(bank.Transfer(Ann, Bob, 2, bank.On().Transaction(session, 2))));
-        Assert.Equal([7, 3], bank.Balances(Ann, Bob));
-    });
 
     [Fact]
     public void Caller_without_keys_gets_the_outcome_that_is_stored_under_a_key() => SimulatedWorld.Run(6, world =>

@@ -150,7 +150,7 @@ public sealed class IdempotencyKeyTests
         group.Leader();
         Assert.Equal(10, Send(group, new Pay(10), "paid").Value);
         Assert.Equal(SmrOutcome.Failed, Send(group, new Pay(-50), "refused").Outcome);
-        group.Execute<long>(new Pay(100));
+        TableGroup.Done(group.Await(group["n1"].Execute<long>(new Pay(100), "in a session", 1)));
     }
 
     private static void AssertKeysAreKept(TableGroup group)
@@ -166,6 +166,8 @@ public sealed class IdempotencyKeyTests
             Assert.Equal(first, LookUp(group, "paid", node));
             Assert.Equal(new() { State = SmrKeyState.Failed, Detail = "overdrawn", Index = refused.Index }, LookUp(group, "refused", node));
             Assert.Equal(SmrKeyOutcome.NotFound, LookUp(group, "unused", node));
+            Assert.Equal(SmrRejection.KeyReused, Send(group, new Pay(100), "in a session", node).Rejection);
+            Assert.Equal(SmrRejection.InvalidSession, group.Await(group[node].Execute<long>(new Pay(10), "paid", 1)).Rejection);
             Assert.Equal(110, group.Query<long>(new GetTotal(), node));
         }
     }

@@ -29,6 +29,9 @@ internal enum KeyVerdict
 
     /// <summary>Like <see cref="Claimed"/>, for a claim that existed.</summary>
     ClaimedAgain = 7,
+
+    /// <summary>The key was first used as the name of a session.</summary>
+    WasSession = 8,
 }
 
 /// <summary>Binds a key to the home that keeps its outcome, so that a transaction with another home cannot use the key too.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 
@@ -11,7 +12,7 @@ namespace Akka.Smr.Aggregates.Protocol.Keys;
 /// <code>
 /// message RequestKey {
 ///   bytes id = 1; bytes fingerprint = 2; string owner = 3; string session = 4; uint64 number = 5; fixed64 claimed_at = 6;
-///   bool was_claimed = 7; repeated fixed64 subjects = 8;
+///   bool was_claimed = 7; repeated fixed64 subjects = 8; bytes session_hash = 9; bytes number_id = 10;
 /// }
 /// </code>
 /// </summary>
@@ -39,6 +40,12 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 
     /// <summary>True if an earlier call has made that claim.</summary>
     public bool WasClaimed { get; init; }
+
+    /// <summary>Identifies the client session that would have recorded this request if its key were a session's name; or zero.</summary>
+    public UInt128 SessionHash { get; init; }
+
+    /// <summary>For a transaction with an idempotency key: the id of number 1 of the session with that name; otherwise zero.</summary>
+    public UInt128 NumberId { get; init; }
 
     /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
@@ -74,6 +81,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     {
         var (id, fingerprint, owner, session) = (UInt128.Zero, default(RequestFingerprint), "", "");
         var (number, claimedAt, wasClaimed, subjects) = (0L, 0L, false, new List<ulong>(1));
+        var (sessionHash, numberId) = (UInt128.Zero, UInt128.Zero);
         while (reader.Next())
         {
             switch (reader.Field)
@@ -102,6 +110,12 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                 case 8:
                     subjects.Add(reader.Fixed64());
                     break;
+                case 9:
+                    sessionHash = ReadId(reader.Bytes());
+                    break;
+                case 10:
+                    numberId = ReadId(reader.Bytes());
+                    break;
             }
         }
 
@@ -113,7 +127,16 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             ClaimedAt = claimedAt,
             WasClaimed = wasClaimed,
             Subjects = subjects,
+            SessionHash = sessionHash,
+            NumberId = numberId,
         };
+    }
+
+    /// <summary>Adds what a transaction's home needs to recognize a first call that used the key as a session's name.</summary>
+    public RequestKey WithSessionOf(string key, string home)
+    {
+        var name = NameOf(key, 1);
+        return this with { NumberId = IdOfNumber(name), SessionHash = KeyText.HashAsSession(SessionNames.Of(home, name)) };
     }
 
     public void Write(ref ProtoWriter writer, int field)
@@ -128,6 +151,10 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
         writer.Bool(7, WasClaimed);
         foreach (var subject in Subjects)
             writer.Fixed64(8, subject);
+        if (SessionHash != 0)
+            BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(9, IdBytes), SessionHash);
+        if (NumberId != 0)
+            BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(10, IdBytes), NumberId);
         writer.End(start);
     }
 

@@ -64,7 +64,7 @@ internal static class TransactionReplyCodec
         9 => reply with { Detail = reader.String() },
         10 => reply with { Fence = TransactionFields.ReadStamp(ref reader) },
         11 => reply with { Fingerprint = reader.Int64() },
-        330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.ClaimedAgain) },
+        330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasSession) },
         _ => reply,
     };
 }

@@ -36,6 +36,7 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
                 Key = new RequestKey(id, RequestFingerprint.Of(system.Serialization, target.Message))
                 {
                     Owner = target.Id,
+                    SessionHash = KeyText.HashAsSession(SessionNames.Of(target.Id, text)),
                     Subjects = [RequestKey.SubjectOf(region, target.Id)],
                 },
             };
@@ -69,6 +70,10 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
         else if (isLookup)
         {
             caller.Answer(OutcomeIn(result) is { } outcome ? new SmrResult<object?> { Value = outcome } : Explain(result));
+        }
+        else if (reply?.Verdict == KeyVerdict.WasSession)
+        {
+            caller.Answer(Results.KeyReused(SmrKeyOutcome.NotFound));
         }
         else if (_hasAskedHome || reply?.Verdict == KeyVerdict.Mismatch)
         {

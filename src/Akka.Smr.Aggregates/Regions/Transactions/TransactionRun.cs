@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Protocol.Keys;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
@@ -225,6 +226,8 @@ internal sealed class TransactionRun(
     {
         if (reply.Verdict == KeyVerdict.Mismatch)
             return TransactionResults.Mismatch(reply, request, host.Serialization);
+        if (reply.Verdict == KeyVerdict.WasSession)
+            return TransactionResults.Rejected(SmrRejection.KeyReused, KeyText.WasSession);
         if (reply.Verdict == KeyVerdict.Stale)
             return TransactionResults.Stale(request);
 

@@ -54,7 +54,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
         return new CommandTarget(new string(name), slice);
     }
 
-    /// <summary>Returns the entity that stands for a transaction's client session while a decision in it is not applied.</summary>
+    /// <summary>Returns the entity that stands for a request's client session while a decision in it is not applied.</summary>
     public static CommandTarget SessionTargetOf(int slice, UInt128 id) => TargetOf(slice, ~id);
 
     /// <summary>Returns the entity for this key's row in a slice.</summary>
@@ -75,6 +75,8 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
             return TransactionReply.Of(KeyVerdict.InSession);
         if (_ownerSlice is { } slice && ObjectionOf(slice == _homeSlice ? _atHome : Find(slice), slice) is { } objection)
             return objection;
+        if (key.SessionHash != 0 && WasSession())
+            return TransactionReply.Of(KeyVerdict.WasSession);
 
         // A claim may outlive its outcome, because they expire separately.
         var claimedAt = key.WasClaimed ? key.ClaimedAt : _claim?.ClaimedAt ?? 0;
@@ -127,9 +129,21 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     private bool IsInClientSession()
     {
         var name = Encoding.UTF8.GetBytes(SessionNames.Of(home.Id, RequestKey.NameOf(key.Session, key.Number)));
-        return pending?.Of(SessionTargetOf(_homeSlice, key.Id).Entity!).Speculation is not null
+        return IsPendingInSession(key.Id)
             || context.Shard.Sessions.Recall(new SessionCommand(SessionId: 0, name, Sequence: 1, LowWater: 0, default), out _) is not null;
     }
+
+    private bool WasSession()
+    {
+        if (context.Shard.Sessions.Remembers(key.SessionHash))
+            return true;
+        return key.NumberId == 0
+            ? IsPendingInSession(key.Id)
+            : IsPendingInSession(key.NumberId)
+                || new KeyCheck(context, new(key.NumberId, default), home, pending, time).Outcome() is not null;
+    }
+
+    private bool IsPendingInSession(UInt128 id) => pending?.Of(SessionTargetOf(_homeSlice, id).Entity!).Speculation is not null;
 
     private void RenewSession()
     {

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
@@ -33,7 +34,9 @@ internal sealed class KeyDecider(
     public object Prepare(object command, object? speculation, ISpeculations others)
     {
         var prepared = (Prepared)inner.Prepare(command, speculation, others);
-        return KeyOf(command) is not null || IsInClientSession(command) ? prepared with { Others = others } : prepared;
+        return KeyOf(command) is not null || IsInClientSession(command) || (command is AggregateCommand && !others.SessionName.IsEmpty)
+            ? prepared with { Others = others }
+            : prepared;
     }
 
     public TimeSpan? WaitOf(object command, object prepared) => inner.WaitOf(command, prepared);
@@ -41,13 +44,15 @@ internal sealed class KeyDecider(
     public bool IsAsync(object command) => inner.IsAsync(command);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>
-        KeyOf(command) is { } key && CheckOf(command, key, prepared, context.ClusterTime.Ticks).Check() is not null
+        IsAnsweredByKey(command, prepared, context.ClusterTime.Ticks)
             ? new SkippedHandler(context.ClusterTime.Ticks)
             : inner.Start(command, prepared, context, cancellationToken);
 
     public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
     {
         refusal = "";
+        if (SessionAsKey(command, prepared) is { } named)
+            return DecideInNamedSession((AggregateCommand)command, named, prepared, started, out refusal);
         if (KeyOf(command) is not { } key)
         {
             return IsInClientSession(command)
@@ -105,6 +110,23 @@ internal sealed class KeyDecider(
 
     private static bool IsInClientSession(object command) => command is TransactionMessage { Key: null, Fingerprint: not 0 };
 
+    /// <summary>Returns the caller's name for the session of the command that is being decided.</summary>
+    private static string SessionOf(Prepared prepared, string id)
+    {
+        var name = Encoding.UTF8.GetString((prepared.Others?.SessionName ?? default).Span);
+        return name[Math.Min(name.Length, SessionNames.Of(id, "").Length)..];
+    }
+
+    /// <summary>For a command in a named session, returns the key that has the session's name; otherwise null.</summary>
+    private RequestKey? SessionAsKey(object command, object prepared) =>
+        command is AggregateCommand { Key: null, Id: var id } && prepared is Prepared { Others.SessionName.IsEmpty: false } named
+            ? new RequestKey(RequestKey.IdOf(shard.Options.Region, id, SessionOf(named, id)), default)
+            : null;
+
+    private bool IsAnsweredByKey(object command, object prepared, long time) => KeyOf(command) is { } key
+        ? CheckOf(command, key, prepared, time).Check() is not null
+        : SessionAsKey(command, prepared) is { } named && CheckOf(command, named, prepared, time).Outcome() is not null;
+
     private KeyCheck CheckOf(object command, RequestKey key, object prepared, long time)
     {
         var id = (command as TransactionMessage)?.Id ?? ((AggregateCommand)command).Id;
@@ -118,12 +140,23 @@ internal sealed class KeyDecider(
     /// </summary>
     private DecisionDraft DecideInClientSession(TransactionMessage message, Prepared prepared, IAsyncDecision? started)
     {
-        var name = Encoding.UTF8.GetString((prepared.Others?.SessionName ?? default).Span);
-        var id = RequestKey.IdOfNumber(name[Math.Min(name.Length, SessionNames.Of(message.Id, "").Length)..]);
+        var id = RequestKey.IdOfNumber(SessionOf(prepared, message.Id));
         if (CheckOf(message, new RequestKey(id, default), prepared, apply.ClusterTime.Ticks).Outcome() is { } outcome)
             return new DecisionDraft([], outcome, prepared);
         var draft = inner.Decide(message, prepared, started, out _)!;
         return draft with { Others = [.. draft.Others ?? [], (KeyCheck.SessionTargetOf(Slices.Of(message.Id), id), message)] };
+    }
+
+    /// <summary>Decides a command in a named session. While an application switches to keys, its other calls may have a key.</summary>
+    private DecisionDraft? DecideInNamedSession(
+        AggregateCommand command, RequestKey key, object prepared, IAsyncDecision? started, out string refusal)
+    {
+        refusal = KeyText.WasKey;
+        if (started is SkippedHandler || CheckOf(command, key, prepared, apply.ClusterTime.Ticks).Outcome() is not null)
+            return null;
+        return inner.Decide(command, prepared, started, out refusal) is { } draft
+            ? draft with { Others = [.. draft.Others ?? [], (KeyCheck.SessionTargetOf(Slices.Of(command.Id), key.Id), command)] }
+            : null;
     }
 
     /// <summary>Decides a single command. Its refusal becomes a reply, because a failed decision could not store the key.</summary>

@@ -4,13 +4,13 @@ namespace Akka.Smr.Protocol.Keys;
 
 /// <summary>
 /// A command with an idempotency key, as it is sent and logged: the byte 16, the key's hash, the fingerprint, the retention in ticks
-/// (int64), and the command. A lookup is the byte 17 and the key's hash. Neither byte starts a <see cref="Serialization.UserPayload"/>, so
-/// a version without keys refuses both.
+/// (int64), the <see cref="SessionHash"/>, and the command. A lookup is the byte 17 and the key's hash. Neither byte starts a
+/// <see cref="Serialization.UserPayload"/>, so a version without keys refuses both.
 /// </summary>
 internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fingerprint, TimeSpan Retention, ReadOnlyMemory<byte> Command)
 {
     /// <summary>The number of bytes before the command.</summary>
-    public const int HeadBytes = RetentionAt + sizeof(long);
+    public const int HeadBytes = SessionHashAt + KeyText.HashBytes;
 
     /// <summary>The reason why a group refuses keys during a rolling upgrade.</summary>
     public const string NeedsUpgrade = "Idempotency keys need Akka.Smr 1.2.0 or later on every member and standby.";
@@ -19,6 +19,10 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
     private const byte LookupTag = 17;
     private const int FingerprintAt = 1 + KeyText.HashBytes;
     private const int RetentionAt = FingerprintAt + RequestFingerprint.Bytes;
+    private const int SessionHashAt = RetentionAt + sizeof(long);
+
+    /// <summary>Identifies the session whose name is the key; see <see cref="KeyText.HashAsSession"/>.</summary>
+    public UInt128 SessionHash { get; init; }
 
     public static bool HasKey(ReadOnlySpan<byte> payload) => payload.Length > HeadBytes && payload[0] == CommandTag;
 
@@ -30,6 +34,9 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
         ? new KeyedPayload(
             BinaryPrimitives.ReadUInt128LittleEndian(bytes[1..]), RequestFingerprint.Read(bytes[FingerprintAt..]),
             new TimeSpan(BinaryPrimitives.ReadInt64LittleEndian(bytes[RetentionAt..])), payload[HeadBytes..])
+        {
+            SessionHash = BinaryPrimitives.ReadUInt128LittleEndian(bytes[SessionHashAt..]),
+        }
         : null;
 
     /// <summary>Returns an entry's payload with this retention. The bytes are copied only if they have a key with another one.</summary>
@@ -63,5 +70,6 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
         BinaryPrimitives.WriteUInt128LittleEndian(to[1..], Key);
         Fingerprint.Write(to[FingerprintAt..]);
         BinaryPrimitives.WriteInt64LittleEndian(to[RetentionAt..], Retention.Ticks);
+        BinaryPrimitives.WriteUInt128LittleEndian(to[SessionHashAt..], SessionHash);
     }
 }

@@ -1,6 +1,8 @@
+using System.Text;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.StateMachines.Keys;
 
@@ -55,6 +57,12 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
             _onDisk!.Remove(record);
         return null;
     }
+
+    /// <summary>Returns the refusal of a command that would open a session whose name is a live key; otherwise null.</summary>
+    public Outcome? RefusalOf(in SessionCommand command, Entry entry) => Count > 0 && command is { SessionId: 0, Sequence: 1 }
+        && Find(KeyText.Hash(Encoding.UTF8.GetString(command.Name.Span)))?.ExpiresAt > entry.ClusterTimeTicks
+            ? CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, KeyText.WasKey)
+            : null;
 
     /// <summary>Records the first outcome of a key. If the reply is streamed, <paramref name="unbuilt"/> has its body.</summary>
     public void Record(in KeyedPayload command, Entry entry, in Outcome outcome, UnbuiltReply? unbuilt)
