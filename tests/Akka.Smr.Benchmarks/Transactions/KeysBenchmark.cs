@@ -27,8 +27,11 @@ internal static class KeysBenchmark
         await Task.WhenAll(plain.Visit(deposits with { Work = BankWork.Open }), keyed.Visit(deposits with { Work = BankWork.Open }));
 
         Console.WriteLine($"{deposits.Clients} clients on {Report.ThisMachine}");
+        var compile = options.Seconds("compile", 20) / 2;
+        await plain.Run(deposits with { Duration = compile });
+        await plain.Run(deposits with { Duration = compile, Work = BankWork.Transfers });
+        await keyed.Run(deposits with { Duration = compile, Work = BankWork.Transfers, HasKeys = true });
         await Fill(keyed, deposits with { HasKeys = true }, options.Number("keys", 1_000_000), options.Seconds("fill-seconds", 90));
-        await plain.Run(deposits with { Duration = options.Seconds("compile", 20) });
         Console.WriteLine(BankRow.Head);
         await Compare("commands", plain, keyed, deposits, options.Number("runs", 3));
         await Compare("transfers", plain, keyed, deposits with { Work = BankWork.Transfers }, options.Number("runs", 3));
@@ -59,6 +62,7 @@ internal static class KeysBenchmark
         Console.WriteLine(with);
 
         // A median would hide the rounds that contain a snapshot.
+        Console.WriteLine($"mean: {without.MeanPerSecond:N0} without keys, {with.MeanPerSecond:N0} with keys");
         Findings.AtLeast($"{name} with keys, to those without", with.MeanPerSecond / without.MeanPerSecond, 0.8);
     }
 }
