@@ -52,7 +52,7 @@ public sealed class HandoverProperties(OneSystem one)
         Assert.All(Ids, id => Assert.Equal(_written[id], _shards[_plan[Slices.Of(id)] - 1].Ask(id, new GetBalance())));
         Assert.All(_shards, shard => Assert.Equal(
             keys.Where(key => _plan[key.Slice] == shard.Number).Order().Select(key => key.Cursor),
-            shard.Parts().OfType<KeyPart>().SelectMany(part => part.Rows).Order().Select(key => key.Cursor)));
+            shard.Parts().OfType<KeyPart>().SelectMany(part => part.ToRows()).Order().Select(key => key.Cursor)));
         foreach (var wanted in new[] { Ids, Ids[..1], Ids[2..4] })
         {
             var events = MergeFeeds(random, wanted).ToLookup(read => read.Happened.AggregateId);
@@ -74,7 +74,7 @@ public sealed class HandoverProperties(OneSystem one)
                select new KeyRow(slice, KeyRowKind.Key, expiresAt: id, (uint)id, new byte[100]),
         ];
         if (keys.Count > 0)
-            _shards[0].Inner.Load([_shards[0].Inner.Encode(new KeyPart(keys))]);
+            _shards[0].Inner.Load([_shards[0].Inner.Encode(KeyPart.Of(keys))]);
         return keys;
     }
 

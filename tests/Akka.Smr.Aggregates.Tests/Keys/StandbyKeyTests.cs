@@ -1,6 +1,8 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Tests.Sites;
-using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Aggregates.Tests.Transactions;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
@@ -15,21 +17,33 @@ public sealed class StandbyKeyTests
     [Fact]
     public void Keys_are_refused_for_an_old_standby_but_not_for_a_silent_one_and_survive_a_promotion() => SimulatedWorld.Run(1, world =>
     {
-        var sites = new TwoSites(world, size: 1, more: "shards = 1, replicas = 1").StartAll();
+        var sites = new TwoSites(world, size: 1, more: "shards = 1, replicas = 1");
+        world["w1"].Reconfigure(ReportedVersion.Of(EntryCodec.DecisionVersion));
+        sites.StartAll();
         object Send(string node) => sites.Ask(node, Orders, "ann", new SmrKeyedCommand(new Book(1, 10), "key"));
         TransactionResult Commit(string node, int amount) =>
             world.RunUntil(sites.On(node).Transaction("session", 1).Execute(Orders, "ann", new Book(2, amount)).Commit(), Long);
-        sites.CrashSite(West);
-        world.RunFor(TimeSpan.FromSeconds(1));
-        var versions = SiteContext.Of(world["e1"].System).EntryVersions;
 
-        versions[versions.Keys.Single()] = 0;
         var refused = Assert.IsType<Status.Failure>(Send("e1")).Cause;
         Assert.Equal(SmrRejection.NotYetHandled, Assert.IsType<SmrRejectedException>(refused).Reason);
 
-        versions.Clear();
+        sites.CrashSite(West);
+        world["w1"].Reconfigure(ReportedVersion.Of(EntryCodec.Version));
+        sites.StartSite(West);
+        world.RunFor(TimeSpan.FromSeconds(15));
+        sites.CrashSite(West);
+        sites.CrashSite(East);
+        sites.StartSite(East);
+        world.RunFor(TimeSpan.FromSeconds(30));
         Assert.True(Commit("e1", 5).IsDone);
         Assert.Equal(0, Send("e1"));
+
+        // The new shard has never heard the standby, and takes keys all the same.
+        string[] ids = [AccountRegions.Ann, AccountRegions.Bob];
+        Assert.All(ids, id => Assert.Equal(0, sites.Ask("e1", Orders, id, new SmrKeyedCommand(new Book(1, 10), "key"))));
+        Assert.True(world.RunUntil(sites.On("e1").Region(Orders).Split(1), Long).IsDone);
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Distinct(ids.Select(id => sites.PlanOf(East, Orders).Slices[Slices.Of(id)]));
 
         sites.StartSite(West);
         sites.UntilFollowed(West);

@@ -240,9 +240,7 @@ internal sealed class CommandAdmission
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
-            var keyObjection = candidate.Signature is { HasKey: true } ? CommandKinds.ObjectionToKeys(_incarnation)
-                : !_isStrict && candidate.Command is IVersionedCommand { NeedsUpgradedReplicas: true } ? KeyedPayload.NeedsUpgrade
-                : null;
+            var keyObjection = CommandKinds.ObjectionTo(candidate.Command, candidate.Signature is { HasKey: true }, _incarnation);
             if ((candidate.Objection ?? keyObjection ?? candidate.Signature?.Objection) is { } objection)
             {
                 var advice = candidate.IsTypeForbidden ? "" : UpgradeAdvice;

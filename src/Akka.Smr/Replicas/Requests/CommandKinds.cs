@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Replicas.Requests;
@@ -33,6 +34,12 @@ internal static class CommandKinds
         !message.NeedsKeys ? null
         : leader.Core.HasMemberBefore(EntryCodec.StrictVersion) ? KeyedPayload.NeedsUpgrade
         : ObjectionToKeys(leader);
+
+    /// <summary>Returns the reason why the replicas' versions rule out a command, or null.</summary>
+    public static string? ObjectionTo(object? command, bool hasKey, IReplicaIncarnation leader) =>
+        hasKey ? ObjectionToKeys(leader)
+        : command is IVersionedCommand { NeedsUpgradedReplicas: true } && !AreStrict(leader) ? KeyedPayload.NeedsUpgrade
+        : null;
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
         AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;

@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Tests;
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
+
+namespace Akka.Smr.Aggregates.Tests.Keys;
+
+/// <summary>The point from which a shard stores sequence numbers as keys, which version 1.1.0 cannot read.</summary>
+public sealed class KeyUpgradeTests
+{
+    [Fact]
+    [Hazard(107)]
+    public void Silent_member_prevents_keys_only_until_a_leader_has_once_heard_it_upgraded() => SimulatedWorld.Run(1, world =>
+    {
+        var region = Start(world, ReportedVersion.Of(EntryCodec.DecisionVersion));
+        Reconfigure(world, region, ReportedVersion.Of(EntryCodec.Version));
+        ElectLeadersWithoutN3(world, region);
+        Assert.False(UsesKey(world, 1));
+
+        region.Start("n3");
+        world.RunFor(TimeSpan.FromSeconds(15));
+        ElectLeadersWithoutN3(world, region);
+        Assert.True(UsesKey(world, 2));
+
+        Assert.All(region.Refs, at => Assert.True(
+            world.RunUntil(Smr.Get(world[at.Node].System).Client($"{Orders}.1").TakeSnapshot(), Long).IsDone));
+        region.RestartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        Assert.Equal((true, false), (UsesKey(world, 3), UsesKey(world, 1)));
+        Assert.Equal(3, region.Ask<int>(Ann, new GetBalance()));
+    });
+
+    [Fact]
+    public void Shard_of_upgraded_founders_uses_keys_although_no_leader_has_heard_a_members_version() => SimulatedWorld.Run(2, world =>
+    {
+        Start(world, ReportedVersion.Of(EntryCodec.Version, inHeartbeats: 0));
+
+        Assert.True(UsesKey(world, 1));
+    });
+
+    private static SimulatedRegion Start(SimulatedWorld world, Config version)
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1, replace-after = 2 h") { Aggregate = Props.Create<Account>() };
+        Reconfigure(world, region, version);
+        return region.StartAll();
+    }
+
+    // It takes effect at each node's next start.
+    private static void Reconfigure(SimulatedWorld world, SimulatedRegion region, Config version)
+    {
+        foreach (var node in region.Nodes)
+            world[node].Reconfigure(version);
+    }
+
+    private static void ElectLeadersWithoutN3(SimulatedWorld world, SimulatedRegion region)
+    {
+        region.Kill("n3");
+        region.RestartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+    }
+
+    // Only a key notices that a retry has another amount.
+    private static bool UsesKey(SimulatedWorld world, long number)
+    {
+        TransactionResult Pay(int amount) =>
+            world.RunUntil(Smr.Get(world["n1"].System).Transaction("s", number).Execute(Orders, Ann, new Deposit(amount)).Commit(), Long);
+        Assert.Equal(SmrOutcome.Done, Pay(1).Outcome);
+        return Pay(2) is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.KeyReused };
+    }
+}
