@@ -17,8 +17,8 @@ public sealed class KeyUpgradeTests
     [Hazard(107)]
     public void Silent_member_prevents_keys_only_until_a_leader_has_once_heard_it_upgraded() => SimulatedWorld.Run(1, world =>
     {
-        var region = Start(world, ReportedVersion.Of(EntryCodec.DecisionVersion));
-        Reconfigure(world, region, ReportedVersion.Of(EntryCodec.Version));
+        var region = Start(world, ReportedVersion.Of(EntryCodec.DecisionVersion), "n1", "n2", "n3");
+        Reconfigure(world, region.Nodes, ReportedVersion.Of(EntryCodec.Version));
         ElectLeadersWithoutN3(world, region);
         Assert.False(UsesKey(world, 1));
 
@@ -35,25 +35,28 @@ public sealed class KeyUpgradeTests
         Assert.Equal(3, region.Ask<int>(Ann, new GetBalance()));
     });
 
-    [Fact]
-    public void Shard_of_upgraded_founders_uses_keys_although_no_leader_has_heard_a_members_version() => SimulatedWorld.Run(2, world =>
+    // At least one of the two is not the leader.
+    [Theory]
+    [InlineData("n1")]
+    [InlineData("n3")]
+    public void Shard_of_upgraded_founders_uses_keys_although_a_member_is_silent(string silent) => SimulatedWorld.Run(2, world =>
     {
-        Start(world, ReportedVersion.Of(EntryCodec.Version, inHeartbeats: 0));
+        Start(world, ReportedVersion.Of(EntryCodec.Version, inHeartbeats: 0), silent);
 
         Assert.True(UsesKey(world, 1));
     });
 
-    private static SimulatedRegion Start(SimulatedWorld world, Config version)
+    private static SimulatedRegion Start(SimulatedWorld world, Config version, params string[] nodes)
     {
         var region = new SimulatedRegion(world, 3, "shards = 1, replace-after = 2 h") { Aggregate = Props.Create<Account>() };
-        Reconfigure(world, region, version);
+        Reconfigure(world, nodes, version);
         return region.StartAll();
     }
 
     // It takes effect at each node's next start.
-    private static void Reconfigure(SimulatedWorld world, SimulatedRegion region, Config version)
+    private static void Reconfigure(SimulatedWorld world, IEnumerable<string> nodes, Config version)
     {
-        foreach (var node in region.Nodes)
+        foreach (var node in nodes)
             world[node].Reconfigure(version);
     }
 
