@@ -5,8 +5,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks.Transactions;
 
 /// <summary>
-/// Fills one shard with idempotency keys, and then compares its rate with that of a second shard that never sees a key. Each has three
-/// nodes of its own, so the baseline does not pay for the keys' snapshots or memory. They take turns.
+/// Measures a shard that never sees a key, and then a shard that was filled with keys. They do not take turns, because the second would
+/// write its snapshots during the turns of the first, which would inflate the ratio.
 /// </summary>
 internal static class KeysBenchmark
 {
@@ -21,20 +21,26 @@ internal static class KeysBenchmark
             $"akka.smr.regions.{NodeConfiguration.Region}.state = {options.Text("state") ?? "memory"}",
             .. NodeConfiguration.Transport("sockets"), .. AmountSerializer.Settings,
         ];
-        using var plainNodes = await Deployment.Start(NodeKind.Bank, options.Folder, 3, settings);
-        using var keyedNodes = await Deployment.Start(NodeKind.Bank, options.Folder, 3, settings);
-        var (plain, keyed) = (new Bank("without keys", plainNodes), new Bank("with keys", keyedNodes));
-        await Task.WhenAll(plain.Visit(deposits with { Work = BankWork.Open }), keyed.Visit(deposits with { Work = BankWork.Open }));
-
         Console.WriteLine($"{deposits.Clients} clients on {Report.ThisMachine}");
-        var compile = options.Seconds("compile", 20) / 2;
-        await plain.Run(deposits with { Duration = compile });
-        await plain.Run(deposits with { Duration = compile, Work = BankWork.Transfers });
-        await keyed.Run(deposits with { Duration = compile, Work = BankWork.Transfers, HasKeys = true });
-        await Fill(keyed, deposits with { HasKeys = true }, options.Number("keys", 1_000_000), options.Seconds("fill-seconds", 90));
+        var without = await Measure("without keys", deposits, settings, options);
+        var with = await Measure("with keys", deposits with { HasKeys = true }, settings, options);
+        Findings.AtLeast("commands with keys, to those without", with.Commands / without.Commands, 0.8);
+        Findings.AtLeast("transfers with keys, to those without", with.Transfers / without.Transfers, 0.8);
+    }
+
+    private static async Task<(double Commands, double Transfers)> Measure(string name, BankLoad load, string[] settings, Options options)
+    {
+        using var nodes = await Deployment.Start(NodeKind.Bank, options.Folder, 3, settings);
+        var (bank, transfers) = (new Bank(name, nodes), load with { Work = BankWork.Transfers });
+        var (compile, runs) = (options.Seconds("compile", 20) / 2, options.Number("runs", 3));
+        await bank.Visit(load with { Work = BankWork.Open });
+        await bank.Run(transfers with { Duration = compile });
+        if (load.HasKeys)
+            await Fill(bank, load, options.Number("keys", 1_000_000), options.Seconds("fill-seconds", 90));
+        else
+            await bank.Run(load with { Duration = compile });
         Console.WriteLine(BankRow.Head);
-        await Compare("commands", plain, keyed, deposits, options.Number("runs", 3));
-        await Compare("transfers", plain, keyed, deposits with { Work = BankWork.Transfers }, options.Number("runs", 3));
+        return (await MeanRate("commands", bank, load, runs), await MeanRate("transfers", bank, transfers, runs));
     }
 
     private static async Task Fill(Bank bank, BankLoad load, int wanted, TimeSpan limit)
@@ -49,20 +55,13 @@ internal static class KeysBenchmark
         Findings.AtLeast("live idempotency keys in one shard", keys, wanted);
     }
 
-    private static async Task Compare(string name, Bank plain, Bank keyed, BankLoad load, int runs)
+    // A median would hide the rounds that contain a snapshot.
+    private static async Task<double> MeanRate(string name, Bank bank, BankLoad load, int runs)
     {
-        var (without, with) = (new BankRow($"{name} {plain.Name}"), new BankRow($"{name} {keyed.Name}"));
+        var row = new BankRow($"{name} {bank.Name}");
         for (var run = 0; run < runs; run++)
-        {
-            without.Add(load, await plain.Run(load));
-            with.Add(load, await keyed.Run(load with { HasKeys = true }));
-        }
-
-        Console.WriteLine(without);
-        Console.WriteLine(with);
-
-        // A median would hide the rounds that contain a snapshot.
-        Console.WriteLine($"mean: {without.MeanPerSecond:N0} without keys, {with.MeanPerSecond:N0} with keys");
-        Findings.AtLeast($"{name} with keys, to those without", with.MeanPerSecond / without.MeanPerSecond, 0.8);
+            row.Add(load, await bank.Run(load));
+        Console.WriteLine($"{row}  mean {row.MeanPerSecond:N0}");
+        return row.MeanPerSecond;
     }
 }
