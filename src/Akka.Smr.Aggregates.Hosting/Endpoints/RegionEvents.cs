@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
@@ -31,8 +32,7 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
                 throw new BadRequestException($"after is {position} for shard {shard}, but its last event is {feed.Last}");
         }
 
-        var after = feeds.ToDictionary(
-            static feed => feed.Key, feed => given?.TryGetValue(feed.Key, out var position) == true ? position : feed.Value.After);
+        var after = feeds.ToDictionary(static feed => feed.Key, feed => StartOf(feed.Key, feed.Value.After, given, plan, id));
         var ends = query.Follow
             ? null
             : feeds.Where(feed => feed.Value.Last > after[feed.Key]).ToDictionary(static feed => feed.Key, static feed => feed.Value.Last);
@@ -40,6 +40,13 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
             after.Remove(unused.Number);
         return new EventLines(token => Read(after, ends, id, token));
     }
+
+    /// <summary>
+    /// Returns the position after which a shard is read. A reader that resumes needs all events of a shard that it does not name, such as
+    /// the target of a split. It starts at 0 there, and so gets an error if events were deleted.
+    /// </summary>
+    internal static long StartOf(int shard, long retainedAfter, Dictionary<int, long>? given, RegionPlan plan, string? id) =>
+        given?.GetValueOrDefault(shard, id is null || plan.Slices[Slices.Of(id)] == shard ? 0 : retainedAfter) ?? retainedAfter;
 
     /// <summary>Parses a list such as "1:20,2:35".</summary>
     private static Dictionary<int, long> ParsePositions(string text)

@@ -6,7 +6,7 @@ namespace Akka.Smr.Aggregates.Routing;
 /// The addresses of a plan that one node may use. A copied plan has the addresses of its source, and every node of the clone has arrived
 /// with the first move or later. So a node uses an address only if that address was confirmed at some time since its own arrival.
 /// </summary>
-/// <remarks>Of any two nodes, the one that arrived first uses the other's address, so they find each other without group 0.</remarks>
+/// <remarks>A node may use the address of every node that arrived later, so any two nodes can connect without group 0.</remarks>
 internal sealed class PlannedAddresses
 {
     private readonly RegionPlan _plan;

@@ -146,7 +146,7 @@ internal sealed class PeerDirectory
     public IActorRef? ReplicaOf(Identity member) =>
         Find(member) is { } endpoint && !IsExcluded(endpoint, _peers.GetValueOrDefault(member)) ? endpoint.Replica : null;
 
-    /// <summary>The address of a list entry, or the one that a newer list has for it; null if it is invalid or excluded.</summary>
+    /// <summary>Returns a member's address in the newest member list; null if that address is invalid or excluded.</summary>
     public Address? ContactAddressOf(MemberAddress member)
     {
         var address = _listed.GetValueOrDefault(MemberNames.IdOf(member.Name))?.Address;
