@@ -12,6 +12,12 @@ internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata
     /// <summary>The record as serialized by <see cref="AggregateRecordCodec"/>, cached on first use.</summary>
     public byte[]? Bytes { get; set; }
 
+    /// <summary>
+    /// True if the state is stored without its unset members, because version 1.1 may have applied its last change too. A default that is
+    /// added later does not apply to that format, so the log must determine it, and not the time at which a replica was upgraded.
+    /// </summary>
+    public bool OmitsMembers { get; init; }
+
     /// <summary>True if the record is equivalent to an aggregate that does not exist.</summary>
     public bool IsEmpty => !Exists && Transactions is null;
 

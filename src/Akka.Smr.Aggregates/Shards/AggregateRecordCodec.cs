@@ -57,7 +57,7 @@ internal sealed class AggregateRecordCodec
             return cached;
 
         var transactions = record.Transactions is { } open ? OpenTransactionsCodec.Write(open, Write) : [];
-        var state = record.Exists || record.Transactions is null ? Encode(record.State) : [];
+        var state = record.Exists || record.Transactions is null ? Encode(record.State, record.OmitsMembers) : [];
         var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length + transactions.Length);
         writer.Int64(3, record.Transactions is null ? 0 : TransactionsMarker);
         writer.Int64(1, record.Sequence);
@@ -149,19 +149,39 @@ internal sealed class AggregateRecordCodec
             throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
         return isPreviousVersion
             ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state))) { Transactions = open }
-            : new AggregateRecord(sequence, metadata, Decode(_states, state)) { Bytes = bytes, Transactions = open };
+            : new AggregateRecord(sequence, metadata, Decode(_states, state))
+            {
+                Bytes = bytes,
+                Transactions = open,
+                OmitsMembers = UserPayload.OmitsMembers(state.Span),
+            };
     }
 
     private OpenTransactions ReadTransactions(ReadOnlyMemory<byte> bytes, bool isPreviousVersion, bool isStateWanted) =>
         OpenTransactionsCodec.Read(
             bytes, staged => Read(isPreviousVersion ? MarkAsPreviousVersion(staged.Span) : staged.ToArray(), isStateWanted));
 
-    private byte[] Encode(object? state)
+    private byte[] Encode(object? state, bool omitsMembers)
     {
         // States are immutable, so shared references need not be tracked. Tracking them would double the size.
         var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByName(_serialization, state));
-        _losses.Enforce(_states.FindLoss(state, bytes));
-        return bytes;
+        var loss = _states.FindLoss(state, bytes);
+        _losses.Enforce(loss);
+        return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;
+    }
+
+    /// <summary>Returns the bytes that version 1.1 stores; null if they would lose more than the fourth format does.</summary>
+    private byte[]? TryEncodeInSecondFormat(object? state, StateLoss? tolerated)
+    {
+        try
+        {
+            var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByNameInSecondFormat(_serialization, state));
+            return _states.FindLoss(state, bytes)?.Member == tolerated?.Member ? bytes : null;
+        }
+        catch (UnreadablePartException)
+        {
+            return null;
+        }
     }
 
     private static int ReadEffectCount(long calls) => calls == TransactionsMarker ? 0 :

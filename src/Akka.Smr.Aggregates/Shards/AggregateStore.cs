@@ -36,6 +36,9 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
     /// <summary>The idempotency keys. They are on disk whenever the aggregates are.</summary>
     public required ShardKeys Keys { get; init; }
 
+    /// <summary>Returns the <see cref="AggregateRecord.OmitsMembers"/> of a record that the current entry changes.</summary>
+    public required Func<bool> OmitsMembers { get; init; }
+
     /// <summary>The number of aggregates.</summary>
     public long Count => Rows?.Count ?? _slices.Values.Sum(static slice => slice.Count);
 
@@ -70,6 +73,8 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
     /// <summary>Stores an aggregate's new record. If the aggregate exists, <see cref="Find"/> was called for it just before.</summary>
     public void Put(string id, AggregateRecord record)
     {
+        if (record.OmitsMembers != OmitsMembers())
+            record = record with { OmitsMembers = !record.OmitsMembers, Bytes = null };
         if (record.IsEmpty)
             Remove(id);
         else if (Rows is { } rows)

@@ -50,6 +50,7 @@ internal sealed partial class ShardActor : StateMachineBase
             Table = new ShardTable(_api),
             Keys = new ShardKeys(new DiskKeyRows(new KeyTable(() => _api.Rows))),
             RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
+            OmitsMembers = () => _api.MayHaveEarlierReplicas,
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);

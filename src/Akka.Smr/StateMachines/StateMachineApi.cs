@@ -30,6 +30,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The active version of the state machine.</summary>
     public int ActiveVersion => _definition.Runner?.ActiveVersion ?? machine.Apply.ActiveVersion;
 
+    /// <summary>True until the log has shown that all replicas run 1.2.0 or later. False without a log, as in a test.</summary>
+    public bool MayHaveEarlierReplicas => _definition.Runner is { HasStrictEntries: false };
+
     /// <summary>The oldest version that the class implements.</summary>
     public int OldestVersion => _definition.Since;
 

@@ -56,6 +56,21 @@ public sealed class MixedReleaseRules : IDisposable
         }
     }
 
+    [Fact]
+    public void State_has_every_member_only_if_it_has_changed_since_all_replicas_were_upgraded()
+    {
+        var shard = new LoggedShard(_system, Props.Create<NewerWithSameState>(), 1);
+        shard.Apply(EntryKind.DecisionsOn, []);
+        shard.Apply(shard.Decide("a", new Move(0, null)));
+        shard.Apply(EntryKind.AllUpgraded, []);
+        Assert.False(HasUnsetNumber());
+
+        shard.Apply(shard.Decide("a", new Move(0, null)));
+        Assert.True(HasUnsetNumber());
+
+        bool HasUnsetNumber() => shard.Inner.Save().Any(static part => part.AsSpan().IndexOf("\"Number\":0,\"Rooms\""u8) >= 0);
+    }
+
     private object? ApplyOnOlderFollower<TNewer>(int? floor, int number = 7)
         where TNewer : AggregateBase
     {

@@ -138,6 +138,10 @@ internal static class UserPayload
     /// <summary>Returns true if the payload is JSON of the fourth format.</summary>
     public static bool HasAllMembers(ReadOnlySpan<byte> payload) => payload is [OfJson, UserJson.CompleteMark, ..];
 
+    /// <summary>Returns true if the payload is JSON of the fourth format, and has no value that only this format stores.</summary>
+    public static bool FitsSecondFormat(ReadOnlySpan<byte> payload) =>
+        HasAllMembers(payload) && !ExtendedContent.IsIn(payload) && !UnpairedSurrogates.AreIn(payload);
+
     /// <summary>Returns true if the payload is JSON of an earlier format, in which a missing member may have been unset.</summary>
     public static bool OmitsMembers(ReadOnlySpan<byte> payload) =>
         payload is [OfJson, not UserJson.CompleteMark, ..] || IsAkkaJson(payload);
