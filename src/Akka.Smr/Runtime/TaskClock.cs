@@ -12,7 +12,9 @@ internal readonly struct TaskClock(ActorSystem system)
     private readonly IScheduler? _simulated = system.Scheduler is ISimulatedScheduler ? system.Scheduler : null;
 
     /// <summary>The current time of a monotonic clock.</summary>
+#pragma warning disable RS0030 // Only used outside simulations, where it must match the timers of .NET.
     public TimeSpan Now => _simulated?.MonotonicClock ?? Stopwatch.GetElapsedTime(0);
+#pragma warning restore RS0030
 
     public Task Delay(TimeSpan time, CancellationToken cancellation = default)
     {
