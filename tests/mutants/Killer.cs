@@ -26,9 +26,14 @@ public enum Suite
 
     /// <summary>The tests of aggregates and their regions.</summary>
     Aggregates,
+
+    /// <summary>The simulation of the whole product.</summary>
+    Product,
 }
 
 /// <summary>A test that is expected to kill a mutant.</summary>
 /// <param name="Suite">The suite that contains the test.</param>
-/// <param name="Test">Part of the name of a test, transcript or slice. Empty means any test in the suite.</param>
+/// <param name="Test">
+/// Part of the name of a test, transcript or slice. Empty means any test in the suite. For the product's simulation, the plan to try first.
+/// </param>
 public readonly record struct Killer(Suite Suite, string Test);

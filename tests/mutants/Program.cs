@@ -110,10 +110,22 @@ internal static class Program
 
     private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
     {
-        if (!workshop.Contains(mutant))
+        // The core's suites run for each of its mutants, and the others only where they are named.
+        var isTested = suites.Any(suite => suite < Suite.Plugin ? mutant.IsOfCore : mutant.Killers.Any(killer => killer.Suite == suite));
+        if (!isTested)
             return new Verdict();
         if (workshop.Make(mutant, bench, out var buildOutput))
-            return RunSuites(bench, [mutant], suites);
+        {
+            var results = RunSuites(bench, [mutant], suites);
+            if (suites.Contains(Suite.Product) && mutant.Killers.Any(static killer => killer.Suite == Suite.Product))
+            {
+                var project = SuiteProjects.Of(Suite.Product);
+                results[Suite.Product] =
+                    ProductSearch.Run(bench.TestsOf(project), workshop.OriginalTestsOf(project), mutant.TestsIn(Suite.Product));
+            }
+
+            return results;
+        }
 
         Console.Error.WriteLine(buildOutput);
         var verdict = new Verdict();
@@ -146,7 +158,7 @@ internal static class Program
     private static Verdict RunSuites(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
         var tests = new Dictionary<Suite, IReadOnlyCollection<string>>();
-        foreach (var suite in suites)
+        foreach (var suite in suites.Except([Suite.Product]))
         {
             var isByName = suite is Suite.Explorer or >= Suite.Plugin;
             var named = isByName ? mutants.SelectMany(mutant => mutant.TestsIn(suite)).Distinct(StringComparer.Ordinal).ToArray() : [];

@@ -10,6 +10,7 @@ public static class SuiteProjects
         Suite.Plugin => "Akka.Smr.Tests",
         Suite.Coordination => "Akka.Smr.Coordination.Tests",
         Suite.Aggregates => "Akka.Smr.Aggregates.Tests",
+        Suite.Product => "Akka.Smr.Product.Simulation",
         _ => "Akka.Smr.Simulation",
     };
 }

@@ -16,8 +16,8 @@ public sealed class Verdict
     public bool IsKilled => _bySuite.Values.Any(static outcome => outcome.Failed.Count > 0);
 
     /// <summary>Returns true if the given test failed.</summary>
-    public bool IsKilledBy(Killer killer) =>
-        this[killer.Suite] is { } outcome && outcome.Failed.Any(failure => failure.Test.Contains(killer.Test, StringComparison.Ordinal));
+    public bool IsKilledBy(Killer killer) => this[killer.Suite] is { } outcome
+        && outcome.Failed.Any(failure => killer.Suite == Suite.Product || failure.Test.Contains(killer.Test, StringComparison.Ordinal));
 
     /// <summary>Returns the table cell for a suite: the first failed test, and the number of other failed tests.</summary>
     public string Cell(Suite suite) => this[suite] switch

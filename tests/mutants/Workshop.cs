@@ -54,12 +54,12 @@ public sealed class Workshop : IDisposable
     {
         var bench = new Bench(Path.Combine(_folder, "benches", name));
         foreach (var project in _testProjects)
-            bench.CopyTests(project, Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0"));
+            bench.CopyTests(project, OutputOf(project));
         return bench;
     }
 
-    /// <summary>Returns true if any of the test projects uses the project that a mutant changes.</summary>
-    internal bool Contains(Mutant mutant) => Directory.Exists(Path.Combine(_folder, "src", mutant.Project, "bin"));
+    /// <summary>Returns the path of a project's test assembly beside the unmodified code.</summary>
+    internal string OriginalTestsOf(string project) => Path.Combine(OutputOf(project), project + ".dll");
 
     /// <summary>Builds a mutant and installs it in a bench. Returns false if it does not compile.</summary>
     public bool Make(Mutant mutant, Bench bench, out string complaint)
@@ -107,6 +107,8 @@ public sealed class Workshop : IDisposable
 
     private static string FolderOf(string project, XElement included) =>
         Path.GetDirectoryName(Path.GetFullPath(Path.Combine(project, (string)included.Attribute("Include")!)))!;
+
+    private string OutputOf(string project) => Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0");
 
     private void CopyAll(string root, string folder)
     {

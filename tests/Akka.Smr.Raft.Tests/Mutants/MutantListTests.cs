@@ -38,6 +38,7 @@ public sealed partial class MutantListTests
         var stale =
             from mutant in All
             from killer in mutant.Killers
+            where killer.Suite != Suite.Product
             where !names[SuiteProjects.Of(killer.Suite)].Any(name => name.Contains(killer.Test, StringComparison.Ordinal))
             select $"{mutant.Name}: {killer.Suite} {killer.Test}";
 
