@@ -21,7 +21,7 @@ internal sealed class GroupWorkload : ListWorkload
         : base(run, listsPerPart: 4, new Part(group))
     {
         (_group, _versions, _keys) = (group, versions, new IdempotencyKeys(Clients, group));
-        (_trimsFeed, _padding) = (run.Choose($"{group} trims its feed", false, false, true), run.Choose($"{group} padding", 0, 3000));
+        (_trimsFeed, _padding) = (run.Choose($"{group} trims its feed", false, false, true), run.Choose($"{group} padding", 0, 1000, 1000));
         Projections.Add(new Projection(Clients, $"the feed of {group}", Events) { MayBeTrimmed = _trimsFeed });
     }
 
@@ -36,6 +36,10 @@ internal sealed class GroupWorkload : ListWorkload
           {{EffectWorker.Settings}}
           feed.max-events = {{(_trimsFeed ? 20 : 0)}}
           max-inflight-batches = {{PerNode(host, "batches", 1, 2, 16)}}
+          snapshot-chunk-bytes = {{PerNode(host, "chunks", 1024, 1024, 65536)}}
+          snapshot-window-chunks = {{PerNode(host, "window", 1, 1, 8)}}
+          raft.snapshot-after-entries = {{PerNode(host, "snapshots", 8, 20, 100)}}
+          raft.trailing-entries = {{PerNode(host, "trailing", 0, 0, 30)}}
           tables.overlay-bytes = {{PerNode(host, "overlay", 1024, 4096, 1 << 20)}}
           tables.kept-checkpoints = {{PerNode(host, "checkpoints", 2, 32)}}
         }

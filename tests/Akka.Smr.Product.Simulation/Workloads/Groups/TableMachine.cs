@@ -10,7 +10,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Groups;
 /// </summary>
 internal abstract class TableMachine<THead> : TableStateMachine
 {
-    private const int MaxRecent = 5;
+    private const int MaxRecent = 3;
 
     private readonly Table<(string List, int Position), int> _recent;
 

@@ -16,7 +16,7 @@ internal sealed class JournalWorkload : ListWorkload
     private readonly List<ListActor.Handle> _actors = [];
 
     public JournalWorkload(IRun run)
-        : base(run, listsPerPart: 4, new Part("journal")) =>
+        : base(run, listsPerPart: 5, new Part("journal")) =>
         Projections.Add(new Projection(Clients, "the journal", Events) { Covers = static list => !DeletesEvents(list) });
 
     private ClientLinks Links => field ??= new ClientLinks(Clients);
@@ -32,17 +32,20 @@ internal sealed class JournalWorkload : ListWorkload
     public override void Forked(Fork fork)
     {
         base.Forked(fork);
-        _actors.ForEach(static actor => Tell(actor, ListActor.Command.SaveSnapshot));
+        _actors.FindAll(actor => actor.CreatedAt < fork.StartedAt).ForEach(static actor => Tell(actor, ListActor.Command.SaveSnapshot));
+        Run.World.RunFor(TimeSpan.FromMilliseconds(200));
+        foreach (var list in Lists)
+            Clients.Watch(Read(Server, list));
     }
 
     protected override async Task Operate(Host host, ListId list)
     {
         _actors.RemoveAll(static actor => actor.IsStopped);
 
-        // The first list is for probes and disturbed writes, which a busy list would fence.
-        list = list == Lists[0] ? Lists[1] : list;
+        // The first list is for probes and idle actors, and the last for disturbed writes. A busy list would fence them.
+        list = list == Lists[0] || list == Lists[^1] ? Lists[1] : list;
         if (Links.TakeTurn() is { } client)
-            Clients.Watch(LoseWriteAfterRestart(client));
+            Clients.Watch(LoseWriteAfterRestart(client, Lists[^1]));
         var running = _actors.FindAll(actor => actor.List == list);
         var actor = running.Count == 0 || Random.Chance(0.15) ? Spawn(host, list) : Random.Chance(0.1) ? Random.Pick(running) : running[^1];
         switch (Random.Next(10))
@@ -55,6 +58,7 @@ internal sealed class JournalWorkload : ListWorkload
                 Persist(actor, count: 2);
                 await Clients.DelayUpTo(50);
                 Tell(actor, ListActor.Command.SaveSnapshot);
+                Persist(actor);
                 break;
             case < 6:
                 Persist(actor);
@@ -62,7 +66,12 @@ internal sealed class JournalWorkload : ListWorkload
                 Persist(actor);
                 if (Random.Chance(0.5))
                     Tell(actor, ListActor.Command.Defer);
-                Persist(actor);
+                else
+                    Persist(actor);
+                break;
+            case < 8 when Run.Hosts.FirstOrDefault(one => one is { IsClient: true, IsRunning: true } && one.Site == host.Site) is { } other:
+                // This actor stays idle, so no failed write stops it before a fork.
+                Persist(Spawn(other, Lists[0]));
                 break;
             default:
                 Persist(actor, 1 + Random.Next(2));
@@ -90,9 +99,9 @@ internal sealed class JournalWorkload : ListWorkload
     private static void Tell(ListActor.Handle actor, object message) => actor.Actor.Tell(message, ActorRefs.NoSender);
 
     /// <summary>Makes the first write after a restart time out, while the next one already waits in the plugin.</summary>
-    private async Task LoseWriteAfterRestart(Host client)
+    private async Task LoseWriteAfterRestart(Host client, ListId list)
     {
-        var actor = Spawn(client, Lists[0]);
+        var actor = Spawn(client, list);
         Persist(actor);
         Tell(actor, ListActor.Command.Throw);
         Persist(actor);
@@ -119,6 +128,8 @@ internal sealed class JournalWorkload : ListWorkload
 
     private void Persist(ListActor.Handle actor, int count = 1)
     {
+        if (actor.IsStopped || Clients.IsStopped)
+            return;
         var append = new Append(actor.List.Name, [.. Enumerable.Range(0, count).Select(_ => Clients.NextValue())]);
         Clients.Watch(Clients.Send(actor.Host, new Operation("persist", [new Step(actor.List, append.Values)]), _ => actor.Send(append)));
     }

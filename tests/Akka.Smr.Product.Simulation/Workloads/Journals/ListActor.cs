@@ -16,6 +16,7 @@ internal sealed class ListActor : UntypedPersistentActor
     private readonly Attempt _recovery;
     private readonly List<int> _values = [];
     private readonly Queue<object> _inFlight = new();
+    private readonly List<Write> _started = [];
     private int _lastSent;
     private bool _isSlow;
 
@@ -74,6 +75,7 @@ internal sealed class ListActor : UntypedPersistentActor
         switch (message)
         {
             case Write write:
+                _started.Add(write);
                 Store(write);
                 break;
             case Command.Defer:
@@ -82,6 +84,8 @@ internal sealed class ListActor : UntypedPersistentActor
                 DeferAsync(marker, handled => CheckOrder(marker, handled));
                 break;
             case Command.Throw:
+                // The next incarnation does not run the handlers of this one.
+                _started.ForEach(static write => write.Reply.TrySetResult(Answer.None));
                 throw new InvalidOperationException("The actor throws on purpose.");
             case Command.SaveSnapshot:
                 SaveSnapshot(Numbers.Of(_values));
@@ -156,6 +160,8 @@ internal sealed class ListActor : UntypedPersistentActor
     public sealed record Handle(ClientPool Clients, Host Host, ListId List, bool DeletesEvents, bool IsSlow)
     {
         private readonly int _starts = Host.Starts;
+
+        public TimeSpan CreatedAt { get; } = Clients.Now;
 
         public IActorRef Actor { get; set; } = ActorRefs.Nobody;
 

@@ -5,14 +5,14 @@ namespace Akka.Smr.Product.Simulation.Workloads.Lists;
 /// </summary>
 internal sealed class ClientLinks(ClientPool clients)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(6);
 
     private TimeSpan _nextAt;
 
     /// <summary>Returns the primary's client node if a disturbance is due, and otherwise null.</summary>
     public Host? TakeTurn()
     {
-        if (clients.Now < _nextAt || !clients.Random.Chance(0.1))
+        if (clients.Now < _nextAt || !clients.Random.Chance(0.3))
             return null;
         _nextAt = clients.Now + Interval;
         return clients.Run.Hosts.FirstOrDefault(host => host is { IsClient: true, IsRunning: true } && host.Site == clients.Run.Primary);

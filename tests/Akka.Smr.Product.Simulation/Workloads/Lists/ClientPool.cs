@@ -7,7 +7,11 @@ internal sealed class ClientPool
 {
     private const int MaxAttempts = 4;
 
+    private static readonly TimeSpan MaxStagger = TimeSpan.FromMilliseconds(100);
+
     private readonly List<Func<Task>> _retries = [];
+    private readonly List<(Host Host, int Starts)> _unanswered = [];
+    private TimeSpan _latency;
     private int _lastValue;
     private int _lastTimer;
 
@@ -29,6 +33,9 @@ internal sealed class ClientPool
 
     /// <summary>True once no further write may be sent.</summary>
     public bool IsStopped { get; set; }
+
+    /// <summary>True while a running node owes an answer.</summary>
+    public bool IsWaiting => _unanswered.Exists(static sent => sent.Host.IsRunning && sent.Host.Starts == sent.Starts);
 
     public static Step StepOf(ListId list, Append append) =>
         new(list, append.Values) { HasFollowUp = append.Kind is AppendKind.StartsTimer or AppendKind.StartsEffect };
@@ -62,6 +69,9 @@ internal sealed class ClientPool
     /// <summary>Waits for a random time of up to the given one.</summary>
     public Task DelayUpTo(int milliseconds) => Delay(Random.Next(TimeSpan.Zero, TimeSpan.FromMilliseconds(milliseconds)));
 
+    /// <summary>Waits for a part of the time that a write takes, so that the next request meets the last one in any phase.</summary>
+    public Task Stagger() => Delay(Random.Next(TimeSpan.Zero, _latency / Random.Pick([1, 2, 8])));
+
     /// <summary>Lets a client's task run on. The run fails if it throws.</summary>
     public void Watch(Task client) => _ = client.ContinueWith(
         failed => Run.Fail(Violations.UnexpectedError, $"{failed.Exception!.InnerException}"),
@@ -73,7 +83,12 @@ internal sealed class ClientPool
     public async Task<Attempt> Send(Host host, Operation operation, Func<Host, Task<Answer>> send)
     {
         var attempt = Log.Sent(operation, host.Name);
+        var process = (host, host.Starts);
+        _unanswered.Add(process);
         Log.Answered(attempt, await send(host));
+        _unanswered.Remove(process);
+        if (operation.IsWrite && attempt.Answer.IsDone)
+            _latency = new[] { Now - attempt.SentAt, (2 * _latency) + TimeSpan.FromMilliseconds(1), MaxStagger }.Min();
         return attempt;
     }
 
@@ -95,4 +110,14 @@ internal sealed class ClientPool
 
     /// <summary>Repeats an earlier operation, whether or not it was decided.</summary>
     public Task RetryOld() => _retries.Count > 0 ? Random.Pick(_retries)() : Task.CompletedTask;
+
+    /// <summary>Repeats several different earlier operations, one shortly after the other.</summary>
+    public async Task RetrySeveral(int count)
+    {
+        foreach (var retry in Random.Shuffle(_retries).Take(count))
+        {
+            Watch(retry());
+            await DelayUpTo(30);
+        }
+    }
 }

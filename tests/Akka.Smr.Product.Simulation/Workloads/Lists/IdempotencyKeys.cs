@@ -26,7 +26,7 @@ internal sealed class IdempotencyKeys(ClientPool clients, string part)
     public async Task Send(Host host, Operation operation, Func<Host, string, Task<Answer>> send)
     {
         var earlier = _used.FindAll(used => used.First.Steps[0].List == operation.Steps[0].List && used.First.Decided is not null);
-        if (earlier.Count > 0 && clients.Random.Chance(0.2))
+        if (earlier.Count > 0 && clients.Random.Chance(0.35))
         {
             var (old, first) = clients.Random.Pick(earlier);
             _reused.Add(old);

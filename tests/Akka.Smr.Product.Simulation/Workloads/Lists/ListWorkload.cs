@@ -70,13 +70,16 @@ internal abstract class ListWorkload : IWorkload
             ReplaceLists();
 
         // Clients that were waiting for the cluster now retry.
-        for (var count = 0; count < 8; count++)
-            Clients.Watch(Clients.RetryOld());
+        Clients.Watch(Clients.RetrySeveral(10));
     }
 
     public void Verify()
     {
+        // Keys and sessions must have survived everything that has happened since their use.
+        Run.World.RunUntil(Clients.RetrySeveral(20), Patience);
         Clients.IsStopped = true;
+        var answeredBy = Clients.Now + LongOutage;
+        Run.World.RunUntil(() => !Clients.IsWaiting || Clients.Now > answeredBy, Patience);
         Dictionary<ListId, int[]> final = [];
         var histories = Clients.Log.Histories();
         var intact = _byName.Values.Where(list => histories.IsIntact(list, histories.Last)).ToList();

@@ -29,6 +29,8 @@ internal sealed class LockWorkload : ListWorkload
     public LockWorkload(IRun run)
         : base(run, listsPerPart: 4, new Part("coordination")) => _watches = new StoreWatches(Clients, "", Prefix);
 
+    private ClientLinks Links => field ??= new ClientLinks(Clients);
+
     public override string Settings(Host host) => $"akka.smr.coordination.replica = {(host.IsClient ? "off" : "on")}";
 
     public override void Start(Host host) => Store.Get(host.System);
@@ -39,11 +41,14 @@ internal sealed class LockWorkload : ListWorkload
         _sessions.RemoveAll(static session => session.Host.Starts != session.Starts || session.Host.Node.State == NodeState.Down);
         if (_sessions.Count < MaxSessions && Random.Chance(0.5))
             Clients.Watch(UseSession(host));
+        if (Links.TakeTurn() is { } client)
+            Clients.Watch(Try(() => HoldWhileCutOff(client)));
         return Random.Next(10) switch
         {
-            0 => Try(() => Compact(KeysOn(host))),
-            1 => ReadLocally(host, list),
-            < 4 => Read(host, list),
+            < 2 => Try(() => Compact(KeysOn(host))),
+            2 => ReadLocally(host, list),
+            < 5 => Read(host, list),
+            5 => Task.WhenAll(AppendToSeveral(host, [Lists[1]]), AppendToSeveral(host, [Lists[1], Lists[2]])),
             _ => AppendToSeveral(host, [.. Lists.Skip(1).Where(one => one == list || Random.Chance(0.3)).DefaultIfEmpty(Lists[1])]),
         };
     }
@@ -137,7 +142,7 @@ internal sealed class LockWorkload : ListWorkload
     private async Task<Answer> Compact(KeyStore keys)
     {
         var current = (await keys.List(KeyRange.One(LockName))).Revision;
-        if (_watches.HistoryOf(current)?.Revisions.Complete - Random.Next(5) is > 0 and { } revision)
+        if (_watches.HistoryOf(current)?.Revisions.Complete - Random.Next(2) is > 0 and { } revision)
             await keys.Compact(revision);
         return Answer.None;
     }
@@ -164,6 +169,17 @@ internal sealed class LockWorkload : ListWorkload
         }
 
         _sessions.Remove(session);
+    }
+
+    /// <summary>Keeps the lock while its session cannot be renewed, until others have acquired it.</summary>
+    private async Task<Answer> HoldWhileCutOff(Host client)
+    {
+        var held = (await AcquiredLock.Of(Store.Get(client.System).Lock(LockName, Lease)))!;
+        Sample(client, held);
+        if (!Clients.IsStopped)
+            await Links.Block(client, blocksReplies: false, seconds: 3, losesFrames: false);
+        await held.Release();
+        return Answer.None;
     }
 
     private void Sample(Host host, AcquiredLock held)

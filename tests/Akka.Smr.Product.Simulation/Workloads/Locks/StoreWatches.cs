@@ -49,7 +49,7 @@ internal sealed class StoreWatches(ClientPool clients, params string[] prefixes)
                     clients.Run.Fail(Violations.Coordination, $"{record} has continued across a fork, at {change.Entry.ModRevision}.");
                 history.Revisions.Add(record, ObservedChange.Of(change));
                 watch.From = record.ResumeRevision;
-                if (!clients.IsStopped && clients.Random.Chance(0.03))
+                if (!clients.IsStopped && clients.Random.Chance(watch.Prefix.Length == 0 ? 0.01 : 0.2))
                     break;
             }
         }

@@ -44,21 +44,31 @@ internal sealed class DecisionWorkload : RegionWorkload
     private async Task Pipeline(Host host, ListId list)
     {
         var (start, starts, sent) = (Clients.Now, host.Starts, new List<Task<Attempt>>());
-        for (var count = 2 + Random.Next(4); count > 0 && host.IsRunning && host.Starts == starts; count--)
+        for (var count = 3 + Random.Next(5); count > 0 && host.IsRunning && host.Starts == starts; count--)
         {
             var append = Clients.NextAppend(list) with { Padding = Random.Chance(0.15) ? 9000 : 0 };
             object command = Random.Chance(0.15) ? new AppendSlowly(append, Random.Next(60)) : append;
             var operation = new Operation("pipelined command", [ClientPool.StepOf(list, append)]);
             sent.Add(Clients.Send(host, operation, _ => Ask(host, list, command)));
             if (Random.Chance(0.2))
-                Clients.Watch(base.Operate(host, list));
-            await Clients.DelayUpTo(Random.Pick([0, 1, 5]));
+                Clients.Watch(SendTwice(host, list));
+            await Clients.Stagger();
         }
 
         var done = Array.FindAll(await Task.WhenAll(sent), static attempt => attempt.Answer.IsDone);
         var lengths = Array.ConvertAll(done, static attempt => attempt.Answer.Lists[0]!.Length);
         if (Clients.Now - start < Undisturbed && _roleChangedAt < start - Undisturbed && !lengths.SequenceEqual(lengths.Order()))
             Run.Fail(Violations.Order, string.Join('\n', done.Select(static attempt => attempt.Operation)));
+    }
+
+    /// <summary>Sends commands whose decisions their session voids: a duplicate, or a number of a session that does not exist.</summary>
+    private Task<Attempt[]> SendTwice(Host host, ListId list)
+    {
+        var append = Clients.NextAppend(list);
+        var command = new SmrCommand(append, $"twice-{append.Values[0]}", 1 + Random.Next(2));
+        var operation = new Operation($"duplicated command {command.Sequence}", [ClientPool.StepOf(list, append)]);
+        return Task.WhenAll(new[] { host, Run.Pick(Random) }.OfType<Host>()
+            .Select(node => Clients.Send(node, operation, through => Ask(through, list, command))));
     }
 
     private sealed class RoleListener(DecisionWorkload workload) : UntypedActor

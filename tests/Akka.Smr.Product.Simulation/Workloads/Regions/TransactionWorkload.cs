@@ -34,7 +34,7 @@ internal sealed class TransactionWorkload : RegionWorkload
         // Calls that start at nearly the same moment compete for locks.
         while (Random.Chance(0.35))
         {
-            await Clients.DelayUpTo(Random.Pick([0, 3, 10]));
+            await Clients.Stagger();
             if (Run.Pick(Random) is { } other)
                 Clients.Watch(OperateOnce(other, list));
         }
@@ -84,34 +84,48 @@ internal sealed class TransactionWorkload : RegionWorkload
         < 6 => ReadTogether(host, list),
         6 when _versions.Count > 0 && Random.Pick(_versions) is var old && Lists.Contains(old.List) =>
             Commit(host, [old, NextWrite(list)]),
+        7 or 8 => CompeteInOneShard(host, list),
         _ => Commit(host, [NextWrite(list), .. Enumerable.Range(0, 1 + Random.Next(3)).Select(_ => NextStep(Random.Pick(Lists)))]),
     };
+
+    /// <summary>Commits on all lists of a region, which share shards, while other requests lock or change one of them.</summary>
+    private async Task CompeteInOneShard(Host host, ListId list)
+    {
+        Clients.Watch(Transfer(host, Random.Chance(0.5) ? [list, Lists[^1]] : [.. Lists.Where(one => one.Part == list.Part)]));
+        Clients.Watch(Write(host, list, Clients.NextAppend(list)));
+        await Clients.Stagger();
+        if (Run.Pick(Random) is not { } other || !Lists.Contains(list))
+            return;
+        Clients.Watch(Transfer(other, [.. Lists.Where(one => one.Part == list.Part)]));
+        await Clients.Stagger();
+        if (Run.Pick(Random) is { } third)
+            await Write(third, list, Clients.NextAppend(list));
+    }
+
+    private Task Transfer(Host host, ListId[] lists) =>
+        Commit(host, [.. lists.Select(list => new Request(list, new Append(list.Name, [Clients.NextValue()])))], Deduplication.None);
 
     /// <summary>Cuts a client off while its transactions on separate lists are in different phases.</summary>
     private async Task InterruptCommits(Host client)
     {
-        if (Random.Chance(0.2))
+        if (Random.Chance(0.3))
         {
-            await Links.Repeat(client, () => Transfer([.. Lists.Take(2)]));
+            await Links.Repeat(client, () => Transfer(client, [.. Lists.Take(2)]));
             return;
         }
 
-        // The first transfer shows how long one takes.
-        var (start, starts) = (Clients.Now, client.Starts);
-        await Transfer([.. Lists.Take(2)]);
-        var duration = Clients.Now - start;
-        foreach (var lists in Lists.Reverse().Chunk(Random.Pick([2, 3])))
+        // When the first is answered, its locks are still held, and the others are about to commit.
+        var (starts, transfers) = (client.Starts, new List<Task>());
+        foreach (var lists in Lists.Chunk(Random.Pick([2, 2, 3])).TakeWhile(_ => client.Starts == starts))
         {
-            if (Clients.IsStopped || client.Starts != starts || duration > TimeSpan.FromMilliseconds(500))
-                return;
-            Clients.Watch(Transfer(lists));
-            await Clients.Delay(Random.Next(duration / 4, duration * 0.8));
+            transfers.Add(Transfer(client, lists));
+            Clients.Watch(transfers[^1]);
+            await Clients.DelayUpTo(2);
         }
 
-        await Links.Block(client, Random.Chance(0.5), Random.Pick([1.3, 2.5]), losesFrames: Random.Chance(0.3));
-
-        Task Transfer(ListId[] lists) => Commit(
-            client, [.. lists.Select(list => new Request(list, new Append(list.Name, [Clients.NextValue()])))], Deduplication.None);
+        await (Random.Chance(0.7) ? Task.WhenAny(transfers) : Clients.Stagger());
+        if (!Clients.IsStopped)
+            await Links.Block(client, Random.Chance(0.5), Random.Pick([1.3, 2.5, 2.5]), losesFrames: Random.Chance(0.3));
     }
 
     private Request NextWrite(ListId list) => new(list, Clients.NextAppend(list, mayCancel: false));
