@@ -19,7 +19,7 @@ internal sealed class JournalWorkload : ListWorkload
         : base(run, listsPerPart: 5, new Part("journal")) =>
         Projections.Add(new Projection(Clients, "the journal", Events) { Covers = static list => !DeletesEvents(list) });
 
-    private ClientLinks Links => field ??= new ClientLinks(Clients);
+    private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(20));
 
     public override string Settings(Host host) => $$"""
         akka.smr.persistence.page-events = {{PerNode(host, "page", 5, 1000)}}

@@ -3,10 +3,8 @@ namespace Akka.Smr.Product.Simulation.Workloads.Lists;
 /// <summary>
 /// Disturbs the links of a client node in the middle of a call. Random faults seldom hit those milliseconds. The servers are not affected.
 /// </summary>
-internal sealed class ClientLinks(ClientPool clients)
+internal sealed class ClientLinks(ClientPool clients, TimeSpan interval)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(6);
-
     private TimeSpan _nextAt;
 
     /// <summary>Returns the primary's client node if a disturbance is due, and otherwise null.</summary>
@@ -14,15 +12,16 @@ internal sealed class ClientLinks(ClientPool clients)
     {
         if (clients.Now < _nextAt || !clients.Random.Chance(0.3))
             return null;
-        _nextAt = clients.Now + Interval;
+        _nextAt = clients.Now + interval;
         return clients.Run.Hosts.FirstOrDefault(host => host is { IsClient: true, IsRunning: true } && host.Site == clients.Run.Primary);
     }
 
-    /// <summary>Holds back the node's requests, or the replies to them. Afterwards they arrive late, or are lost.</summary>
-    public async Task Block(Host client, bool blocksReplies, double seconds, bool losesFrames)
+    /// <summary>Holds back the node's requests, or its replies, on all links or on one. They then arrive late, or are lost.</summary>
+    public async Task Block(Host client, bool blocksReplies, double seconds, bool losesFrames, bool isPartial = false)
     {
         clients.Run.Note($"The {(blocksReplies ? "replies to" : "requests of")} {client} are blocked for {seconds} s.");
         var links = LinksOf(client, blocksReplies);
+        links = isPartial ? [clients.Random.Pick(links)] : links;
         links.ForEach(static link => link.Partition());
         await clients.Delay(TimeSpan.FromSeconds(seconds));
         links.ForEach(link => (losesFrames ? link.Reset() : link).Heal());
@@ -34,7 +33,7 @@ internal sealed class ClientLinks(ClientPool clients)
         var links = LinksOf(client, isInbound: false);
         links.ForEach(static link => link.Duplication(1));
         await Task.WhenAny(call(), clients.Delay(TimeSpan.FromMilliseconds(100)));
-        await clients.DelayUpTo(10);
+        await clients.Delay(TimeSpan.FromMilliseconds(30));
         links.ForEach(static link => link.Reset().Duplication(0));
     }
 

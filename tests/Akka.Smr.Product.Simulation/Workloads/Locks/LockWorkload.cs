@@ -29,7 +29,7 @@ internal sealed class LockWorkload : ListWorkload
     public LockWorkload(IRun run)
         : base(run, listsPerPart: 4, new Part("coordination")) => _watches = new StoreWatches(Clients, "", Prefix);
 
-    private ClientLinks Links => field ??= new ClientLinks(Clients);
+    private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(20));
 
     public override string Settings(Host host) => $"akka.smr.coordination.replica = {(host.IsClient ? "off" : "on")}";
 

@@ -16,10 +16,10 @@ internal sealed class TransactionWorkload : RegionWorkload
         : base(run, listsPerPart: 3, new Part("orders", IsRegion: true), new Part("wallets", IsRegion: true)) =>
         Project("orders", stored => _events[((Appended)stored.Event).Value] = stored);
 
-    private ClientLinks Links => field ??= new ClientLinks(Clients);
+    private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(2.5));
 
     // A client gives up on a commit before the shards resolve its locks.
-    protected override string GroupSettings(Host host) => host.IsClient ? "request-timeout = 1 s" : "";
+    protected override string GroupSettings(Host host) => host.IsClient ? "request-timeout = 600 ms" : "";
 
     protected override async Task Operate(Host host, ListId list)
     {
@@ -105,27 +105,28 @@ internal sealed class TransactionWorkload : RegionWorkload
     private Task Transfer(Host host, ListId[] lists) =>
         Commit(host, [.. lists.Select(list => new Request(list, new Append(list.Name, [Clients.NextValue()])))], Deduplication.None);
 
-    /// <summary>Cuts a client off while its transactions on separate lists are in different phases.</summary>
+    /// <summary>Cuts a client off in the middle of its transactions.</summary>
     private async Task InterruptCommits(Host client)
     {
-        if (Random.Chance(0.3))
+        switch (Random.Next(4))
         {
-            await Links.Repeat(client, () => Transfer(client, [.. Lists.Take(2)]));
-            return;
+            case 0:
+                await Links.Repeat(client, TransferInPairs);
+                break;
+            case 1:
+                // Some participants hear of the commit, and others do not.
+                await Transfer(client, [.. Lists]);
+                await Links.Block(client, blocksReplies: false, seconds: 1, losesFrames: true, isPartial: true);
+                break;
+            default:
+                // The locks are taken while their replies wait. The commits then arrive after the client, or the shards, have given up.
+                Clients.Watch(TransferInPairs());
+                await Links.Block(client, blocksReplies: true, seconds: 0.08, losesFrames: false);
+                await Links.Block(client, blocksReplies: false, Random.Pick([0.8, 2]), losesFrames: false);
+                break;
         }
 
-        // When the first is answered, its locks are still held, and the others are about to commit.
-        var (starts, transfers) = (client.Starts, new List<Task>());
-        foreach (var lists in Lists.Chunk(Random.Pick([2, 2, 3])).TakeWhile(_ => client.Starts == starts))
-        {
-            transfers.Add(Transfer(client, lists));
-            Clients.Watch(transfers[^1]);
-            await Clients.DelayUpTo(2);
-        }
-
-        await (Random.Chance(0.7) ? Task.WhenAny(transfers) : Clients.Stagger());
-        if (!Clients.IsStopped)
-            await Links.Block(client, Random.Chance(0.5), Random.Pick([1.3, 2.5, 2.5]), losesFrames: Random.Chance(0.3));
+        Task TransferInPairs() => Task.WhenAll(Lists.Chunk(2).Select(pair => Transfer(client, pair)));
     }
 
     private Request NextWrite(ListId list) => new(list, Clients.NextAppend(list, mayCancel: false));
@@ -182,7 +183,7 @@ internal sealed class TransactionWorkload : RegionWorkload
     }
 
     private AggregateTransaction Declare(AggregateTransaction empty, List<Request> steps) => steps.Aggregate(
-        Random.Chance(0.5) ? empty.WithLockTimeout(TimeSpan.FromMilliseconds(Random.Pick([0, 100, 2500]))) : empty,
+        Random.Chance(0.7) ? empty.WithLockTimeout(TimeSpan.FromMilliseconds(Random.Pick([0, 100, 100, 2500]))) : empty,
         static (before, step) => step.Message switch
         {
             ReadList => before.Query(step.List.Part, step.List.Name, step.Message),
