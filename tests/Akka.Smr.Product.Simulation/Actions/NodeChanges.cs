@@ -50,7 +50,12 @@ internal static class NodeChanges
         foreach (var region in run.Regions)
         {
             run.Admin.Done("drain", host => host.Smr.Region(region).Drain(leaving.Name), others);
-            run.Admin.Until("drain", () => run.Admin.PlanOf(region).Groups.FirstOrDefault(group => group.Needs(leaving.Name))?.ToString());
+            run.Admin.Until("drain", () =>
+            {
+                var plan = run.Admin.PlanOf(region);
+                run.Require(plan.IsFounded, "empty plan", $"The plan of {region} has no shards: {plan}");
+                return plan.Groups.FirstOrDefault(group => group.Needs(leaving.Name))?.ToString();
+            });
         }
 
         foreach (var group in run.Groups)
