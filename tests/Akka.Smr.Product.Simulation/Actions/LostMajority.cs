@@ -79,7 +79,8 @@ internal static class LostMajority
             var plan = await client.InspectSurvivors().ConfigureAwait(false);
             if (!plan.NeedsRecovery)
                 return false;
-            var options = Confirmed with { AcceptLossOfShards = accepted.Contains(region) ? [.. plan.Shards.Select(one => one.Shard)] : [] };
+            var shards = plan.Shards.Select(static shard => shard.Shard).ToList();
+            var options = Confirmed with { AcceptLossOfShards = accepted.Contains(region) ? shards : [] };
             var report = await client.Recover(plan, options).ConfigureAwait(false);
             foreach (var shard in report.Shards.Where(static shard => shard.Outcome != ShardRecoveryOutcome.Intact))
                 fork.Kept[$"{region}.{shard.Shard}"] = (shard.RecoveredIndex, shard.RecoveredTerm);

@@ -47,17 +47,16 @@ internal static class NodeChanges
     {
         var others = run.Fleet.Primaries.FindAll(host => host != leaving);
         run.Faults.MayInterrupt(run.Fleet.Primaries, random, 3);
-        foreach (var region in run.Regions)
-        {
-            run.Admin.Done("drain", host => host.Smr.Region(region).Drain(leaving.Name), others);
-            run.Admin.Until("drain", () =>
-            {
-                var plan = run.Admin.PlanOf(region);
-                run.Require(plan.IsFounded, "empty plan", $"The plan of {region} has no shards: {plan}");
-                return plan.Groups.FirstOrDefault(group => group.Needs(leaving.Name))?.ToString();
-            });
-        }
+        run.Regions.ForEach(region => run.Admin.Done("drain", host => host.Smr.Region(region).Drain(leaving.Name), others));
+        run.Wait(random.Seconds(0, 2));
 
+        // A region forgets a drained node that was silent for a while, so the operator repeats the call.
+        run.Faults.AwaitEnd();
+        run.Regions.ForEach(region => run.Admin.Call(
+            "drain",
+            host => host.Smr.Region(region).Drain(leaving.Name),
+            plan => plan.IsDone ? plan.Value!.Groups.FirstOrDefault(group => group.Needs(leaving.Name))?.ToString() : $"{plan.Detail}",
+            others));
         foreach (var group in run.Groups)
         {
             run.Admin.Until("remove a member", () =>

@@ -13,8 +13,8 @@ internal static class Reshaping
     public static bool Split(ProductRun run, SeededRandom random) => InRegions(
         run, (region, plan) => plan.Slices.Distinct().Count() < MaxShards ? region.Split(random.Pick(plan.Slices)) : null);
 
-    public static bool Merge(ProductRun run, SeededRandom random) => InRegions(
-        run, (region, plan) => random.Shuffle(plan.Slices.Distinct()) is [var shard, var into, ..] ? region.Merge(shard, into) : null);
+    public static bool Merge(ProductRun run, SeededRandom random) => InRegions(run, (region, plan) =>
+        random.Shuffle(plan.Slices.Distinct()) is [var shard, var into, ..] ? region.Merge(shard, into) : null);
 
     public static bool MoveReplica(ProductRun run, SeededRandom random) => InRegions(run, (region, plan) =>
         random.Pick(plan.Groups) is var group && run.Fleet.Primaries.Find(host => !group.Needs(host.Name)) is { } free
@@ -29,10 +29,10 @@ internal static class Reshaping
     }
 
     public static bool TransferLeadership(ProductRun run, SeededRandom random) =>
-        InGroups(run, random, static (host, group) => group.TransferLeadership(host.Name));
+        random.Pick(run.Fleet.Primaries) is var host && InGroups(host, group => group.TransferLeadership(host.Name));
 
     public static bool TakeSnapshots(ProductRun run, SeededRandom random) =>
-        InGroups(run, random, static (_, group) => group.TakeSnapshot());
+        InGroups(random.Pick(run.Fleet.Primaries), static group => group.TakeSnapshot());
 
     /// <summary>Pauses the clients, so that groups quiesce and sessions expire.</summary>
     public static bool Idle(ProductRun run, SeededRandom random)
@@ -44,12 +44,13 @@ internal static class Reshaping
         return true;
     }
 
-    private static bool InGroups(ProductRun run, SeededRandom random, Func<Host, SmrClient, Task> call)
+    /// <summary>Makes a call to each group and shard that has a replica on a node.</summary>
+    public static bool InGroups(Host host, Func<SmrClient, Task> call)
     {
-        if (random.Pick(run.Fleet.Primaries) is not { IsRunning: true } host)
+        if (!host.IsRunning)
             return false;
         foreach (var group in host.Smr.Groups.Where(static group => group.HasReplica).OrderBy(group => group.Name, StringComparer.Ordinal))
-            _ = call(host, host.Smr.Client(group.Name));
+            _ = call(host.Smr.Client(group.Name));
         return true;
     }
 

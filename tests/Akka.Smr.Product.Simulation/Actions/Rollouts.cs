@@ -38,19 +38,27 @@ internal static class Rollouts
             return false;
         run.Health.AwaitPrimary();
         fleet[host].IsSuspect = true;
+
+        // Without a log to replay, the first changed result is that of a new command, whose receipt arrives later.
+        run.IsIdle = random.Chance(0.5);
+        run.Wait(0.5);
+        run.Admin.Try(host, static own => own.Smr.Client(ProbeWorkload.Group).TakeSnapshot(), out _);
         fleet.ShutDown(host);
-        run.Admin.Call("write", run.Probe.Probe, static isDone => isDone ? null : "The probe cannot write.");
-        run.Probe.WriteMany(random.Next(20));
+        run.Probe.Read(fleet.Client, ReadConsistency.Linearizable);
+        run.Probe.WriteMany(run.IsIdle ? 0 : random.Next(20));
         fleet[host].Build = ProbeBuild.ChangedHandler;
         fleet.Start(host);
-        run.Wait(1);
-        for (var round = 0; round < 10; round++)
+        run.Wait(1.5);
+        run.IsIdle = false;
+        run.World.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(40)));
+        for (var round = 0; round < 15; round++)
         {
             _ = run.Probe.Write(fleet.Client);
-            run.Wait(random.Seconds(0, 0.03));
+            run.Wait(0.025);
             _ = host.Smr.Client(ProbeWorkload.Group).TakeSnapshot();
         }
 
+        fleet.Hosts.ForEach(fleet.ResetLatency);
         run.Health.AwaitFault([host], ProbeWorkload.Group, ReplicaFault.Diverged);
         (fleet[host].Build, fleet[host].IsSuspect) = (ProbeBuild.Correct, false);
         fleet.Start(host);
@@ -74,7 +82,7 @@ internal static class Rollouts
         return true;
     }
 
-    /// <summary>Restarts nodes with a change: gracefully or not, and one by one or all at once. It does not wait for their health.</summary>
+    /// <summary>Restarts nodes with a change: gracefully or not, and one by one or all at once.</summary>
     public static void Roll(ProductRun run, SeededRandom random, IEnumerable<Host> hosts, Action<Host> install)
     {
         var (isGraceful, pause) = (random.Chance(0.5), random.Pick([0, 0.5, 1.5]));

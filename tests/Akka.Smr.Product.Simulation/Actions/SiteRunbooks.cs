@@ -1,4 +1,5 @@
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
@@ -25,19 +26,7 @@ internal static class SiteRunbooks
         var fleet = run.Fleet;
         AwaitRightClocks(run);
         Reshaping.Maybe(run, random);
-        run.Hurry(1.5);
-
-        // The links fail one after the other, so the standby's replicas stop at different moments.
-        foreach (var host in random.Shuffle(fleet.Primaries))
-        {
-            fleet.Between([host], fleet.At(fleet.Standby)).Partition();
-            for (var writes = random.Next(5); writes > 0; writes--)
-            {
-                _ = run.Probe.Probe(fleet.Client);
-                run.Wait(random.Seconds(0, 0.3));
-            }
-        }
-
+        CutLinksUnderLoad(run, random);
         var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
         fleet.Stop(fleet.Primaries);
         run.World.Network.All.Reset().Heal();
@@ -158,5 +147,35 @@ internal static class SiteRunbooks
         run.Wait(10, () => writes.TrueForAll(static write => write.IsCompleted));
         var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
         run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
+    }
+
+    /// <summary>
+    /// Writes faster than the standby fetches, so that its groups stop at different moments. The links fail at once or one after the
+    /// other, and at the latest when the standby has a new cut.
+    /// </summary>
+    private static void CutLinksUnderLoad(ProductRun run, SeededRandom random)
+    {
+        var (fleet, standby) = (run.Fleet, SiteContext.Of(run.Fleet.Standbys[0].System));
+        run.Hurry(1.5);
+        Write(8, static () => false);
+        var cut = standby.View.Cut;
+        Write(random.Pick([0, 40, 40]), () => !ReferenceEquals(standby.View.Cut, cut));
+        var writesBetween = random.Pick([0, 0, 8]);
+        foreach (var host in random.Shuffle(fleet.Primaries))
+        {
+            fleet.Between([host], fleet.At(fleet.Standby)).Partition();
+            Write(writesBetween, static () => false);
+        }
+
+        run.Wait(random.Seconds(0, 1));
+
+        void Write(int count, Func<bool> isOver)
+        {
+            for (; count > 0 && !isOver(); count--)
+            {
+                _ = run.Probe.Probe(fleet.Client);
+                run.Wait(random.Seconds(0.005, 0.04), isOver);
+            }
+        }
     }
 }

@@ -105,7 +105,7 @@ internal sealed class HealthWatch(ProductRun run)
     {
         var problems = group.Verdict.Problems.Where(static problem => problem.Kind != ProblemKind.Warning).ToList();
         if (problems.Count > 0 || group.Verdict.Level == HealthLevel.Unavailable || group.Seen.Leader is not { } leader)
-            return $"{group.Name}: {group.Verdict.Summary} {string.Join(' ', problems)} {group.Seen.Placement}";
+            return $"{group.Name}: {group.Verdict.Summary} {string.Join(' ', problems.Select(one => one.Detail))} {group.Seen.Placement}";
         var addresses = run.Fleet.Primaries.ConvertAll(run.Fleet.AddressOf);
         var isPlaced = group.Seen.Placement is null or { Joining: null, Leaving: null } && leader.IntendedMembers.Count == 0
             && leader.Members.Count == group.Seen.Members.Count && leader.Members.All(member => addresses.Contains(member.Address));

@@ -70,6 +70,8 @@ internal static class ActionCatalog
         new("deploy-changed-handler", ActionClass.Runbook, Rollouts.DeployChangedHandler),
         new("deploy-failing-upgrade", ActionClass.Runbook, Rollouts.DeployFailingUpgrade),
         new("trust-status", ActionClass.Runbook, TrustedStatus.Perform, 2),
+        new("depose-leader", ActionClass.Runbook, LongOutages.DeposeLeader, 2),
+        new("fall-behind", ActionClass.Runbook, LongOutages.FallBehind, 2),
         new("idle", ActionClass.Runbook, Reshaping.Idle),
         new("switch-over", ActionClass.Runbook, SiteRunbooks.SwitchOver, 6) { Fits = TwoSites },
         new("promote", ActionClass.Runbook, SiteRunbooks.LosePrimary, 8) { Fits = TwoSites },

@@ -96,7 +96,7 @@ internal sealed class ProductRun : IRun
 
     public void Note(string text) => _log?.Invoke($"{World.Now.TotalSeconds,8:f3} {text}");
 
-    public void Fail(string check, string detail) => Result.Failure ??= new RunFailure(check, $"At {World.Now.TotalSeconds:f3} s: {detail}");
+    public void Fail(string check, string detail) => Result.Failure ??= new(check, $"At {World.Now.TotalSeconds:f3} s: {detail}");
 
     void IRun.Fail(string check, string detail)
     {
