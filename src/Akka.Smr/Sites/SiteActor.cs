@@ -219,7 +219,10 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
             record = record with { IsAgreed = true };
         Update(_agreement.OnHello(_state with { Record = record }, address, hello));
-        if (isSettled && !AgreementKeeper.IsBehind(_state, hello))
+
+        // A promotion does not wait for unlisted nodes, such as clients, so they cannot confirm that there has been none.
+        var canConfirm = _peers.Listed.Contains(address) || record.RoleOf(Settings.Name) != SiteRole.Primary;
+        if (isSettled && canConfirm && !AgreementKeeper.IsBehind(_state, hello))
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
             Sender.Tell(_agreement.Complete(CreateHello() with { IsReply = true }, address), Self);
