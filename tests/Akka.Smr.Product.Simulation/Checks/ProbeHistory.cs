@@ -45,11 +45,18 @@ internal sealed class ProbeHistory(ProductRun run)
                 run.Fail("probe: local read", $"{read} has returned {string.Join(", ", read.Numbers)}, which the history lacks.");
         }
 
-        if (fork is { Kind: not ForkKind.Recovery, Damaged.Count: 0 } && lost.MinBy(static write => write.AnsweredAt) is { } cause)
+        if (fork is { Kind: not ForkKind.Recovery, Damaged.Count: 0 })
+            JudgeCut(fork, lost.MinBy(static write => write.AnsweredAt));
+    }
+
+    private void JudgeCut(Fork fork, ProbeWrite? firstLost)
+    {
+        foreach (var kept in Writes.Where(write => write is { IsLost: false, Result.IsDone: true } && write.AnsweredAt < fork.StartedAt))
         {
-            var effect = Writes.Find(write => write.SentAt >= cause.AnsweredAt && write is { IsLost: false, Result.IsDone: true }
-                && write.Result.Value.Index <= fork.Kept[write.Group].Index);
-            run.Require(effect is null, "probe: inconsistent cut", $"The cut lacks {cause}, but has the later {effect}.");
+            if (kept.Result!.Value.Index > fork.Kept[kept.Group].Index)
+                run.Fail("probe: kept after the cut", $"The report names {fork.Kept[kept.Group].Index}, but the group has {kept}.");
+            else if (kept.SentAt >= firstLost?.AnsweredAt)
+                run.Fail("probe: inconsistent cut", $"The cut lacks {firstLost}, but has the later {kept}.");
         }
     }
 
