@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Hosting.Endpoints;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
