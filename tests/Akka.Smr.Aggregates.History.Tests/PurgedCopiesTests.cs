@@ -37,7 +37,7 @@ public class PurgedCopiesTests
         var done = await Settle(checkout);
         Assert.Equal((Secret, Secret), (done.Reply<Pages>(0).Last, (await Settle(refused)).Detail));
         await nodes.Send("john", new Write("kept"));
-        var keyed = new SmrKeyedCommand(new Quote(), "quote");
+        var keyed = new SmrKeyedCommand(new Quote(), "key");
         var unrelated = nodes.Smr.Transaction("checkout", 2).Query(HistoryNodes.Region, "john", new Read()).Query(Home, "o", new Read());
         Assert.Equal(Secret, await nodes.Retry(() => nodes.Ask<string>("jane", keyed)));
         await AssertRepliesOfJohn();
@@ -58,7 +58,7 @@ public class PurgedCopiesTests
         var withoutReason = await Assert.ThrowsAsync<SmrCommandFailedException>(() => nodes.Ask<int>("jane", complaint));
         Assert.Equal(UnknownReason.UnreadableReply, withoutReply.Reason);
         Assert.DoesNotContain(Secret, withoutReason.Message + refusedAgain.Detail, StringComparison.Ordinal);
-        var found = await nodes.Ask<SmrKeyOutcome>("jane", new SmrKeyLookup("quote"));
+        var found = await nodes.Ask<SmrKeyOutcome>("jane", new SmrKeyLookup("key"));
         Assert.Equal((SmrKeyState.Done, false), (found.State, found.HasReply));
         await AssertRepliesOfJohn();
 
