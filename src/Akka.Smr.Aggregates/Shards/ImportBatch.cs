@@ -50,10 +50,10 @@ internal sealed record ImportBatch(long Sequence)
     }
 
     /// <summary>
-    /// Handles an import for an aggregate that already accepts commands. A duplicate succeeds. New events are refused, because they would
-    /// otherwise be lost silently.
+    /// Handles an import for an aggregate that accepts commands or has ended. A duplicate succeeds. New events are refused, because they
+    /// would otherwise be lost silently.
     /// </summary>
-    private static ImportBatch Duplicate(string id, ImportEvents import, long last) => new(last)
+    public static ImportBatch Duplicate(string id, ImportEvents import, long last) => new(last)
     {
         Refusal = import.After + import.Events.Count <= last ? null
             : last == 0 ? $"Cannot import events into {id}: the aggregate was already created in this region."

@@ -188,12 +188,12 @@ internal sealed partial class ShardDecider(
     private DecisionDraft? DecideImport(ChangeWriter writer, ImportEvents import, AggregateRecord? record, out string refusal)
     {
         var change = writer.Change;
-        refusal = "";
 
         // A second job is still copying an aggregate that has ended. The store has its record until that end is applied.
-        if (record is null && (store.EndedImports.Find(change.Id) > 0 || store.Find(change.Id)?.Metadata.LastImported > 0))
-            return Draft(writer, import.After + import.Events.Count, record, StateOf(record), turn: null);
-        var batch = ImportBatch.For(change.Id, import, record, aggregate);
+        var ended = record is null ? Math.Max(store.EndedImports.Find(change.Id), store.Find(change.Id)?.Metadata.LastImported ?? 0) : 0;
+        var batch = ended > 0
+            ? ImportBatch.Duplicate(change.Id, import, ended) with { Sequence = import.After + import.Events.Count }
+            : ImportBatch.For(change.Id, import, record, aggregate);
         refusal = batch.Refusal ?? "";
         if (batch.Refusal is not null)
             return null;
