@@ -26,12 +26,12 @@ public static class HistoryTransactions
     public static long TransactionStamp(this EventEnvelope envelope) =>
         long.TryParse(Find(envelope, StampPrefix), NumberStyles.None, CultureInfo.InvariantCulture, out var stamp) ? stamp : 0;
 
-    /// <summary>Returns the tags that the history stores with an event.</summary>
+    /// <summary>Returns the tags of an event, followed by those of its transaction.</summary>
     internal static IEnumerable<string> TagsOf(AggregateEvent happened) => happened.TransactionId is { Length: > 0 } id
         ? happened.Tags.Union([TagOf(id), string.Create(CultureInfo.InvariantCulture, $"{StampPrefix}{happened.Stamp}")])
         : happened.Tags;
 
-    private static string? Find(EventEnvelope envelope, string prefix)
+    internal static string? Find(EventEnvelope envelope, string prefix)
     {
         ArgumentNullException.ThrowIfNull(envelope);
         return envelope.Tags.LastOrDefault(tag => tag.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];

@@ -68,7 +68,10 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     }
 
     private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)
-        + HistoryTransactions.TagsOf(read.Happened).Sum(static tag => 3 * (tag.Length + 1));
+        + TagsOf(read.Happened).Sum(static tag => 3 * (tag.Length + 1));
+
+    private static IEnumerable<string> TagsOf(AggregateEvent happened) =>
+        HistoryTransactions.TagsOf(happened).Concat(HistoryEventGaps.TagsOf(happened));
 
     private static byte[] BodyOf(RegionEvent read) => ((SerializedEvent)read.Happened.Event).Body;
 
@@ -119,7 +122,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         PersistenceId = archive.PersistenceIdOf(happened.AggregateId),
         SequenceNr = happened.Sequence,
         Timestamp = happened.At.UtcTicks,
-        Tags = { HistoryTransactions.TagsOf(happened).Select(RegionArchive.Storable) },
+        Tags = { TagsOf(happened).Select(RegionArchive.Storable) },
         Payload = new Payload
         {
             Serializer = AggregateSerializer.Id,
