@@ -67,12 +67,13 @@ public sealed class KeyUpgradeTests
         world.RunFor(TimeSpan.FromSeconds(15));
     }
 
-    // Only a key notices that a retry has another amount.
+    // Only a key notices that a retry has another home. Another amount is noticed either way.
     private static bool UsesKey(SimulatedWorld world, long number)
     {
-        TransactionResult Pay(int amount) =>
-            world.RunUntil(Smr.Get(world["n1"].System).Transaction("s", number).Execute(Orders, Ann, new Deposit(amount)).Commit(), Long);
-        Assert.Equal(SmrOutcome.Done, Pay(1).Outcome);
-        return Pay(2) is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.KeyReused };
+        TransactionResult Pay(string id, int amount) =>
+            world.RunUntil(Smr.Get(world["n1"].System).Transaction("s", number).Execute(Orders, id, new Deposit(amount)).Commit(), Long);
+        Assert.Equal(SmrOutcome.Done, Pay(Ann, 1).Outcome);
+        Assert.Equal(SmrRejection.KeyReused, Pay(Ann, 2).Rejection);
+        return Pay(Bob, 1) is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.KeyReused };
     }
 }

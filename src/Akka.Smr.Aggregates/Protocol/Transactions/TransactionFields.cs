@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -116,4 +117,11 @@ internal static class TransactionFields
     public static long ReadStamp(ref ProtoReader reader) => reader.Fixed64() is var ticks && ticks <= (ulong)DateTime.MaxValue.Ticks
         ? (long)ticks
         : throw ProtoReader.Malformed("a transaction has an invalid timestamp");
+
+    public static void WriteContent(ref ProtoWriter writer, int field, RequestFingerprint? content) =>
+        content?.Write(writer.Bytes(field, RequestFingerprint.Bytes));
+
+    public static RequestFingerprint ReadContent(ReadOnlyMemory<byte> bytes) => bytes.Length == RequestFingerprint.Bytes
+        ? RequestFingerprint.Read(bytes.Span)
+        : throw ProtoReader.Malformed($"the fingerprint of a transaction has {bytes.Length} bytes");
 }

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 
@@ -13,7 +14,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 ///   repeated Participant participants = 5; string transaction = 6; uint64 wait_ticks = 7;
 ///   Ticket home = 8; uint64 resolve_after_ticks = 9; repeated Ticket tickets = 10; repeated StepResult results = 11;
 ///   TransactionReply outcome = 12; fixed64 ticket = 13; bool is_committed_or_of_lock = 14; repeated Attempt commits = 15;
-///   bytes query = 16; int64 fingerprint = 17; RequestKey key = 330;
+///   bytes query = 16; int64 fingerprint = 17; RequestKey key = 330; bytes content = 421;
 /// }
 /// message Participant { string id = 1; repeated Step steps = 2; }
 /// message Step { uint32 index = 1; uint32 kind = 2; bytes message = 3; uint64 incarnation = 4; uint64 sequence = 5; }
@@ -41,6 +42,7 @@ internal sealed class TransactionMessageCodec
     private TransactionReply? _outcome;
     private object? _query;
     private RequestKey? _key;
+    private RequestFingerprint? _content;
     private long _stamp;
     private long _ticket;
     private long _fingerprint;
@@ -76,6 +78,7 @@ internal sealed class TransactionMessageCodec
         TransactionFields.Write(ref writer, 4, message.Dependencies);
         writer.Int64(17, message.Fingerprint);
         message.Key?.Write(ref writer, 330);
+        TransactionFields.WriteContent(ref writer, 421, message.Content);
         if (message is StepsMessage steps)
         {
             foreach (var participant in steps.Participants)
@@ -136,6 +139,7 @@ internal sealed class TransactionMessageCodec
                 Stamp = fields._stamp,
                 Dependencies = fields._dependencies,
                 Fingerprint = fields._fingerprint,
+                Content = fields._content,
                 Key = manifest is "TC1" or "TO1" or "TK1" ? Required(fields._key) : null,
             }
             : throw ProtoReader.Malformed("a transaction names no aggregate, or another one than its steps");
@@ -251,6 +255,9 @@ internal sealed class TransactionMessageCodec
                 break;
             case 330:
                 _key = RequestKey.Read(reader.Message());
+                break;
+            case 421:
+                _content = TransactionFields.ReadContent(reader.Bytes());
                 break;
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -21,6 +22,9 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage, IVersio
 
     /// <inheritdoc cref="TransactionReply.Fingerprint" />
     public long Fingerprint { get; init; }
+
+    /// <inheritdoc cref="TransactionReply.Content" />
+    public RequestFingerprint? Content { get; init; }
 
     /// <summary>The key under which the outcome is stored; null for none.</summary>
     public RequestKey? Key { get; init; }

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Protocol.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -60,6 +61,9 @@ internal sealed record TransactionReply(ReplyStatus Status)
 
     /// <summary>Identifies the aggregates and kinds of a transaction's steps, if it has a session; otherwise zero.</summary>
     public long Fingerprint { get; init; }
+
+    /// <summary>Identifies the steps' values in a client session. Null with a key, or if the caller or the leader runs 1.1.0.</summary>
+    public RequestFingerprint? Content { get; init; }
 
     public KeyVerdict Verdict { get; init; }
 

@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// message TransactionReply {
 ///   uint32 status = 1; Attempt attempt = 2; fixed64 stamp = 3; uint32 shard = 4; repeated StepResult results = 5;
 ///   bool has_changes = 6; repeated Ticket tickets = 7; optional uint32 step = 8; string detail = 9; fixed64 fence = 10;
-///   int64 fingerprint = 11; uint32 verdict = 330;
+///   int64 fingerprint = 11; uint32 verdict = 330; bytes content = 421;
 /// }
 /// </code>
 /// </summary>
@@ -33,6 +33,7 @@ internal static class TransactionReplyCodec
         writer.Fixed64(10, reply.Fence);
         writer.Int64(11, reply.Fingerprint);
         writer.Int64(330, (int)reply.Verdict);
+        TransactionFields.WriteContent(ref writer, 421, reply.Content);
         return writer.ToArray();
     }
 
@@ -65,6 +66,7 @@ internal static class TransactionReplyCodec
         10 => reply with { Fence = TransactionFields.ReadStamp(ref reader) },
         11 => reply with { Fingerprint = reader.Int64() },
         330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasSession) },
+        421 => reply with { Content = TransactionFields.ReadContent(reader.Bytes()) },
         _ => reply,
     };
 }

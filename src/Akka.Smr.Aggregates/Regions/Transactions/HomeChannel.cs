@@ -47,7 +47,8 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
         var session = _key is null && request.Session is { } name
             ? (RequestKey.NameOf(name, request.Sequence), _number++)
             : default((string, long)?);
-        host.Send(home.Region, message with { Key = _key, Fingerprint = _shape }, session, result =>
+        var content = session is null ? null : request.Key?.Fingerprint;
+        host.Send(home.Region, message with { Key = _key, Fingerprint = _shape, Content = content }, session, result =>
         {
             var reply = result.Value as TransactionReply;
             if (reply?.Verdict == KeyVerdict.Unclaimed)
@@ -115,6 +116,9 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
         return fallsBack;
     }
 
+    private bool IsOfOtherRequest(TransactionReply recorded) =>
+        recorded.Fingerprint != _shape || (recorded.Content is { } first && request.Key is { } key && !first.Matches(key.Fingerprint));
+
     private void Report(in SmrResult<object?> result, Action<SmrResult<object?>> onResult)
     {
         if (result.Value is TransactionReply { Verdict: KeyVerdict.Elsewhere, Tickets: [{ Aggregate: var first }] })
@@ -122,7 +126,7 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
             var read = ReadOutcome(first, request.Key);
             host.Send(first.Region, read, session: null, answer => onResult(Mismatch(answer.Value as TransactionReply)));
         }
-        else if (result.Value is TransactionReply { IsFinal: true, Fingerprint: not 0 } recorded && recorded.Fingerprint != _shape)
+        else if (result.Value is TransactionReply { IsFinal: true, Fingerprint: not 0 } recorded && IsOfOtherRequest(recorded))
         {
             onResult(Mismatch(recorded));
         }

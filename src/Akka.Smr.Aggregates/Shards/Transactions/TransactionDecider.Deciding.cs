@@ -193,7 +193,10 @@ internal sealed partial class TransactionDecider
     }
 
     private DecisionDraft Unchanged(TransactionMessage message, Prepared prepared, TransactionReply reply) =>
-        new([], reply with { Attempt = message.Attempt, Shard = options.Number, Fingerprint = message.Fingerprint }, prepared);
+        new([], InReplyTo(message, reply), prepared);
+
+    private TransactionReply InReplyTo(TransactionMessage message, TransactionReply reply) =>
+        reply with { Attempt = message.Attempt, Shard = options.Number, Fingerprint = message.Fingerprint, Content = message.Content };
 
     private DecisionDraft Draft(
         TransactionMessage message, Prepared prepared, TransactionChange change,
@@ -213,7 +216,7 @@ internal sealed partial class TransactionDecider
                 others.Add((TargetOf(outcome.Part.Id), SpeculationOf(part.After)));
         }
 
-        reply = reply with { Attempt = message.Attempt, Shard = options.Number, Stamp = change.Stamp, Fingerprint = message.Fingerprint };
+        reply = InReplyTo(message, reply) with { Stamp = change.Stamp };
         return new DecisionDraft(change.Encode(), reply, SpeculationOf(own)) { Staged = staged, Others = others, Required = required };
     }
 }
