@@ -112,6 +112,14 @@ groups:
           summary: "Rebalancing of {{ $labels.smr_region }} has been paused for 12 hours."
           description: The region does not replace lost nodes until rebalancing is resumed.
 
+      - alert: SmrPartialTransactions
+        expr: max by (smr_region) (smr_region_partial_transactions) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.smr_region }} has lost a part of a transaction in a restore or a recovery."
+          description: The node's log names the shards. Correct the aggregates, and call ResumeWithPartialTransactions.
+
       - alert: SmrSuspended
         expr: max by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_replica_suspended) == 1))
         for: 1h

@@ -32,8 +32,8 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
             .ToList();
         if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
             return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
-        if (local.NameConflict is { } conflict)
-            return HealthCheckResult.Degraded(conflict);
+        if ((local.PartialTransactions ?? local.NameConflict) is { } problem)
+            return HealthCheckResult.Degraded(problem);
         return faulty is [var first, ..]
             ? HealthCheckResult.Degraded(
                 $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.Warning()}")

@@ -14,6 +14,12 @@ public sealed record RegionRecoveryReport
 
     /// <summary>The slices on whose owner the shards disagreed, or that no shard held, sorted by slice.</summary>
     public IReadOnlyList<SliceInDoubt> SlicesInDoubt { get; init; } = [];
+
+    /// <summary>
+    /// The other regions that have not answered. If a shard has lost its first transaction with one of them, that transaction is only
+    /// partly applied. The shard's nodes log an error and report degraded health when that region answers again.
+    /// </summary>
+    public IReadOnlyList<string> UncomparedRegions { get; init; } = [];
 }
 
 /// <summary>The outcome of a recovery for one shard.</summary>

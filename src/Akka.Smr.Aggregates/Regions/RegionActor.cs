@@ -30,6 +30,7 @@ internal sealed partial class RegionActor : UntypedActor
     private readonly ReplicaReconciler? _reconciler;
     private readonly ShardStatsCollector? _stats;
     private readonly SuspendedLockSweep _sweep;
+    private readonly PartialTransactionWatch? _losses;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly BootstrapRecorder _recorder;
     private readonly ShardNameGuard _names;
@@ -62,6 +63,7 @@ internal sealed partial class RegionActor : UntypedActor
         _names = new ShardNameGuard(Smr.Get(Context.System), groups, Self, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting, _recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
+        _losses = replicas is null ? null : new PartialTransactionWatch(Context.System, groups, metrics);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
     }
 
@@ -142,6 +144,7 @@ internal sealed partial class RegionActor : UntypedActor
                 _names.ReserveIfDue(Plan);
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
+                _losses?.StartIfDue(Plan, Now);
                 _replicas?.StartNextCleanup(Context, Plan);
                 _replicas?.TendDisk(Context, Plan);
                 break;

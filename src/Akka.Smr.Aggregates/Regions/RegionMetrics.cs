@@ -29,6 +29,8 @@ internal sealed class RegionMetrics(string region, string node)
         OfRegion("smr.region.paused", "", "1 if rebalancing is paused, otherwise 0.", static region => region.Plan.IsHeld ? 1 : 0);
         OfRegion("smr.region.suspended", "", "1 if a restore or recovery has suspended the timers and effects, otherwise 0.",
             static region => region.Plan.IsSuspended ? 1 : 0);
+        OfRegion("smr.region.partial_transactions", "", "1 if a shard on this node has lost a part of a transaction, otherwise 0.",
+            static region => region.PartialTransactions is null ? 0 : 1);
         OfRegion("smr.region.buffered", "{request}", "Requests that wait for the region to start or for their aggregate to move.",
             static region => region._buffered);
         OfShard("smr.shard.aggregates", "{aggregate}", "Aggregates in a shard, as last measured.", static load => load.Aggregates);
@@ -46,6 +48,9 @@ internal sealed class RegionMetrics(string region, string node)
 
     /// <inheritdoc cref="ShardNameGuard.Conflict" />
     public string? NameConflict { get; set; }
+
+    /// <summary>Describes the parts of transactions that this node's shards have lost, until that is accepted; null for none.</summary>
+    public string? PartialTransactions { get; set; }
 
     /// <summary>The plan that this node follows.</summary>
     public RegionPlan Plan

@@ -43,10 +43,11 @@ internal sealed partial class RegionRecovery
         }
 
         // Stopping here would block the recovery of two unrelated regions that have both lost their majority.
-        foreach (var other in findings.Unread)
+        _uncompared = findings.Unread;
+        foreach (var other in _uncompared)
         {
             var warning = $"{Region}: the region \"{other}\" has not answered, so the two were not compared. If their first transaction "
-                + "was in the lost part of a log, it is only partly applied. Their next transaction in that shard is then refused.";
+                + "was in the lost part of a log, it is only partly applied. That is logged as an error when the region answers.";
             progress?.Report(warning);
             coordinator.System.Log.Warning("{0}", warning);
         }

@@ -21,6 +21,7 @@ internal sealed partial class RegionRecovery(
     SmrClient coordinator, RegionGroups groups, IProgress<string>? progress, CancellationToken cancellationToken)
 {
     private readonly RecoveryCalls _calls = new(coordinator, groups, cancellationToken);
+    private IReadOnlyList<string> _uncompared = [];
 
     private string Region => groups.Settings.Name;
 
@@ -217,6 +218,7 @@ internal sealed partial class RegionRecovery(
             Region = Region,
             Coordinator = first,
             Shards = [.. kept.Concat(lost).OrderBy(static shard => shard.Shard)],
+            UncomparedRegions = _uncompared,
             SlicesInDoubt = [.. found.Doubts.Index().Where(static doubt => doubt.Item > 0)
                 .Select(doubt => new SliceInDoubt(doubt.Index, _calls.Plan.Slices[doubt.Index], (SliceDoubt)(doubt.Item - 1)))],
         };

@@ -49,6 +49,9 @@ internal static class RecoveryTables
                     $"Warning: shard {doubts.Key.Item1} has {doubts.Count()} slices in doubt ({doubts.Key.Item2}): "
                     + string.Join(", ", doubts.Select(static slice => slice.Number("slice"))));
             }
+
+            foreach (var other in report.Texts("uncompared_regions"))
+                printer.Line($"Warning: the region {other} has not answered, so a transaction with it may be only partly applied.");
         }
         else
         {

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -51,19 +53,27 @@ public sealed class RecoveryBeforeFirstTransactionTests
         // Without the other region, no node can find the loss.
         world["n4"].Crash();
         var steps = new Steps();
-        Await(region.Recover(Await(region.InspectSurvivors()), options, steps));
+        Assert.Equal([Vault], Await(region.Recover(Await(region.InspectSurvivors()), options, steps)).UncomparedRegions);
         Assert.Contains(steps, static step => step.Contains("\"vault\" has not answered", StringComparison.Ordinal));
 
         // It is found when that region returns, although the shard's clock has passed the lost entry by then.
         Assert.True(Await(region.ResumeAfterRestore()).IsDone);
         var own = Smr.Get(world["n3"].System).Transaction().Execute(Orders, "ann", new Deposit(1));
         Assert.True(Await(own.Commit()).IsDone);
+        Assert.Null(ReportedLoss());
         Start("n4");
-        world.RunFor(TimeSpan.FromSeconds(15));
+        Assert.Contains("lacks its part of transactions of vault.1", ReportedLoss(), StringComparison.Ordinal);
         var shared = own.Execute(Vault, "bob", new Deposit(1));
         Assert.Contains("lacks its part of transactions of vault.1", Await(shared.Commit()).Detail, StringComparison.Ordinal);
         Assert.True(Await(region.ResumeWithPartialTransactions()).IsDone);
         Assert.True(Await(shared.Commit()).IsDone);
+        Assert.Null(ReportedLoss());
+
+        string? ReportedLoss()
+        {
+            world.RunFor(1.5 * PartialTransactionWatch.Interval);
+            return RegionExtension.Find(world["n3"].System, Orders)!.PartialTransactions;
+        }
 
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 

@@ -43,6 +43,23 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
         }
     }
 
+    /// <summary>Returns the parts that a region lacks of its transactions with another; null if either does not answer.</summary>
+    public static async Task<List<TransactionLoss>?> FindLosses(ActorSystem system, string region, string other)
+    {
+        try
+        {
+            var comparison = await Of(system, region, lostShards: []).ConfigureAwait(false);
+            var (_, findings) = await comparison.With(_ => [other], optional: []).ConfigureAwait(false);
+            return findings.Obstacle is null
+                ? [.. findings.Losses.Where(loss => loss.Region == region && comparison.OtherRegionOf(loss) == other)]
+                : null;
+        }
+        catch (SmrRejectedException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Compares a region with those that were started on this node, for a node that has not started them.</summary>
     public static async Task<AuditFindings> ForOtherNode(ActorSystem system, string region, IReadOnlyList<int> lostShards)
     {
