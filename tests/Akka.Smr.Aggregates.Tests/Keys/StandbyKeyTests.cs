@@ -21,8 +21,8 @@ public sealed class StandbyKeyTests
         world["w1"].Reconfigure(ReportedVersion.Of(EntryCodec.DecisionVersion));
         sites.StartAll();
         object Send(string node) => sites.Ask(node, Orders, "ann", new SmrKeyedCommand(new Book(1, 10), "key"));
-        TransactionResult Commit(string node, int amount) =>
-            world.RunUntil(sites.On(node).Transaction("session", 1).Execute(Orders, "ann", new Book(2, amount)).Commit(), Long);
+        TransactionResult Commit(string node, string id) =>
+            world.RunUntil(sites.On(node).Transaction("session", 1).Execute(Orders, id, new Book(2, 5)).Commit(), Long);
 
         var refused = Assert.IsType<Status.Failure>(Send("e1")).Cause;
         Assert.Equal(SmrRejection.NotYetHandled, Assert.IsType<SmrRejectedException>(refused).Reason);
@@ -35,7 +35,7 @@ public sealed class StandbyKeyTests
         sites.CrashSite(East);
         sites.StartSite(East);
         world.RunFor(TimeSpan.FromSeconds(30));
-        Assert.True(Commit("e1", 5).IsDone);
+        Assert.True(Commit("e1", "ann").IsDone);
         Assert.Equal(0, Send("e1"));
 
         // The new shard has never heard the standby, and takes keys all the same.
@@ -50,7 +50,7 @@ public sealed class StandbyKeyTests
         sites.CrashSite(East);
         sites.Promote(West);
         Assert.Equal(0, Send("w1"));
-        Assert.Equal(SmrRejection.KeyReused, Commit("w1", 6).Rejection);
+        Assert.Equal(SmrRejection.KeyReused, Commit("w1", "bob").Rejection);
         Assert.Equal(2, Assert.IsType<Bookings>(sites.Ask("w1", Orders, "ann", new GetBookings())).All.Count);
     });
 }
