@@ -64,7 +64,8 @@ internal sealed class SnapshotReceiver(
     /// <summary>Handles a chunk. Drops chunks for another group, recipient or transfer, and chunks that do not fit in the buffer.</summary>
     public void OnChunk(SnapshotChunk chunk, IActorRef peer)
     {
-        if (chunk.Group != group || chunk.To != self || _waitingBytes + chunk.Bytes.Length > maxWaitingBytes)
+        // An empty buffer takes any chunk. The sender's settings may make its chunks larger than this node's whole buffer.
+        if (chunk.Group != group || chunk.To != self || (_waitingBytes > 0 && _waitingBytes + chunk.Bytes.Length > maxWaitingBytes))
             return;
         var verdict = _transfer.Take(chunk.Transfer, chunk.Offset, chunk.Bytes.Span);
         switch (verdict)
