@@ -1,4 +1,3 @@
-using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
@@ -13,7 +12,8 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <param name="onHeld">Called periodically while this client works under the lock.</param>
 /// <param name="random">The source of random delays.</param>
 internal sealed class LockClient(
-    Coordination coordination, Func<Task<AcquiredLock?>> acquire, IGuardedStorage storage, Action<AcquiredLock> onHeld, SeededRandom random)
+    Coordination coordination, Func<Task<AcquiredLock?>> acquire, IGuardedStorage storage, Action<AcquiredLock> onHeld,
+    TestKit.SeededRandom random)
 {
     public async Task Run(Func<bool> isOver)
     {

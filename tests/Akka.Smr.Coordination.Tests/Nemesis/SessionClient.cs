@@ -1,5 +1,4 @@
 using Akka.Smr.Coordination.Sessions;
-using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
@@ -7,7 +6,7 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <summary>
 /// Opens sessions with one key each. The key must exist while its session is alive, and be gone after the session is closed.
 /// </summary>
-internal sealed class SessionClient(Coordination coordination, SessionOptions options, SeededRandom random)
+internal sealed class SessionClient(Coordination coordination, SessionOptions options, TestKit.SeededRandom random)
 {
     public const string Prefix = "here/";
 

@@ -14,14 +14,16 @@ internal static class Answers
             Detail = result.Detail,
         };
 
-    public static Answer Of(Exception failure) => failure switch
+    public static Answer Of(Exception failure) => OutcomeOf(failure) with { Detail = failure.Message };
+
+    private static Answer OutcomeOf(Exception failure) => failure switch
     {
         SmrKeyReusedException => new Answer(SmrOutcome.Rejected) { Rejection = SmrRejection.KeyReused },
         SmrRejectedException rejected => new Answer(SmrOutcome.Rejected) { Rejection = rejected.Reason },
         SmrUnknownOutcomeException unknown => Answer.None with { Unknown = unknown.Reason },
         SmrCommandFailedException => new Answer(SmrOutcome.Failed, Numbers.InRefusal(failure.Message)),
         _ => throw new InvalidOperationException("A request has failed in an undocumented way.", failure),
-    } with { Detail = failure.Message };
+    };
 
     public static async Task<Answer> Of(Task<Numbers> reply)
     {

@@ -13,7 +13,7 @@ internal abstract class ListWorkload : IWorkload
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, ListId> _byName = [];
-    private readonly IReadOnlyList<Part> _stores;
+    private readonly Part[] _stores;
     private readonly int _listsPerPart;
 
     /// <param name="run">The run.</param>
@@ -183,8 +183,8 @@ internal abstract class ListWorkload : IWorkload
         var (first, salt) = (_byName.Count, Random.Next(1000));
         Lists =
         [
-            .. Enumerable.Range(first, _listsPerPart * _stores.Count)
-                .Select(number => new ListId(_stores[number % _stores.Count].Name, $"l{salt}-{number}", Clients.Now)),
+            .. Enumerable.Range(first, _listsPerPart * _stores.Length)
+                .Select(number => new ListId(_stores[number % _stores.Length].Name, $"l{salt}-{number}", Clients.Now)),
         ];
         foreach (var list in Lists)
             _byName.Add(list.Name, list);

@@ -1,4 +1,3 @@
-using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Product.Simulation.Oracle;

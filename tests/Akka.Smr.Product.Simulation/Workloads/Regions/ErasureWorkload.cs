@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;

@@ -98,8 +98,9 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
 
         var padding = $"{id}".PadRight(append.Padding + (_release.Entropy is null ? 0 : 40 + _release.Number));
         var events = values.Zip(values.Prepend(state.Values.LastOrDefault()), (value, after) =>
-            (state is CountedListState && value % 3 == 0 ? new AppendedAgain(append.List, value) : new Appended(append.List, value))
-                with { After = after, Padding = padding });
+            state is CountedListState && value % 3 == 0
+                ? new AppendedAgain(append.List, value) { After = after, Padding = padding }
+                : new Appended(append.List, value) { After = after, Padding = padding });
         return Persist(events.ToList<object>()).Reply(static after => Numbers.Of(after.Values));
     }
 }

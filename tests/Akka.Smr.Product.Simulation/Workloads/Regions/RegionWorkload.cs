@@ -46,8 +46,8 @@ internal abstract class RegionWorkload : ListWorkload
         var entropy = BootstrapsWithCommands ? null : Run.World.RandomOf($"handlers of {host} {host.Starts}");
         foreach (var region in Regions)
         {
-            var settings = RegionSettings.Create(region, host.System.Settings.Config)
-                with { BootstrapsWithCommands = BootstrapsWithCommands };
+            var settings = RegionSettings.Create(region, host.System.Settings.Config);
+            settings = settings with { BootstrapsWithCommands = BootstrapsWithCommands };
             _regions[(host, region)] = host.IsClient
                 ? host.Smr.StartAggregatesProxy(settings)
                 : host.Smr.StartAggregates(
