@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -25,6 +26,9 @@ internal sealed class ListActor : UntypedPersistentActor
         var plugins = JournalPluginIds.Of(handle.List.Part);
         (_handle, _isSlow, JournalPluginId, SnapshotPluginId) = (handle, handle.IsSlow, plugins.Journal, plugins.SnapshotStore);
         _recovery = handle.Clients.Log.Sent(new Operation("recovery", [new Step(handle.List)]), handle.Host.Name);
+
+        // Akka.Persistence draws this id with Guid.NewGuid, and the journal stores it. The bytes on disk must depend only on the seed.
+        WriterOf(this) = $"writer-{handle.Clients.NextValue()}";
     }
 
     /// <summary>The commands without events.</summary>
@@ -119,6 +123,9 @@ internal sealed class ListActor : UntypedPersistentActor
         _handle.Recovered.TrySetResult(Answer.None);
         _handle.Writes.ToList().ForEach(static write => write.Reply.TrySetResult(Answer.None));
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writerGuid")]
+    private static extern ref string WriterOf(Eventsourced actor);
 
     private Answer Done() => new(SmrOutcome.Done, _values.ToArray());
 
