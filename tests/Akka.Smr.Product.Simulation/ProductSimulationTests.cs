@@ -33,7 +33,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     [Fact]
     public async Task Plan_has_the_same_trace_in_another_process()
     {
-        var plan = $"1/3/{string.Join(',', WorkloadCatalog.All.Select(static workload => workload.Name))}/split:1,crash:1,restore:1";
+        var plan = $"1/2/{string.Join(',', WorkloadCatalog.All.Select(static workload => workload.Name))}/split:1,crash:1,restore:1";
         using var child = Process.Start(
             new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, "--plan", plan]) { RedirectStandardOutput = true })!;
         var there = child.StandardOutput.ReadToEndAsync();

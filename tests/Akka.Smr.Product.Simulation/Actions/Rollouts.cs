@@ -50,6 +50,7 @@ internal static class Rollouts
         fleet.Start(host);
         run.Wait(1.5);
         run.IsIdle = false;
+        var events = host.Smr.Client(ProbeWorkload.Group).ReadEvents(after: null);
         run.World.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(40)));
         for (var round = 0; round < 15; round++)
         {
@@ -58,6 +59,8 @@ internal static class Rollouts
             _ = host.Smr.Client(ProbeWorkload.Group).TakeSnapshot();
         }
 
+        var isServed = events.IsCompletedSuccessfully && events.Result.Any(static one => one.Event is AppendNumber { Number: < 0 });
+        run.Require(!isServed, "probe: events", $"{host} has served an event of the changed handler.");
         fleet.Hosts.ForEach(fleet.ResetLatency);
         run.Health.AwaitFault([host], ProbeWorkload.Group, ReplicaFault.Diverged);
         (fleet[host].Build, fleet[host].IsSuspect) = (ProbeBuild.Correct, false);
