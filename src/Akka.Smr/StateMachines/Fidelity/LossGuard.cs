@@ -19,8 +19,14 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <summary>The guard for what handlers and effects produce. Its verdict is the same on every replica.</summary>
     public static LossGuard Outputs { get; } = new(ComparisonRule.Output);
 
+    /// <summary>The same for an actor's events and effects.</summary>
+    public static LossGuard Published { get; } = new(ComparisonRule.Output) { LeavesTheGroup = true };
+
     /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
     public static LossGuard Imports { get; } = new(ComparisonRule.State, static loss => throw new LossyStateException(loss));
+
+    /// <inheritdoc />
+    public bool LeavesTheGroup { get; private init; }
 
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
@@ -42,7 +48,7 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
             return;
         }
 
-        if (!loss.IsPrivate)
+        if (!loss.IsPrivate || (loss.ChangesLookupsOrOrder && UserPayload.HasAllMembers(payload.Span)))
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
         onPrivateLoss?.Invoke(loss);
     }

@@ -156,13 +156,23 @@ internal static class StateComparison
                     ? TypeModel.Of(item.GetType()).Content[0].Get(item)
                     : item);
 
+        /// <summary>True if lookups or the order would change. An ordinal comparer affects only the order.</summary>
+        private static bool DependsOnComparer(List<object?> before, List<object?> after, object? comparer) =>
+            comparer is not null && before.Count > 0
+            && !(StringComparer.Ordinal.Equals(comparer) && before.Select(KeyHash).SequenceEqual(after.Select(KeyHash)));
+
+        private static bool IsReset(object? before, object? after, TypeModel declared) => declared.Kind == TypeKind.Scalar
+            ? !Equals(before, after)
+            : before is not null && !IsEmpty(before, declared.For(before)) && (after is null || IsEmpty(after, declared.For(after)));
+
         /// <summary>True for private content that a converter of System.Text.Json is meant to store.</summary>
         private static bool IsLeftToConverter(StateMember member, TypeModel owner, Step path) =>
             (TextJsonAttributes.HasConverter(owner.Type) || TextJsonAttributes.HasConverter(path.Member?.Declaration))
             && ((member.Model.Kind == TypeKind.Scalar && member.Field.IsInitOnly)
                 || !Array.Exists(owner.Content, static one => one.IsPublic));
 
-        private void Report(StateLoss loss) => _loss = _loss is null || (_loss.IsPrivate && !loss.IsPrivate) ? loss : _loss;
+        private void Report(StateLoss loss) =>
+            _loss = _loss is null || (_loss.IsPrivate && (!loss.IsPrivate || loss.ChangesLookupsOrOrder)) ? loss : _loss;
 
         private void Compare(object? original, object? readBack, TypeModel declared, Step path)
         {
@@ -223,7 +233,7 @@ internal static class StateComparison
                 if (AreSame(before, after, member.Model) || (!member.IsPublic && IsCache(member.Private, original, readBack)))
                     continue;
                 var step = path.To(member, model.Type);
-                if (!member.IsPublic && ChecksHistory && member.Private.IsRunning && !Equals(before, after))
+                if (!member.IsPublic && ChecksHistory && member.Private.IsRunning && IsReset(before, after, member.Model))
                     LostHistory ??= step.Loss("it depends on earlier values, and is read back without them");
                 if (fillsCaches && IsMessage && !member.IsPublic && IsLeftToConverter(member, model, path))
                     step = step with { IsPrivate = path.IsPrivate };
@@ -254,7 +264,9 @@ internal static class StateComparison
             if (!Equals(comparer, restored) && (comparer is StringComparer || comparer?.GetType() != restored?.GetType()))
             {
                 var remedy = $"Store normalized keys (for example in lower case), sort a list in the handler, or {BindSerializer}.";
-                Report(path.Loss("loses its comparer when it is serialized", remedy) with { IsPrivate = true });
+                var isVisible = IsMessage && !path.IsPrivate && right.IsSet && DependsOnComparer(before, after, comparer);
+                var loss = path.Loss("loses its comparer when it is serialized", remedy);
+                Report(loss with { IsPrivate = true, ChangesLookupsOrOrder = isVisible });
             }
 
             var isOrdered = left.Order != ItemOrder.None && !right.IsSet;

@@ -53,7 +53,7 @@ internal sealed partial class ScheduledWork
     /// </summary>
     private byte[] Encode(object message, string purpose, bool isCommand = false)
     {
-        var bytes = Serialize(message, purpose);
+        var bytes = Serialize(message, purpose, isCommand ? LossGuard.Outputs : LossGuard.Published);
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
         {
             // Only a report: release 1.0.0 accepts the same entry, and other replicas sample other messages.
@@ -66,11 +66,11 @@ internal sealed partial class ScheduledWork
         throw Unreadable(purpose, type, error);
     }
 
-    private byte[] Serialize(object message, string purpose)
+    private byte[] Serialize(object message, string purpose, LossGuard guard)
     {
         try
         {
-            using (new PayloadCheckScope(_isStrict ? LossGuard.Outputs : null))
+            using (new PayloadCheckScope(_isStrict ? guard : null))
                 return UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
         }
         catch (LossyStateException lossy)

@@ -86,6 +86,8 @@ internal sealed class CanonicalOrder : IDisposable
     {
         const string Values = "\"$values\":";
         var items = Split(json);
+        var comparerMark = StoredComparers.At(items[0]) is null ? "" : items[0][..^items[0].TrimStart().Length];
+        items[0] = items[0][comparerMark.Length..];
         if (isArray && json[0] == '{')
         {
             items[^1] = Values + Sort(items[^1][Values.Length..], isArray);
@@ -102,7 +104,7 @@ internal sealed class CanonicalOrder : IDisposable
             items.Sort(first, items.Count - first, StringComparer.Ordinal);
         }
 
-        return $"{json[0]}{string.Join(',', items)}{json[^1]}";
+        return $"{json[0]}{comparerMark}{string.Join(',', items)}{json[^1]}";
     }
 
     /// <summary>Returns the items of an array or the members of an object. An empty one gives a single empty string.</summary>

@@ -27,7 +27,10 @@ internal static class ComparisonForm
         {
             json[..mark].CopyTo(result.AsSpan(length));
             length += mark;
-            json = AfterMember(json[(mark + 1)..]);
+
+            // A tab before spaces names a comparer, which a replica that has restored a lossy state may lack.
+            json = json[(mark + 1)..];
+            json = length > 0 && result[length - 1] == '[' && json is [(byte)' ', ..] ? json.TrimStart((byte)' ') : AfterMember(json);
 
             // The next member has become the first one.
             if (length > 0 && result[length - 1] == '{' && json is [(byte)',', ..])

@@ -10,7 +10,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="system">Resolves actor refs.</param>
 /// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
-/// <param name="isCompared">If true, the output is sorted and has a <see cref="ComparisonForm"/>. Such contracts cannot read.</param>
+/// <param name="isCompared">If true, the output is sorted and has a <see cref="ComparisonForm"/>.</param>
 internal sealed class CompleteContracts(
     ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph, bool isCompared = false)
     : UserContracts(system, converters, isGraph, sorts: isCompared)
@@ -20,6 +20,19 @@ internal sealed class CompleteContracts(
 
     // A contract does not reveal the constructor that Json.NET has chosen.
     private readonly ConcurrentDictionary<Type, ConstructorInfo> _constructors = new();
+
+    /// <summary>True for the contracts that read. The others can only write.</summary>
+    public bool Reads { get; init; }
+
+    protected override JsonArrayContract CreateArrayContract(Type objectType)
+    {
+        var contract = base.CreateArrayContract(objectType);
+        if (Reads)
+            StoredComparers.Read(contract);
+        else
+            StoredComparers.Write(contract);
+        return contract;
+    }
 
     protected override JsonContract CreateContract(Type objectType) =>
         JsonDomConverter.Instance.CanConvert(objectType) ? CreateStringContract(objectType) : base.CreateContract(objectType);

@@ -11,19 +11,23 @@ internal sealed class PayloadReader : JsonTextReader
     private static PayloadReader? _current;
 
     private readonly PayloadReader? _outer = _current;
+    private readonly string _json;
 
     // The open arrays, by depth. Entries of other depths are meaningless.
-    private (int Items, IEnumerable? Set)[] _arrays = new (int, IEnumerable?)[8];
+    private (int Items, IEnumerable? Set, StringComparer? Comparer)[] _arrays = new (int, IEnumerable?, StringComparer?)[8];
 
     public PayloadReader(string json)
         : base(new StringReader(json))
     {
         (DateParseHandling, MaxDepth, ArrayPool) = (DateParseHandling.None, UserJson.MaxNestingDepth, PooledCharacters.Instance);
-        _current = this;
+        (_current, _json) = (this, json);
     }
 
     /// <summary>The innermost reader of the current thread that is not disposed yet.</summary>
     public static PayloadReader? Current => _current;
+
+    /// <summary>The stored comparer of the array that has just started or ended; null if it has none.</summary>
+    public StringComparer? Comparer => TokenType is JsonToken.StartArray or JsonToken.EndArray ? _arrays[Depth].Comparer : null;
 
     /// <summary>Names the set that receives the items of the array that has just started.</summary>
     public void Fill(IEnumerable set)
@@ -66,7 +70,7 @@ internal sealed class PayloadReader : JsonTextReader
             Array.Resize(ref _arrays, 2 * depth);
         if (TokenType == JsonToken.EndArray)
         {
-            if (_arrays[depth] is (var items, { } set))
+            if (_arrays[depth] is (var items, { } set, _))
                 LossyConversions.CheckCount(items, set);
             return result;
         }
@@ -74,6 +78,8 @@ internal sealed class PayloadReader : JsonTextReader
         if (depth > 0)
             _arrays[depth - 1].Items++;
         _arrays[depth] = default;
+        if (TokenType == JsonToken.StartArray && LineNumber == 1)
+            _arrays[depth].Comparer = StoredComparers.At(_json.AsSpan(LinePosition));
         return result;
     }
 }

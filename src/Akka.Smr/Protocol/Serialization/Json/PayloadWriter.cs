@@ -11,7 +11,22 @@ internal sealed class PayloadWriter(TextWriter text, PayloadUse use) : DepthLimi
     [field: ThreadStatic]
     public static string? UnsetMember { get; set; }
 
+    /// <summary>The mark of the collection that this thread is about to write; see <see cref="StoredComparers"/>.</summary>
+    [field: ThreadStatic]
+    public static string? ComparerMark { get; set; }
+
     public PayloadUse Use => use;
+
+    // A command's collection may become a part of the state, where a replica that restores a snapshot would not have the comparer.
+    private bool KeepsComparers => PayloadCheckScope.Current is { } check && (use == PayloadUse.Reply || check.LeavesTheGroup);
+
+    public override void WriteStartArray()
+    {
+        base.WriteStartArray();
+        if (ComparerMark is { } mark && KeepsComparers)
+            _text.Write(mark);
+        ComparerMark = null;
+    }
 
     public override void WritePropertyName(string name)
     {
@@ -27,7 +42,7 @@ internal sealed class PayloadWriter(TextWriter text, PayloadUse use) : DepthLimi
 
     protected override void Dispose(bool disposing)
     {
-        UnsetMember = null;
+        (UnsetMember, ComparerMark) = (null, null);
         base.Dispose(disposing);
     }
 

@@ -21,7 +21,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// array;</item>
 /// <item>actor refs, which refer to the same actor on every node, whether it is alive or has terminated.</item>
 /// </list>
-/// <para>It does not preserve private fields or the comparers of collections. Types are named and resolved as in Akka.NET's JSON
+/// <para>It preserves no private fields, and only <see cref="StoredComparers"/>. Types are named and resolved as in Akka.NET's JSON
 /// serializer, with its binder and converters.</para>
 /// </summary>
 internal sealed class UserJson
@@ -61,6 +61,7 @@ internal sealed class UserJson
     private readonly JsonSerializer _treesWithoutUnset;
     private readonly JsonSerializerSettings _graphs;
     private readonly JsonSerializer _completeTrees;
+    private readonly JsonSerializer _completeReader;
     private readonly JsonSerializer _comparedTrees;
     private readonly JsonSerializerSettings _completeGraphs;
     private readonly JsonSerializerSettings _comparedGraphs;
@@ -80,6 +81,8 @@ internal sealed class UserJson
             Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
         _completeTrees = JsonSerializer.Create(Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false)));
+        _completeReader = JsonSerializer.Create(
+            Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false) { Reads = true }));
         _comparedTrees = JsonSerializer.Create(
             Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false, isCompared: true)));
         _completeGraphs = Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: true));
@@ -199,7 +202,7 @@ internal sealed class UserJson
         using var reader = new PayloadReader(TextOf(json));
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
-        var value = _root.Read(reader, IsReadAsComplete(json) ? _completeTrees : _trees);
+        var value = _root.Read(reader, IsReadAsComplete(json) ? _completeReader : _trees);
         var hasMore = reader.Read();
         if (reader.TokenType == JsonToken.Comment && ExtendedContent.IsIn(json))
             hasMore = reader.Read();
