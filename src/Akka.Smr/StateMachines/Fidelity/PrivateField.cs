@@ -14,9 +14,13 @@ internal sealed class PrivateField(StateMember member)
     private object? _isRunning;
 
     /// <summary>True for a <see cref="RunningValue"/>.</summary>
-    public bool IsRunning => (bool)(_isRunning ??= member.Model.Kind == TypeKind.Scalar && !KnownTypes.IsLibrary(_owner)
-        && RunningValue.IsIn(
-            _field, MethodsOf(_owner).Where(static method => !IsGenerated(method)).Select(MethodCode.Of).OfType<List<Instruction>>()));
+    public bool IsRunning => (bool)(_isRunning ??= !KnownTypes.IsLibrary(_owner) && member.Model.Kind switch
+    {
+        TypeKind.Scalar => RunningValue.IsIn(_field, CodeOf(MethodsOf(_owner)))
+            || CodeOf(Getters).Any(code => RunningValue.Latches(_field, code)),
+        TypeKind.Collection => CodeOf(Getters).Any(code => RunningValue.Accumulates(_field, code)),
+        _ => false,
+    });
 
     /// <summary>True if JSON has the value: the field is marked for that, or a stored property merely returns it.</summary>
     public bool IsStored => member.Declaration.CustomAttributes.Any(static mark =>
@@ -25,6 +29,9 @@ internal sealed class PrivateField(StateMember member)
 
     /// <summary>True if every method that reads the field can also fill it, and assigns no public member.</summary>
     public bool IsFilledOnUse => Fillers.Length > 0;
+
+    private IEnumerable<MethodInfo> Getters => _owner.GetMethods(Declared)
+        .Where(static method => method.IsPublic && method.ReturnType != typeof(void) && method.GetParameters() is []);
 
     private Computation[] Fillers => field ??= FindFillers();
 
@@ -55,6 +62,9 @@ internal sealed class PrivateField(StateMember member)
 
     private static IEnumerable<MethodInfo> MethodsOf(Type type) =>
         type.GetMethods(Declared).Concat(type.GetNestedTypes(Declared).SelectMany(MethodsOf));
+
+    private static IEnumerable<List<Instruction>> CodeOf(IEnumerable<MethodInfo> methods) =>
+        methods.Where(static method => !IsGenerated(method)).Select(MethodCode.Of).OfType<List<Instruction>>();
 
     private static bool IsGenerated(MethodBase method) => method.IsDefined(typeof(CompilerGeneratedAttribute));
 

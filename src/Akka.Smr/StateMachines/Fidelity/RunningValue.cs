@@ -34,6 +34,18 @@ internal static class RunningValue
         return isMerged && isUsed;
     }
 
+    /// <summary>Returns true for a getter that sets a flag without testing it, and returns it. A cache would test a field first.</summary>
+    public static bool Latches(FieldInfo field, List<Instruction> code) => field.FieldType == typeof(bool)
+        && code.FindAll(static one => one.Code == OpCodes.Stfld) is [var only] && only.Member!.HasSameMetadataDefinitionAs(field)
+        && code.IndexOf(only) is var store && code[store - 1].Code == OpCodes.Ldc_I4_1
+        && code[store - 2].Argument == 0 && code.FindIndex(one => one.Reads(field)) > store;
+
+    /// <summary>Returns true for a getter that adds to a collection at every call, without clearing or replacing it first.</summary>
+    public static bool Accumulates(FieldInfo field, List<Instruction> code) =>
+        code.FindIndex(one => one.Member?.HasSameMetadataDefinitionAs(field) == true) is >= 0 and var first && code[first].Reads(field)
+        && !code.Take(first).Any(static one => one.Code.FlowControl is FlowControl.Cond_Branch or FlowControl.Branch or FlowControl.Call)
+        && UsesOf(code, first).Any(static use => use.By.Member?.Name is "Add" or "UnionWith" or "TryAdd");
+
     /// <summary>Follows the value that an instruction pushes, through conversions and locals, to the instructions that take it.</summary>
     private static IEnumerable<(Instruction By, bool HasConstant)> UsesOf(List<Instruction> code, int load)
     {

@@ -66,6 +66,8 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         AssertLost("_high", static gauge => gauge.High());
         AssertLost("_low", static gauge => gauge.Low());
         AssertLost("_wasFull", static gauge => gauge.WasFull());
+        AssertLost("_wasUsed", static gauge => gauge.WasUsed());
+        AssertLost("_seen", static gauge => gauge.DistinctLevels);
 
         void AssertLost(string field, Func<Gauge, object> read)
         {
@@ -109,6 +111,8 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
 
     private sealed class Gauge
     {
+        private readonly HashSet<int> _seen = [];
+        private bool _wasUsed;
         private int _peak;
         private decimal _high;
         private long? _low;
@@ -117,6 +121,22 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         public int Level { get; set; }
 
         public int Peak => _peak = Math.Max(_peak, Level);
+
+        public int DistinctLevels
+        {
+            get
+            {
+                _seen.Add(Level);
+                return _seen.Count;
+            }
+        }
+
+        public bool WasUsed()
+        {
+            if (Level > 0)
+                _wasUsed = true;
+            return _wasUsed;
+        }
 
         public decimal High()
         {
