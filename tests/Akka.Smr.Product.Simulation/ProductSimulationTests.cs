@@ -11,7 +11,7 @@ namespace Akka.Smr.Product.Simulation;
 /// <summary>Runs the fixed seeds, and the plans that have once failed.</summary>
 public sealed class ProductSimulationTests(ITestOutputHelper output)
 {
-    private const int RegularSeeds = 16;
+    private const int RegularSeeds = 30;
     private const int SoakSeeds = 1000;
 
     [Fact]

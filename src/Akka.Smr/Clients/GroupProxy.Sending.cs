@@ -112,8 +112,11 @@ internal sealed partial class GroupProxy
 
     /// <summary>
     /// Returns how long a batch may go without a reply. The timeout grows with each retry, because duplicates do not help a slow group.
+    /// It stays below the request timeout: a batch ends with its last request, and would then never make the proxy leave a silent replica.
     /// </summary>
-    private TimeSpan ReplyTimeoutOf(RequestQueue queue) => Backoff.Doubled(_settings.RetryInterval, Math.Min(queue.ConsecutiveTimeouts, 3));
+    private TimeSpan ReplyTimeoutOf(RequestQueue queue) => Earlier(
+        Backoff.Doubled(_settings.RetryInterval, Math.Min(queue.ConsecutiveTimeouts, 3)),
+        (_settings.RetryInterval + _settings.RequestTimeout) / 2);
 
     /// <summary>Sets the single timer for the next deadline. No timer runs while no request is pending.</summary>
     private void ScheduleTick(TimeSpan now)
