@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft;
 
 /// <summary>An event that the host passes to a replica.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Input
 {
     private Input(

@@ -14,6 +14,7 @@ namespace Akka.Smr.Raft;
 /// the plugin can call them. The exceptions are <see cref="RaftOptions"/>, <see cref="LeaseTerms"/> and
 /// <see cref="Sessions.SessionOptions"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RaftReplica
 {
     private readonly RaftState _state;

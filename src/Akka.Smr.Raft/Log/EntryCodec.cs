@@ -7,6 +7,7 @@ namespace Akka.Smr.Raft.Log;
 /// and payload, all little-endian. A reader rejects unknown versions. All versions share this layout. Versions 2 and 4 to 6 mark kinds
 /// that an older reader would silently skip. Version 3 marks a configuration in a format that older readers cannot read.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is written only once every member can read it.</summary>

@@ -8,6 +8,7 @@ namespace Akka.Smr.Raft.Membership;
 /// The binary format of a configuration, in entries and in snapshots. A reader rejects unknown versions. Version 2 adds session limits
 /// after each set of lease parameters, and is written only if there are session limits.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
 {
     private const byte InitialVersion = 1;

@@ -9,6 +9,7 @@ namespace Akka.Smr.Raft.Membership;
 /// </summary>
 /// <param name="Members">All intended members.</param>
 /// <param name="Lease">The parameters of lease reads, or null to disable them.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MembershipIntent(IReadOnlyList<Member> Members, LeaseTerms? Lease = null)
 {
     /// <summary>

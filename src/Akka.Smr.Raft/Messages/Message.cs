@@ -1,4 +1,5 @@
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>The body of an <see cref="Envelope"/>. Bodies are immutable and are shared by sender, transport and receiver.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Message;

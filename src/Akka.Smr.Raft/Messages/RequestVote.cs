@@ -5,6 +5,7 @@ namespace Akka.Smr.Raft.Messages;
 /// <summary>A candidate asks for a vote (§3.4).</summary>
 /// <param name="Last">The last entry of the candidate's log.</param>
 /// <param name="Force">True if the previous leader requested this election, so that leader stickiness does not apply (§4.2.3).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestVote(EntryId Last, bool Force) : Message
 {
     /// <inheritdoc />
@@ -13,6 +14,7 @@ public sealed record RequestVote(EntryId Last, bool Force) : Message
 
 /// <summary>The response to <see cref="RequestVote"/>.</summary>
 /// <param name="Granted">True if the vote was granted and is durable.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestVoteResponse(bool Granted) : Message
 {
     /// <inheritdoc />
