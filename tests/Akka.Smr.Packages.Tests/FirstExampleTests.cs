@@ -38,7 +38,6 @@ public sealed class FirstExampleTests(Feed feed)
         var folder = feed.NewFolder("Bank");
         await Cli.Run(folder, "new", "console");
         await Cli.Run(folder, "add", "package", "Akka.Smr", "--version", feed.Version);
-        await Cli.Run(folder, "add", "package", "Akka.Remote.Sockets", "--version", feed.Version);
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), Example);
         await File.WriteAllTextAsync(Path.Combine(folder, "Hasty.cs"), Hasty);
 
