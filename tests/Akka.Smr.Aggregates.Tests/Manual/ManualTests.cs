@@ -24,6 +24,18 @@ public sealed class ManualTests(OneSystem one)
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", manual, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("transactions.md", "Account.cs")]
+    [InlineData("events.md", "Bank.cs")]
+    [InlineData("idempotency-keys.md", "Payments.cs")]
+    [InlineData("aggregate-keys.md", "Teller.cs")]
+    public void Guide_opens_with_a_compiled_example(string guide, string file)
+    {
+        var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", guide));
+        var code = File.ReadAllText(Path.Combine(Folder(), "Banking", file));
+        Assert.StartsWith($"{code.Split("Banking;\n\n")[1]}```", page.Split("```csharp\n")[1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_till_goes_on_in_its_next_version()
     {

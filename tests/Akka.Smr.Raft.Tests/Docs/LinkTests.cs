@@ -29,6 +29,14 @@ public sealed partial class LinkTests
     }
 
     [Fact]
+    public void Navigation_of_the_site_lists_every_page_of_the_manual()
+    {
+        var navigation = File.ReadAllText(Path.Combine(MarkdownPage.Root, "docs", "toc.yml"));
+        AssertNone("Not in docs/toc.yml", Pages.Where(page =>
+            page.Split('/', 2) is ["docs", var path] && !navigation.Contains($"href: {path}", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Package_readmes_have_no_relative_links()
     {
         Assert.Contains("src/Akka.Smr/README.md", PackageReadmes);
