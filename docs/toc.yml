@@ -76,6 +76,7 @@
   items:
     - href: internals/architecture.md
     - href: internals/raft.md
+    - href: internals/specification.md
     - href: internals/site-lease.md
     - href: internals/formats.md
     - href: internals/testing.md

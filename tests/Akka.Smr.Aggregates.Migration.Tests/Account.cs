@@ -1,10 +1,8 @@
 namespace Akka.Smr.Aggregates.Migration.Tests;
 
 public sealed record Deposit(decimal Amount);
-public sealed record Deposited(decimal Amount, string Remark = "");
 public sealed record Close;
 public sealed record GetBalance;
-public sealed record AccountState(decimal Balance, string Remark = "");
 
 public sealed class Account : Aggregate<AccountState>
 {

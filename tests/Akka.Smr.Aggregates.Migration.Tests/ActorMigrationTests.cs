@@ -270,7 +270,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         {
             var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "docs", "guides", "migration.md"));
             var code = File.ReadAllText(Path.Combine(Folder(), "Moving.cs"));
-            var shown = code[code.IndexOf("public sealed class", StringComparison.Ordinal)..];
+            var shown = code[code.IndexOf("public sealed record", StringComparison.Ordinal)..];
             Assert.Contains($"```csharp\n{shown}```", manual, StringComparison.Ordinal);
         }
     }

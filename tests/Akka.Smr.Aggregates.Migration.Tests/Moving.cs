@@ -4,6 +4,11 @@ using Akka.Persistence.Sql.Query;
 
 namespace Akka.Smr.Aggregates.Migration.Tests;
 
+public sealed record WasPutIn(int Cents);
+public sealed record SavedBalance(int Cents);
+public sealed record Deposited(decimal Amount, string Remark = "");
+public sealed record AccountState(decimal Balance, string Remark = "");
+
 public sealed class AccountsPast : IPastAdapter
 {
     private const string Prefix = "account-";

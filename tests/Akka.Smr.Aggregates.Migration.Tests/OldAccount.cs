@@ -4,8 +4,6 @@ using Akka.Persistence;
 namespace Akka.Smr.Aggregates.Migration.Tests;
 
 public sealed record PutIn(int Cents);
-public sealed record WasPutIn(int Cents);
-public sealed record SavedBalance(int Cents);
 
 /// <summary>Saves a snapshot and deletes the events that it covers.</summary>
 public sealed record CleanUp;
