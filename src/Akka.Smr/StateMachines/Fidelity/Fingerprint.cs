@@ -152,7 +152,8 @@ internal static class Fingerprint
 
             Include(model);
             var (plan, hash) = (model.FingerprintPlan, 0UL);
-            IsSample |= tracksShape && plan.StoredFields.Length > 0;
+            IsSample |= tracksShape
+                && (model.Kind == TypeKind.LibraryValue ? DocumentContent.AppliesTo(value) : plan.StoredFields is not []);
             foreach (var member in plan.Members)
                 hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
             return hash;

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -29,8 +31,7 @@ internal sealed class FingerprintPlan
     public StateMember[] Members { get; }
 
     /// <summary>The non-public members that are stored, ordered by name. Only a <see cref="FullFingerprint"/> covers them.</summary>
-    public StateMember[] StoredFields => field ??=
-        HasShape ? [.. _model.Content.Where(static member => !member.IsPublic && !IsHashCode(member) && member.Private.IsStored)] : [];
+    public StateMember[] StoredFields => field ??= HasShape ? [.. _model.Content.Where(IsStoredContent)] : [];
 
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
@@ -43,6 +44,16 @@ internal sealed class FingerprintPlan
 
     /// <summary>This type and all types that its covered members declare, recursively, and the sum of their shapes.</summary>
     public Closure Reachable => field ??= FindReachable();
+
+    // Whether a stored cache is filled depends on the reads that a replica has served.
+    private static bool IsStoredContent(StateMember member) =>
+        !member.IsPublic && !IsHashCode(member) && member.Private is { IsStored: true, IsFilledOnUse: false }
+        && !IsAssignedByGetter(member.Field);
+
+    private static bool IsAssignedByGetter(FieldInfo stored) => Array.Exists(
+        stored.DeclaringType!.GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic),
+        property => property.GetMethod is { } getter && property.PropertyType != stored.DeclaringType && MethodCode.Of(getter) is { } code
+            && code.Exists(one => one.Code == OpCodes.Stfld && one.Member!.HasSameMetadataDefinitionAs(stored)));
 
     // The hash codes of strings differ between processes.
     private static bool IsHashCode(StateMember member) => member.Model.Type == typeof(int)

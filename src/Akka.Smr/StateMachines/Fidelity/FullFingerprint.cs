@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Hashes what a <see cref="Fingerprint"/> only samples or leaves out: all items, all characters, and the private fields that are stored.
+/// Hashes what a <see cref="Fingerprint"/> only samples or leaves out: all items, all characters, JSON, and stored private fields.
 /// The result is stored in the log: the algorithm, which docs/internals/formats.md describes, must never change.
 /// </summary>
 [ExtensionApi]
@@ -63,6 +63,12 @@ internal sealed class FullFingerprint
         if (value is string text)
             return TrySpend(text.Length / UnitsPerValue) ? Fingerprint.OfText(text) : 0;
         var model = declared.For(value);
+        if (model.Kind == TypeKind.LibraryValue && DocumentContent.AppliesTo(value))
+        {
+            var (content, declaration) = DocumentContent.Of(value);
+            return Hash(content, declaration);
+        }
+
         Include(model);
         if (model.Kind == TypeKind.Scalar)
             return Fingerprint.OfScalar(value);

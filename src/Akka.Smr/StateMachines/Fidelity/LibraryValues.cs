@@ -43,7 +43,7 @@ internal static class LibraryValues
     };
 
     // A date or GUID in a JSON tree is read back as a string.
-    private static JToken Reparsed(JToken token) => JToken.Parse(token.ToString(Newtonsoft.Json.Formatting.None, []));
+    public static JToken Reparsed(JToken token) => JToken.Parse(token.ToString(Newtonsoft.Json.Formatting.None, []));
 
     // A number that is declared as object may be read back as another numeric type.
     private static string? NumberOf(object value) => value switch

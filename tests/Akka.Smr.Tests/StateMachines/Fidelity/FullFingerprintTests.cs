@@ -1,6 +1,10 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Tests.Serialization;
 using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
@@ -15,6 +19,9 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         static value => new Stock { Note = $"{new string('a', 100)}{value}{new string('a', 100)}" },
         static value => new Stock { Other = new Hidden { Wrapped = value } },
         static value => new Stock { Other = Hidden.Marked(value) },
+        static value => Holding(new JsonObject { ["a"] = new JsonArray(value, 3 - value), ["b"] = Guid.Empty, ["c"] = 0.1f, ["d"] = null }),
+        static value => Holding(JsonElement.Parse($$"""{ "a": [{{value}}.50, true, null, 1e300] }""")),
+        static value => Holding(new JObject { ["a"] = new JArray(value, 0.1m, 0.1f, Guid.Empty), ["b"] = "2020-01-01T00:00:00.10+02:00" }),
     ];
 
     [Fact]
@@ -39,6 +46,28 @@ public sealed class FullFingerprintTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Text_of_a_string_builder_changes_the_value() =>
+        Assert.NotEqual(Of(Holding(new StringBuilder("a"))), Of(Holding(new StringBuilder("b"))));
+
+    [Fact]
+    public void Order_of_keys_and_notation_of_numbers_do_not_change_the_result()
+    {
+        var pairs = Enumerable.Range(0, 100).Select(static key => KeyValuePair.Create($"{key}", key));
+
+        Assert.Equal(Of(Holding(pairs.ToDictionary())), Of(Holding(pairs.Reverse().ToDictionary())));
+        Assert.Equal(Of(Holding(JsonNode.Parse("""{"a":1,"b":20}"""))), Of(Holding(JsonNode.Parse("""{"b":2e1,"a":1.0}"""))));
+    }
+
+    [Fact]
+    public void Filling_a_stored_cache_does_not_change_the_result()
+    {
+        var read = new StoredCaches(3);
+
+        Assert.Equal((6, 9, true), (read.Twice, read.Square(), read.IsFilled()));
+        Assert.Equal(Of(Holding(new StoredCaches(3))), Of(Holding(read)));
+    }
+
+    [Fact]
     public void Stored_result_never_changes() => Assert.Equal(
         (1209581348u, 1917224592u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
 
@@ -54,6 +83,24 @@ public sealed class FullFingerprintTests : ChangedTypesTest
     }
 
     private static (uint Shape, uint Value) Of(Stock state) => FullFingerprint.Of(state, typeof(Stock));
+
+    private static Stock Holding<T>(T value) => new() { Other = new Holder<T>(value) };
+
+    private sealed record Holder<T>(T Value);
+
+    private sealed record StoredCaches(int Value)
+    {
+        [JsonProperty]
+        private int? _twice;
+        [JsonProperty]
+        private int? _square;
+
+        public int Twice => _twice ??= 2 * Value;
+
+        public int Square() => _square ??= Value * Value;
+
+        public bool IsFilled() => _twice.HasValue;
+    }
 
     private sealed class Stock
     {
