@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>Tests that a message keeps its comparers, or is refused if it depends on them.</summary>
+/// <summary>Tests which messages keep the comparers of their collections.</summary>
 public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
@@ -56,23 +56,14 @@ public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void Message_whose_lookups_or_order_would_change_is_refused()
+    public void Command_is_sent_without_its_comparer_and_the_loss_is_reported()
     {
-        var descending = new SortedSet<int>(Comparer<int>.Create(static (one, other) => other - one)) { 1, 2 };
+        List<StateLoss> losses = [];
 
-        var refused = Assert.Throws<LossyStateException>(() => Encode(new Menu("", Prices, [], []), PayloadUse.Request));
+        var bytes = Encode(new Menu("", Prices, [], []), PayloadUse.Request, guard: new LossGuard(ComparisonRule.Request, losses.Add));
 
-        Assert.StartsWith("Menu.Loose loses its comparer", refused.Loss.Description, StringComparison.Ordinal);
-        Assert.Throws<LossyStateException>(() => Encode(descending, PayloadUse.Reply));
-    }
-
-    [Fact]
-    public void Command_whose_comparers_change_nothing_is_sent()
-    {
-        var sent = new Menu(
-            "", new Dictionary<string, int>(AnyCase), new(Prices, StringComparer.Ordinal), new(["a", "b"], StringComparer.Ordinal));
-
-        Assert.Equal(sent.Exact, ((Menu)UserPayload.Decode(Sys.Serialization, Encode(sent, PayloadUse.Request))!).Exact);
+        Assert.False(((Menu)UserPayload.Decode(Sys.Serialization, bytes)!).Loose.ContainsKey("TEA"));
+        Assert.StartsWith("Menu.Loose loses its comparer", Assert.Single(losses).Description, StringComparison.Ordinal);
     }
 
     private byte[] Encode(object message, PayloadUse use, bool isCompared = false, LossGuard? guard = null)

@@ -48,7 +48,7 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
             return;
         }
 
-        if (!loss.IsPrivate || (loss.ChangesLookupsOrOrder && UserPayload.HasAllMembers(payload.Span)))
+        if (!loss.IsPrivate)
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
         onPrivateLoss?.Invoke(loss);
     }

@@ -156,11 +156,6 @@ internal static class StateComparison
                     ? TypeModel.Of(item.GetType()).Content[0].Get(item)
                     : item);
 
-        /// <summary>True if lookups or the order would change. An ordinal comparer affects only the order.</summary>
-        private static bool DependsOnComparer(List<object?> before, List<object?> after, object? comparer) =>
-            comparer is not null && before.Count > 0
-            && !(StringComparer.Ordinal.Equals(comparer) && before.Select(KeyHash).SequenceEqual(after.Select(KeyHash)));
-
         private static bool IsReset(object? before, object? after, TypeModel declared) => declared.Kind == TypeKind.Scalar
             ? !Equals(before, after)
             : before is not null && !IsEmpty(before, declared.For(before)) && (after is null || IsEmpty(after, declared.For(after)));
@@ -171,8 +166,7 @@ internal static class StateComparison
             && ((member.Model.Kind == TypeKind.Scalar && member.Field.IsInitOnly)
                 || !Array.Exists(owner.Content, static one => one.IsPublic));
 
-        private void Report(StateLoss loss) =>
-            _loss = _loss is null || (_loss.IsPrivate && (!loss.IsPrivate || loss.ChangesLookupsOrOrder)) ? loss : _loss;
+        private void Report(StateLoss loss) => _loss = _loss is null || (_loss.IsPrivate && !loss.IsPrivate) ? loss : _loss;
 
         private void Compare(object? original, object? readBack, TypeModel declared, Step path)
         {
@@ -264,9 +258,7 @@ internal static class StateComparison
             if (!Equals(comparer, restored) && (comparer is StringComparer || comparer?.GetType() != restored?.GetType()))
             {
                 var remedy = $"Store normalized keys (for example in lower case), sort a list in the handler, or {BindSerializer}.";
-                var isVisible = IsMessage && !path.IsPrivate && right.IsSet && DependsOnComparer(before, after, comparer);
-                var loss = path.Loss("loses its comparer when it is serialized", remedy);
-                Report(loss with { IsPrivate = true, ChangesLookupsOrOrder = isVisible });
+                Report(path.Loss("loses its comparer when it is serialized", remedy) with { IsPrivate = true });
             }
 
             var isOrdered = left.Order != ItemOrder.None && !right.IsSet;

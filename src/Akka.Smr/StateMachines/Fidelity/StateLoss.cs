@@ -15,9 +15,6 @@ internal sealed record StateLoss(string Description, string Remedy, bool IsPriva
     /// <summary>True if a serializer that the application has bound caused the loss, which may then be intended.</summary>
     public bool IsOfBoundSerializer { get; init; }
 
-    /// <summary>True if a public collection of a message behaves differently without its comparer.</summary>
-    public bool ChangesLookupsOrOrder { get; init; }
-
     /// <summary>The description, followed by the remedy.</summary>
     public string Message => $"{Description} {Remedy}";
 }
