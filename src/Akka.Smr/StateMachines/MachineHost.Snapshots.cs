@@ -15,7 +15,7 @@ internal sealed partial class MachineHost
 
     /// <summary>
     /// Returns true once if the restored snapshot has an earlier format. A default that is added later does not apply to that format, so
-    /// no member may keep it longer than the others. A receipt or a strict entry shows that the group has left version 1.0.0 for good.
+    /// no member may keep it longer than the others. A receipt or a strict entry shows that the group cannot return to version 1.0.0.
     /// </summary>
     private bool TakeOutdatedSnapshot()
     {

@@ -50,7 +50,7 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
     /// <summary>The result hashes of the last entries up to <see cref="UpTo"/>; empty if none of them needs a receipt.</summary>
     public ReadOnlyMemory<uint> Hashes { get; init; }
 
-    /// <summary>What the unset enums in those results stand for.</summary>
+    /// <summary>The zero members of the unset enums in those results.</summary>
     public ReadOnlyMemory<ZeroMember> ZeroMembers { get; init; }
 
     /// <summary>True once after a snapshot in an earlier payload format was restored, when a new one should replace it.</summary>

@@ -124,7 +124,7 @@ internal static class SiteRunbooks
         run.CompleteFork(fork);
     }
 
-    /// <summary>Waits until the standby follows, and calls <c>Rejoin</c> if its status says so.</summary>
+    /// <summary>Waits until the standby follows, and calls <c>Rejoin</c> if its status requires that.</summary>
     public static void RejoinIfAdvised(ProductRun run)
     {
         var (since, standbys) = (SimulatedWorld.Epoch + run.World.Now, run.Fleet.Standbys);

@@ -5,7 +5,7 @@ using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 
-/// <summary>What the members of one group or shard have answered, and the product's verdict on that.</summary>
+/// <summary>The statuses of the members of one group or shard, and the product's verdict on them.</summary>
 internal sealed record SurveyedGroup(Part Part, string Name, GroupObservation Seen)
 {
     public GroupVerdict Verdict { get; } = HealthRules.Judge(Seen);

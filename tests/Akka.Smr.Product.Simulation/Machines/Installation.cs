@@ -11,7 +11,7 @@ internal enum ProbeBuild
 /// <summary>The settings of the site lease. The third site is null for no lease.</summary>
 internal sealed record LeaseChoice(string? ThirdSite, int Seconds);
 
-/// <summary>What an operator has set on one machine. It takes effect at the next start.</summary>
+/// <summary>The operator's configuration of one machine. It takes effect at the next start.</summary>
 internal sealed class Installation(string member, LeaseChoice lease)
 {
     /// <summary>The node's name in groups. A clone has that of its source.</summary>

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.Specification;
 
-/// <summary>What the traces of a test run must include between them. Each event of the specification is part of one.</summary>
+/// <summary>The situations that a test run's traces must cover. Each event of the specification is part of one.</summary>
 [Flags]
 internal enum Situations
 {

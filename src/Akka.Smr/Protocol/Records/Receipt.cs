@@ -33,7 +33,7 @@ internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyM
     /// <summary>The last index of the range.</summary>
     public long Last => Number + (Hashes.Length / sizeof(uint)) - 1;
 
-    /// <summary>What the unset enums in these results stood for on the leader; null if there are none.</summary>
+    /// <summary>The leader's zero members of the unset enums in these results; null if there are none.</summary>
     public ZeroMember[]? ZeroMembers { get; private init; }
 
     /// <summary>Returns the size of a receipt without its hashes.</summary>

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Product.Simulation.Workloads.Lists;
 
-/// <summary>What a handler does besides appending.</summary>
+/// <summary>A handler's action in addition to the append.</summary>
 internal enum AppendKind
 {
     Plain,
