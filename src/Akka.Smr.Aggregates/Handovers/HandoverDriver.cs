@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Handovers;
 /// Runs a <see cref="HandoverProtocol"/> between two shards for the region's <see cref="PlacementCoordinator"/>, and retries each request
 /// until it is answered.
 /// </summary>
-internal sealed class HandoverDriver : UntypedActor
+internal sealed class HandoverDriver : TimerActor
 {
     private const int MaxChunkBytes = 96 * 1024;
 
@@ -26,7 +26,6 @@ internal sealed class HandoverDriver : UntypedActor
     private static readonly TimeSpan RunDuration = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
     private readonly RegionHandover _handover;
     private readonly IActorRef _replyTo;
@@ -59,11 +58,6 @@ internal sealed class HandoverDriver : UntypedActor
 
     protected override void PreStart() => SendNext();
 
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -90,7 +84,7 @@ internal sealed class HandoverDriver : UntypedActor
                     _protocol.Fail(_lastError);
                 ScheduleRetry();
                 break;
-            case RetryDue:
+            case Signal.RetryDue:
                 SendNext();
                 break;
             default:
@@ -107,7 +101,7 @@ internal sealed class HandoverDriver : UntypedActor
         || (request is ForkedTransfer or KeyTransfer
             && result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled });
 
-    private void ScheduleRetry() => _timers.StartSingleTimer(this, new RetryDue(), _settings.Group.Raft.HeartbeatInterval);
+    private void ScheduleRetry() => Timers.StartSingleTimer(Signal.RetryDue, _settings.Group.Raft.HeartbeatInterval);
 
     private void SendNext()
     {
@@ -151,5 +145,8 @@ internal sealed class HandoverDriver : UntypedActor
         _replyTo.Tell(outcome);
     }
 
-    private sealed record RetryDue : ILocalMessage;
+    private enum Signal
+    {
+        RetryDue,
+    }
 }

@@ -62,11 +62,11 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
     /// <summary>Returns true if the message belongs to the check.</summary>
     public bool TryHandle(object message, IActorRef sender)
     {
-        if (message is ProbeDue)
+        if (message is Signal.ProbeDue)
             Probe();
         else if (message is BootstrapHello hello)
             OnHello(hello, sender);
-        return message is ProbeDue or BootstrapHello;
+        return message is Signal.ProbeDue or BootstrapHello;
     }
 
     private void OnHello(BootstrapHello hello, IActorRef sender)
@@ -87,21 +87,21 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
         if (_original is { } original)
         {
             Send(new GetIdentity(original.GroupName) { Copy = original.Self, MemberAt = _other!.ToString() });
-            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, _settings.Group.Raft.ElectionTimeoutMax);
+            timers.StartSingleTimer(Signal.ProbeDue, _settings.Group.Raft.ElectionTimeoutMax);
         }
         else if (++_unanswered <= AddressProbes.Count)
         {
             foreach (var group in _groups)
                 Send(new GetIdentity(group) { IsAddressCheck = true });
-            timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(_settings.Group));
+            timers.StartSingleTimer(Signal.ProbeDue, AddressProbes.Interval(_settings.Group));
         }
     }
 
     private void Send(GetIdentity request) =>
         system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(_other!, request.GroupName)).Tell(request, region);
 
-    private sealed record ProbeDue : ILocalMessage
+    private enum Signal
     {
-        public static ProbeDue Instance { get; } = new();
+        ProbeDue,
     }
 }

@@ -19,9 +19,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// The actor for a region's <see cref="IActorRef"/> on one node. It finds each aggregate's shard in the <see cref="RoutingTable"/> and
 /// forwards the message to that shard's proxy, which replies to the caller.
 /// </summary>
-internal sealed partial class RegionActor : UntypedActor
+internal sealed partial class RegionActor : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
     private readonly EntityMessageExtractor _extractor;
     private readonly IActorRef _coordinator;
@@ -56,12 +55,12 @@ internal sealed partial class RegionActor : UntypedActor
     {
         (_metrics, _log, _groups, _site) = (metrics, log, groups, groups.Site);
         (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
-        _watch = new PlanWatch(Context, _timers, groups, coordinator, replicas);
+        _watch = new PlanWatch(Context, Timers, groups, coordinator, replicas);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
             Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _recorder = new BootstrapRecorder(Self, groups, coordinator);
         _names = new ShardNameGuard(Smr.Get(Context.System), groups, Self, coordinator);
-        _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting, _recorder);
+        _routes = new RoutingTable(Self, Timers, groups, _watch, _waiting, _recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _losses = replicas is null ? null : new PartialTransactionWatch(Context.System, groups, metrics);
         _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
@@ -101,7 +100,6 @@ internal sealed partial class RegionActor : UntypedActor
 
     protected override void PostStop()
     {
-        _timers.CancelAll();
         Context.System.EventStream.Unsubscribe(Self);
         _metrics.StopReporting();
         foreach (var request in _waiting.RemoveWhere(static _ => true))
@@ -111,7 +109,7 @@ internal sealed partial class RegionActor : UntypedActor
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (!ProxyApi.TryUnwrapSpan(ref message, out var span))
-            return !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+            return base.AroundReceive(receive, message);
         _span = span;
         var isHandled = AroundReceive(receive, message);
         _span = default;
@@ -177,7 +175,7 @@ internal sealed partial class RegionActor : UntypedActor
                 RegionExtension.Of(Context.System).TransactionDriverFor(_settings.Name)
                     .Tell(new TransactionDriver.Resolve(_settings.Name, overdue.Parts));
                 break;
-            case Overdue:
+            case Signal.Overdue:
                 RejectOverdue();
                 break;
             case var _ when _watch.CopyCheck.TryHandle(message, Sender):
@@ -318,7 +316,7 @@ internal sealed partial class RegionActor : UntypedActor
         if (_waiting.NextDue is not { } due || _expiryDue <= due)
             return;
         _expiryDue = due;
-        _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, due - Now);
+        Timers.StartSingleTimer(Signal.Overdue, due - Now);
     }
 
     private void Reject(RequestCompletion? completion, SmrRejection reason, string detail, TimeSpan retryAfter = default)
@@ -329,9 +327,9 @@ internal sealed partial class RegionActor : UntypedActor
             completion.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
     }
 
-    /// <summary>Signals that a buffered request has reached its deadline.</summary>
-    private sealed record Overdue : ILocalMessage
+    private enum Signal
     {
-        public static Overdue Instance { get; } = new();
+        /// <summary>Signals that a buffered request has reached its deadline.</summary>
+        Overdue,
     }
 }

@@ -12,14 +12,13 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Writes a region's log on one node. It collects the notices of the local replicas for a short time, and logs one line for all shards to
 /// which the same happened. It also logs the changes of the plan.
 /// </summary>
-internal sealed class RegionLog(string region) : UntypedActor
+internal sealed class RegionLog(string region) : TimerActor
 {
     private const int MaxRanges = 12;
 
     /// <summary>Long enough for the elections that follow the loss of a node.</summary>
     private static readonly TimeSpan CollectFor = TimeSpan.FromSeconds(2);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly PlanChanges _changes = new();
     private readonly OrderedDictionary<(LogLevel Level, string Text), SortedSet<int>> _collected = [];
@@ -51,14 +50,7 @@ internal sealed class RegionLog(string region) : UntypedActor
         return ascending.Count == 1 ? $"shard {shown}" : $"{ascending.Count} shards ({shown}{(ranges.Count > MaxRanges ? ", ..." : "")})";
     }
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        Write();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => Write();
 
     protected override void OnReceive(object message)
     {
@@ -78,7 +70,7 @@ internal sealed class RegionLog(string region) : UntypedActor
                 }
 
                 break;
-            case WriteDue:
+            case Signal.WriteDue:
                 Write();
                 break;
             default:
@@ -99,8 +91,8 @@ internal sealed class RegionLog(string region) : UntypedActor
         if (!_collected.TryGetValue((level, text), out var shards))
             _collected[(level, text)] = shards = [];
         shards.Add(shard);
-        if (!_timers.IsTimerActive(WriteDue.Instance))
-            _timers.StartSingleTimer(WriteDue.Instance, WriteDue.Instance, CollectFor);
+        if (!Timers.IsTimerActive(Signal.WriteDue))
+            Timers.StartSingleTimer(Signal.WriteDue, CollectFor);
     }
 
     private void Write()
@@ -113,8 +105,8 @@ internal sealed class RegionLog(string region) : UntypedActor
     /// <summary>The plan that this node now follows.</summary>
     internal sealed record PlanApplied(RegionPlan Plan) : ILocalMessage;
 
-    private sealed record WriteDue : ILocalMessage
+    private enum Signal
     {
-        public static WriteDue Instance { get; } = new();
+        WriteDue,
     }
 }

@@ -17,12 +17,11 @@ namespace Akka.Smr.Aggregates.Regions;
 /// the leader. A member that has stopped with another history stays, so that the region keeps reporting it. Handovers are delegated to a
 /// <see cref="HandoverDriver"/>.
 /// </summary>
-internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
+internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
 {
     // A node that is down must not delay the repair of its shards by a request timeout each.
     private static readonly TimeSpan LeaverTimeout = TimeSpan.FromMilliseconds(500);
 
-    private readonly ActorTimers _timers = new(Context);
     private IActorRef _replyTo = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private IReadOnlyList<string> _members = [];
@@ -34,11 +33,6 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     private MemberStatusSurvey? _survey;
 
     public static Props Props(RegionGroups groups) => Actor.Props.Create(() => new ReplicaMoveExecutor(groups));
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -52,7 +46,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
                 if (survey == _survey)
                     OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
-            case LeaverSilent:
+            case Signal.LeaverSilent:
                 if (_survey is { } waiting)
                     Decide(waiting);
                 break;
@@ -107,13 +101,13 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     {
         _survey = MemberStatusSurvey.Start(_group, _members, Self);
         if (_addition is null)
-            _timers.StartSingleTimer(LeaverSilent.Instance, LeaverSilent.Instance, LeaverTimeout);
+            Timers.StartSingleTimer(Signal.LeaverSilent, LeaverTimeout);
     }
 
     private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
         survey.Add(status);
-        if (survey.IsComplete || survey.StatusOf(_node) is not null || !_timers.IsTimerActive(LeaverSilent.Instance))
+        if (survey.IsComplete || survey.StatusOf(_node) is not null || !Timers.IsTimerActive(Signal.LeaverSilent))
             Decide(survey);
     }
 
@@ -161,9 +155,9 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
 
     private void Fail(string reason) => _replyTo.Tell(new Status.Failure(new InvalidOperationException(reason)));
 
-    /// <summary>The member that is to be removed has had its time to report its status.</summary>
-    private sealed record LeaverSilent : ILocalMessage
+    private enum Signal
     {
-        public static LeaverSilent Instance { get; } = new();
+        /// <summary>The member that is to be removed has had its time to report its status.</summary>
+        LeaverSilent,
     }
 }

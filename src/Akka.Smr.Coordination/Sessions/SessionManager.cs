@@ -11,7 +11,7 @@ namespace Akka.Smr.Coordination.Sessions;
 /// thousand sessions cost the group no more commands than one. Before handling any message it ends overdue sessions, because the group may
 /// have expired them during a process pause.
 /// </summary>
-internal sealed class SessionManager : UntypedActor
+internal sealed class SessionManager : TimerActor
 {
     // Each id takes at most ten bytes, and the command must fit in a frame.
     private const int MaxSessionsPerKeepAlive = 4096;
@@ -20,7 +20,6 @@ internal sealed class SessionManager : UntypedActor
     // session of another client, so this node chooses random ids. These bits keep them apart from the store's.
     private const long ChosenIdBits = 3L << 61;
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<long, SessionState> _sessions = [];
     private readonly RandomSource _random = RandomSource.For(Context.System, "coordination sessions");
@@ -42,8 +41,6 @@ internal sealed class SessionManager : UntypedActor
     protected override bool AroundReceive(Receive receive, object message)
     {
         EndOverdue();
-        if (!_timers.Admit(ref message))
-            return true;
         var isHandled = base.AroundReceive(receive, message);
         ScheduleWakeUp();
         return isHandled;
@@ -75,7 +72,7 @@ internal sealed class SessionManager : UntypedActor
             case CloseAllSessions:
                 CloseAll(Sender);
                 break;
-            case Wake:
+            case Signal.Wake:
                 _wakesAt = TimeSpan.MaxValue;
                 KeepAlive();
                 break;
@@ -88,7 +85,6 @@ internal sealed class SessionManager : UntypedActor
     /// <summary>Ends all sessions locally. They get no more keep-alives, whether the system is stopping or this actor has failed.</summary>
     protected override void PostStop()
     {
-        _timers.CancelAll();
         foreach (var tracked in _sessions.Values)
             tracked.Session.End();
         _sessions.Clear();
@@ -231,7 +227,7 @@ internal sealed class SessionManager : UntypedActor
     {
         var mayLive = result.Outcome is SmrOutcome.Rejected or SmrOutcome.Unknown && result.Rejection != SmrRejection.NodeLeaving;
         if (mayLive && _time.Now < closing.Session.EndsAt + closing.Session.TimeToLive)
-            _timers.StartSingleTimer(closing.Session.Id, new RetryClose(closing), closing.Session.TimeToLive / 12);
+            Timers.StartSingleTimer(closing.Session.Id, new RetryClose(closing), closing.Session.TimeToLive / 12);
         else
             closing.Closed?.TrySetResult(true);
     }
@@ -242,7 +238,7 @@ internal sealed class SessionManager : UntypedActor
         if (next >= _wakesAt)
             return;
         _wakesAt = next;
-        _timers.StartSingleTimer(Wake.Instance, Wake.Instance, next - _time.Now);
+        Timers.StartSingleTimer(Signal.Wake, next - _time.Now);
     }
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
@@ -253,8 +249,8 @@ internal sealed class SessionManager : UntypedActor
 
     private sealed record RetryClose(SessionClosing Closing) : ILocalMessage;
 
-    private sealed record Wake : ILocalMessage
+    private enum Signal
     {
-        public static readonly Wake Instance = new();
+        Wake,
     }
 }

@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Watches;
 /// a watch asks for them. It follows only recent changes. A new or slow watch that lags beyond the window is told to read on its own until
 /// it has caught up.
 /// </summary>
-internal sealed class WatchHub : UntypedActor
+internal sealed class WatchHub : TimerActor
 {
     // Above this number of spans, reading all keys is cheaper than filtering by span.
     private const int MaxSpans = 256;
@@ -22,7 +22,6 @@ internal sealed class WatchHub : UntypedActor
 
     private static readonly KeySpan AllKeys = new() { Key = Model.KeyBytes.Zero, RangeEnd = Model.KeyBytes.Zero };
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly Dictionary<Watch, WatchCursor> _cursors = [];
     private readonly StoreClient _store;
     private readonly ChangeWindow _window;
@@ -35,9 +34,6 @@ internal sealed class WatchHub : UntypedActor
     public WatchHub(StoreClient store, long windowBytes) => (_store, _window) = (store, new ChangeWindow(windowBytes));
 
     public static Props Props(StoreClient store, long windowBytes) => Actor.Props.Create(() => new WatchHub(store, windowBytes));
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -70,7 +66,6 @@ internal sealed class WatchHub : UntypedActor
 
     protected override void PostStop()
     {
-        _timers.CancelAll();
         foreach (var cursor in _cursors.Values)
             cursor.Deliver(new ChangePage([], cursor.After, IsBehind: true));
     }
@@ -153,7 +148,7 @@ internal sealed class WatchHub : UntypedActor
     {
         _state = HubState.Delaying;
         if (delay > TimeSpan.Zero)
-            _timers.StartSingleTimer(HubState.Delaying, next, delay);
+            Timers.StartSingleTimer(HubState.Delaying, next, delay);
         else
             OnReceive(next);
     }

@@ -65,7 +65,7 @@ internal sealed class AdministrationCall : ReplicaCall
     {
         switch (message)
         {
-            case Retry:
+            case Signal.Retry:
                 StartAttempt();
                 break;
             case TimedOut:
@@ -101,7 +101,7 @@ internal sealed class AdministrationCall : ReplicaCall
         AskNext();
     }
 
-    private void ScheduleRetry() => Timers.StartSingleTimer(Retry.Instance, Retry.Instance, Settings.RetryInterval);
+    private void ScheduleRetry() => Timers.StartSingleTimer(Signal.Retry, Settings.RetryInterval);
 
     private void OnDone(AdministrationDone done)
     {
@@ -135,9 +135,9 @@ internal sealed class AdministrationCall : ReplicaCall
     private void OnDescribed(GroupDescription description)
     {
         if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path)
-            || !Timers.IsTimerActive(Retry.Instance) || _hops++ >= MaxHops)
+            || !Timers.IsTimerActive(Signal.Retry) || _hops++ >= MaxHops)
             return;
-        Timers.Cancel(Retry.Instance);
+        Timers.Cancel(Signal.Retry);
         Ask(leader);
     }
 
@@ -162,8 +162,8 @@ internal sealed class AdministrationCall : ReplicaCall
         _replicas.At(address)?.Tell(_request.Message, Self);
     }
 
-    private sealed record Retry : ILocalMessage
+    private enum Signal
     {
-        public static Retry Instance { get; } = new();
+        Retry,
     }
 }

@@ -133,28 +133,20 @@ internal sealed partial class GroupProxy
 
         if (_description.Classifier is null)
             due = Earlier(due, _description.NextRefreshAt);
-        if (_timers.IsTimerActive(Tick.Instance) && _tickDue <= due)
+        if (Timers.IsTimerActive(Signal.Tick) && _tickDue <= due)
             return;
 
         _tickDue = due;
         var delay = due - now;
         var minDelay = TimeSpan.FromMilliseconds(1);
-        _timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay > minDelay ? delay : minDelay);
+        Timers.StartSingleTimer(Signal.Tick, delay > minDelay ? delay : minDelay);
     }
 
     private static TimeSpan Earlier(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
-    /// <summary>
-    /// Sent by the proxy to itself on the first request, so that all requests already in the mailbox join the same batch.
-    /// </summary>
-    private sealed record Flush : ILocalMessage
+    private enum Signal
     {
-        public static Flush Instance { get; } = new();
-    }
-
-    /// <summary>A deadline has been reached.</summary>
-    private sealed record Tick : ILocalMessage
-    {
-        public static Tick Instance { get; } = new();
+        /// <summary>A deadline has been reached.</summary>
+        Tick,
     }
 }

@@ -21,9 +21,8 @@ namespace Akka.Smr.Clients;
 /// The actor owns the requests and the session. <see cref="ProxyRouting"/> tracks replicas and leader, <see cref="GroupDescriptionCache"/>
 /// the handled types and limits, and <see cref="ProxyShutdown"/> the shutdown of the node.
 /// </remarks>
-internal sealed partial class GroupProxy : UntypedActor
+internal sealed partial class GroupProxy : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly ProxyRouting _routing;
     private readonly GroupDescriptionCache _description;
@@ -100,7 +99,7 @@ internal sealed partial class GroupProxy : UntypedActor
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is not TracedMessage traced)
-            return !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+            return base.AroundReceive(receive, message);
         _callersSpan = traced.Caller;
         var isHandled = AroundReceive(receive, traced.Message);
         _callersSpan = default;
@@ -111,11 +110,11 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         switch (message)
         {
-            case Flush:
+            case FlushBatch:
                 _isFlushScheduled = false;
                 ProcessDueWork();
                 break;
-            case Tick:
+            case Signal.Tick:
                 ProcessDueWork();
                 break;
             case ReplyBatch batch:
@@ -190,7 +189,6 @@ internal sealed partial class GroupProxy : UntypedActor
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        _timers.CancelAll();
         while (_pending.First is { } request)
             Finish(request, RetryDecision.Stopped(request));
         CloseSession();
@@ -236,7 +234,7 @@ internal sealed partial class GroupProxy : UntypedActor
         if (_isFlushScheduled)
             return;
         _isFlushScheduled = true;
-        Self.Tell(Flush.Instance);
+        Self.Tell(FlushBatch.Instance);
     }
 
     /// <summary>Classifies and serializes a request, or rejects it if it is invalid.</summary>

@@ -82,7 +82,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         {
             case ReplyBatch { Replies.Count: 0 }:
                 // The replica has started the query, which may take a while.
-                Timers.Cancel(Next.Instance);
+                Timers.Cancel(Signal.Next);
                 break;
             case ReplyBatch batch when batch.Replies[0].Id == _attempt || batch.Replies[0].Kind is ReplyKind.Done or ReplyKind.Failed:
                 OnReply(batch.Replies[0], batch);
@@ -90,7 +90,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
             case ReplyBatch:
                 // A late refusal from a replica that was tried earlier.
                 break;
-            case Next:
+            case Signal.Next:
                 // Either the delay between rounds has ended, or the current replica did not respond.
                 _isWorthAnotherRound |= Cursor.HasCurrent && _oldestIndex is null;
                 AskNext();
@@ -147,12 +147,12 @@ internal sealed class HistoricalQueryCall : ReplicaCall
             }
 
             _isWorthAnotherRound = false;
-            Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
+            Timers.StartSingleTimer(Signal.Next, Settings.RetryInterval);
             return;
         }
 
         _replicas.At(Cursor.Current)?.Tell(new PastQuery(new Request(++_attempt, default(EntryKind), _query), _request.At), Self);
-        Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
+        Timers.StartSingleTimer(Signal.Next, Settings.RetryInterval);
     }
 
     private void GiveUp() => Finish(_oldestIndex is { } first
@@ -164,8 +164,8 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) =>
         UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
-    private sealed record Next : ILocalMessage
+    private enum Signal
     {
-        public static Next Instance { get; } = new();
+        Next,
     }
 }

@@ -10,9 +10,8 @@ namespace Akka.Smr.Clients;
 /// serve it: the local replica is tried first, or else a replica in this zone, or else the last to answer. A replica is skipped if it times
 /// out, is disconnected, runs a version without the request, or cannot serve it. Callers therefore survive the failure of any replica.
 /// </summary>
-internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
+internal sealed class LongPollClient(GroupSettings settings) : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
     private readonly SortedDictionary<long, PendingPoll> _polls = [];
     private string? _lastServed;
     private long _lastNumber;
@@ -30,13 +29,9 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        _timers.CancelAll();
         foreach (var poll in _polls.Values)
             poll.Request.Caller.Answer(Results.Rejected(SmrRejection.NodeLeaving, "The proxy stopped before an answer came."));
     }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -97,12 +92,12 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
         // Back off after all replicas have been tried.
         if (!replicas.MoveNext())
         {
-            _timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), settings.RetryInterval);
+            Timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), settings.RetryInterval);
             return;
         }
 
         replicas.Current.Replica?.Tell(poll.Request.CreateMessage(poll.Number, MaxWait), Self);
-        _timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), MaxWait + settings.RetryInterval);
+        Timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), MaxWait + settings.RetryInterval);
     }
 
     private void OnResponse(ILongPollResponse answer, PendingPoll poll)
@@ -119,7 +114,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 
     private void Complete(PendingPoll poll, in SmrResult<object?> result)
     {
-        _timers.Cancel(poll.Number);
+        Timers.Cancel(poll.Number);
         _polls.Remove(poll.Number);
         poll.Request.Caller.Answer(result);
     }

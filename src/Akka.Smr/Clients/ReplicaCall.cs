@@ -7,12 +7,10 @@ namespace Akka.Smr.Clients;
 /// Base of the actors that take one request from replica to replica. It keeps the cursor and the deadlines, answers the caller exactly
 /// once, and then stops. Subclasses decide when and where to retry.
 /// </summary>
-internal abstract class ReplicaCall(RequestCompletion caller, GroupSettings settings, IReadOnlyList<string> addresses) : UntypedActor
+internal abstract class ReplicaCall(RequestCompletion caller, GroupSettings settings, IReadOnlyList<string> addresses) : TimerActor
 {
     private TimeSpan _retryUntil;
     private bool _isAnswered;
-
-    protected ActorTimers Timers { get; } = new(Context);
 
     protected GroupSettings Settings => settings;
 
@@ -45,12 +43,8 @@ internal abstract class ReplicaCall(RequestCompletion caller, GroupSettings sett
     /// <summary>Returns the result of a call that ends without an answer from any replica.</summary>
     protected abstract SmrResult<object?> Unanswered(string detail);
 
-    protected sealed override bool AroundReceive(Receive receive, object message) =>
-        !Timers.Admit(ref message) || base.AroundReceive(receive, message);
-
     protected sealed override void PostStop()
     {
-        Timers.CancelAll();
         if (!_isAnswered)
             Finish(Unanswered("The proxy stopped before an answer came."));
     }

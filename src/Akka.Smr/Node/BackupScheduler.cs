@@ -11,7 +11,7 @@ namespace Akka.Smr.Node;
 /// restarts and nodes that share the directory take each backup once. It runs on the default dispatcher, because it reads the directory.
 /// </summary>
 [ExtensionApi]
-internal sealed class BackupScheduler : UntypedActor, IDisposable
+internal sealed class BackupScheduler : TimerActor, IDisposable
 {
     // No group or region can have this name, so their schedules may use the same directory.
     private const string ClusterName = "_cluster";
@@ -25,7 +25,6 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
     // A scheduled backup without a leader would be stale, and would still displace a good one.
     private static readonly BackupOptions Options = new() { RequireLeader = true };
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private readonly GroupSettings _settings;
@@ -79,19 +78,15 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
 
     protected override void PostStop()
     {
-        _timers.CancelAll();
         _stopped.Cancel();
         Dispose();
     }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case CheckDue:
+            case Signal.CheckDue:
                 var isPrimary = SiteContext.Of(Context.System).ViewFor(_settings.Owner).TakesCommands;
                 _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: isPrimary, _stopped.Token);
                 break;
@@ -126,7 +121,7 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
         if (result.Newest is { } newest)
             _metrics.Record(newest);
         var untilDue = result.IsBusy ? BusyInterval : result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
-        _timers.StartSingleTimer(this, new CheckDue(), untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
+        Timers.StartSingleTimer(Signal.CheckDue, untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
     }
 
     // Runs outside the actor after its first await, so it uses only immutable fields.
@@ -152,7 +147,10 @@ internal sealed class BackupScheduler : UntypedActor, IDisposable
             self.Tell(result, ActorRefs.NoSender);
     }
 
-    private sealed record CheckDue : ILocalMessage;
+    private enum Signal
+    {
+        CheckDue,
+    }
 
     private sealed record Checked(DateTimeOffset? Newest, string? Failure, int ExemptFiles = 0, bool IsBusy = false) : ILocalMessage;
 }

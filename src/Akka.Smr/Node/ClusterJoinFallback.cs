@@ -12,14 +12,12 @@ namespace Akka.Smr.Node;
 /// others for an existing cluster and creates one if there is none, and the others join through it. The actor stops once this node has
 /// joined.
 /// </summary>
-internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeSpan formAfter) : UntypedActor, IWithTimers
+internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeSpan formAfter) : TimerActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private (string? Leader, long Term) _seen;
     private TimeSpan? _triedAt;
-
-    public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -29,7 +27,7 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, InitialStateAsEvents, typeof(IMemberEvent));
-        Timers.StartPeriodicTimer(CheckStatus.Instance, CheckStatus.Instance, formAfter / 2);
+        ScheduleCheck();
     }
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
@@ -38,7 +36,8 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     {
         switch (message)
         {
-            case CheckStatus:
+            case Signal.CheckStatus:
+                ScheduleCheck();
                 replica.Tell(GetStatus.Instance);
                 break;
             case StatusReport report:
@@ -56,6 +55,8 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
                 break;
         }
     }
+
+    private void ScheduleCheck() => Timers.StartSingleTimer(Signal.CheckStatus, formAfter / 2);
 
     private void OnStatus(GroupStatus status)
     {
@@ -88,8 +89,8 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
         _cluster.JoinSeedNodes(seeds);
     }
 
-    private sealed record CheckStatus : ILocalMessage
+    private enum Signal
     {
-        public static CheckStatus Instance { get; } = new();
+        CheckStatus,
     }
 }

@@ -15,12 +15,11 @@ internal sealed record TakeFinalSnapshots : ILocalMessage
 /// Lets the replicas of a stopping node take snapshots, a few at a time. If a thousand started at once, all of them might miss the
 /// deadline, and their writes would delay the rest of the shutdown.
 /// </summary>
-internal sealed class FinalSnapshots(IReadOnlyList<IActorRef> replicas, TimeSpan timeout, IActorRef requester) : UntypedActor
+internal sealed class FinalSnapshots(IReadOnlyList<IActorRef> replicas, TimeSpan timeout, IActorRef requester) : TimerActor
 {
     /// <summary>The number of snapshots that are in progress at the same time.</summary>
     public const int Concurrency = 32;
 
-    private readonly ActorTimers _timers = new(Context);
     private int _asked;
     private int _answered;
     private int _saved;
@@ -30,14 +29,9 @@ internal sealed class FinalSnapshots(IReadOnlyList<IActorRef> replicas, TimeSpan
 
     protected override void PreStart()
     {
-        _timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, timeout);
+        Timers.StartSingleTimer(Signal.TimedOut, timeout);
         Continue();
     }
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -48,7 +42,7 @@ internal sealed class FinalSnapshots(IReadOnlyList<IActorRef> replicas, TimeSpan
                 _saved += done.Succeeded ? 1 : 0;
                 Continue();
                 break;
-            case TimedOut:
+            case Signal.TimedOut:
                 Context.GetLogger().Warning(
                     "{0} of {1} replicas have not taken a snapshot within {2} ms, and replay their logs at the next start. "
                     + "Raise akka.smr.stop-snapshot-timeout to give them more time.",
@@ -75,8 +69,8 @@ internal sealed class FinalSnapshots(IReadOnlyList<IActorRef> replicas, TimeSpan
         Context.Stop(Self);
     }
 
-    private sealed record TimedOut : ILocalMessage
+    private enum Signal
     {
-        public static TimedOut Instance { get; } = new();
+        TimedOut,
     }
 }

@@ -12,13 +12,12 @@ namespace Akka.Smr.Node;
 /// status request wakes no group.
 /// </summary>
 #pragma warning disable CA1001 // PostStop disposes the metrics.
-internal sealed class HealthSurveyActor : UntypedActor
+internal sealed class HealthSurveyActor : TimerActor
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly HealthMetrics _metrics = new();
     private readonly HashSet<IActorRef> _replicas = [];
 
@@ -33,16 +32,9 @@ internal sealed class HealthSurveyActor : UntypedActor
 
     public static Props Props() => Actor.Props.Create(static () => new HealthSurveyActor());
 
-    protected override void PreStart() => _timers.StartSingleTimer(Step.Ask, Step.Ask, Interval);
+    protected override void PreStart() => Timers.StartSingleTimer(Step.Ask, Interval);
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        _metrics.Dispose();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => _metrics.Dispose();
 
     protected override void OnReceive(object message)
     {
@@ -80,7 +72,7 @@ internal sealed class HealthSurveyActor : UntypedActor
 
     private void StartRound()
     {
-        _timers.StartSingleTimer(Step.Ask, Step.Ask, Interval);
+        Timers.StartSingleTimer(Step.Ask, Interval);
         if (!HealthMetrics.IsObserved)
         {
             _metrics.Verdicts = [];
@@ -90,7 +82,7 @@ internal sealed class HealthSurveyActor : UntypedActor
         _answers.Clear();
         foreach (var replica in _replicas)
             replica.Tell(GetStatus.Instance, Self);
-        _timers.StartSingleTimer(Step.Judge, Step.Judge, ReplyTimeout);
+        Timers.StartSingleTimer(Step.Judge, ReplyTimeout);
     }
 
     private void AskMembers(GroupStatus own)

@@ -12,13 +12,12 @@ namespace Akka.Smr.Node;
 internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
-internal sealed class InventorySurvey(SurveyInventories request) : UntypedActor
+internal sealed class InventorySurvey(SurveyInventories request) : TimerActor
 {
     private const int Rounds = 5;
 
     private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly SortedSet<int> _awaited = [.. Enumerable.Range(0, request.Nodes.Count)];
     private readonly List<NodeInventory> _inventories = [];
     private int _rounds;
@@ -27,14 +26,7 @@ internal sealed class InventorySurvey(SurveyInventories request) : UntypedActor
 
     protected override void PreStart() => AskAwaited();
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        request.Caller.Answer(Results.Done(_inventories, default));
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => request.Caller.Answer(Results.Done(_inventories, default));
 
     protected override void OnReceive(object message)
     {
@@ -51,10 +43,10 @@ internal sealed class InventorySurvey(SurveyInventories request) : UntypedActor
                 if (_awaited.Remove(inventory.Number))
                     _inventories.Add(inventory);
                 break;
-            case RoundEnded when _rounds < Rounds:
+            case Signal.RoundEnded when _rounds < Rounds:
                 AskAwaited();
                 break;
-            case RoundEnded:
+            case Signal.RoundEnded:
                 Context.GetLogger().Warning(
                     "A backup has asked other nodes for their groups and regions, and these have not answered within {0} s: {1}. They are "
                     + "down or unreachable, or run version 1.1.0 or earlier. The backup lacks any group or region that only they know.",
@@ -75,8 +67,11 @@ internal sealed class InventorySurvey(SurveyInventories request) : UntypedActor
         _rounds++;
         foreach (var number in _awaited)
             Context.ActorSelection(AddressCache.SystemAt(request.Nodes[number]) / GroupPaths.Guardian).Tell(new Identify(number), Self);
-        _timers.StartSingleTimer(this, new RoundEnded(), RoundInterval);
+        Timers.StartSingleTimer(Signal.RoundEnded, RoundInterval);
     }
 
-    private sealed record RoundEnded : ILocalMessage;
+    private enum Signal
+    {
+        RoundEnded,
+    }
 }

@@ -32,7 +32,7 @@ internal sealed record StopGroups : ILocalMessage
 }
 
 /// <summary>Tracks the groups of its node and shuts them down when the node leaves.</summary>
-internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTimers
+internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 {
     /// <summary>After this time, a file-based journal has created its file.</summary>
     private static readonly TimeSpan StorageCheckDelay = TimeSpan.FromSeconds(10);
@@ -52,8 +52,6 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private IActorRef _healthSurvey = ActorRefs.Nobody;
     private bool _isLeaving;
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
     public static Props Props(SmrSettings settings) => Actor.Props.Create(() => new SmrGuardian(settings));
 
     protected override void PreStart()
@@ -62,7 +60,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         if (Context.System.Scheduler is not ISimulatedScheduler)
             _healthSurvey = Context.ActorOnSameDispatcher(HealthSurveyActor.Props(), "health");
         if (_notStarted.Count > 0)
-            Timers.StartSingleTimer(StartOverdue.Instance, StartOverdue.Instance, StartExpectedWithin);
+            Timers.StartSingleTimer(Signal.StartOverdue, StartExpectedWithin);
     }
 
     protected override void OnReceive(object message)
@@ -85,7 +83,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             case GetInventory request:
                 Sender.Tell(ClusterInventory.Describe(Smr.Get(Context.System), request));
                 break;
-            case StartOverdue:
+            case Signal.StartOverdue:
                 foreach (var section in _notStarted.Values)
                     _log.Warning("{0}", SettingsWarnings.NeverStarted(section, StartExpectedWithin));
                 break;
@@ -97,7 +95,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 _handingOver.Remove(Sender);
                 AnswerOnceDone(_handingOver);
                 break;
-            case HandOverTimedOut:
+            case Signal.HandOverTimedOut:
                 EndHandOver();
                 break;
             case TakeFinalSnapshots when settings.StopSnapshotTimeout == TimeSpan.Zero || _groups.Count == 0:
@@ -125,7 +123,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     {
         _groups[started.Settings.Name] = started;
         if (_notStarted.Remove(started.Settings.Name) && _notStarted.Count == 0)
-            Timers.Cancel(StartOverdue.Instance);
+            Timers.Cancel(Signal.StartOverdue);
         if (_isLeaving)
         {
             started.Proxy.Tell(PrepareToLeave.Instance);
@@ -170,7 +168,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 HandOverBy(replica);
         }
 
-        Timers.StartSingleTimer(HandOverTimedOut.Instance, HandOverTimedOut.Instance, settings.HandOverTimeout);
+        Timers.StartSingleTimer(Signal.HandOverTimedOut, settings.HandOverTimeout);
         AnswerOnceDone(_handingOver);
     }
 
@@ -224,19 +222,15 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         foreach (var requester in _waiting)
             requester.Tell(Done.Instance);
         _waiting.Clear();
-        Timers.Cancel(HandOverTimedOut.Instance);
+        Timers.Cancel(Signal.HandOverTimedOut);
     }
 
     /// <summary>A group's files exist by now and can be checked.</summary>
     internal sealed record CheckStorage(GroupSettings Settings) : ILocalMessage;
 
-    private sealed record StartOverdue : ILocalMessage
+    private enum Signal
     {
-        public static StartOverdue Instance { get; } = new();
-    }
-
-    private sealed record HandOverTimedOut : ILocalMessage
-    {
-        public static HandOverTimedOut Instance { get; } = new();
+        StartOverdue,
+        HandOverTimedOut,
     }
 }

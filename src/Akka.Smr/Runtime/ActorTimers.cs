@@ -6,8 +6,8 @@ namespace Akka.Smr.Runtime;
 /// Per-actor timers like those of <see cref="IWithTimers"/>, but on the <see cref="DedicatedThreadScheduler"/>, so they fire even while the
 /// application blocks the .NET thread pool. The message of a cancelled or restarted timer never reaches the actor, even if it is already in
 /// the mailbox.
-/// <para>The actor must pass each message to <see cref="Admit"/> in <c>AroundReceive</c>. A persistent actor does so in <c>OnCommand</c>,
-/// which also receives the messages that Akka.NET has stashed. The actor calls <see cref="CancelAll"/> when it stops.</para>
+/// <para>Derive from <see cref="TimerActor"/> to get them. A persistent actor instead passes each message to <see cref="Admit"/> in
+/// <c>OnCommand</c>, which also receives the messages that Akka.NET has stashed, and calls <see cref="CancelAll"/> when it stops.</para>
 /// </summary>
 internal sealed class ActorTimers(IActorContext context)
 {
@@ -25,6 +25,17 @@ internal sealed class ActorTimers(IActorContext context)
         _timers.Add(key, timer);
         timer.Timer = _scheduler.ScheduleTellOnceCancelable(delay > TimeSpan.Zero ? delay : TimeSpan.Zero, _self, timer, _self);
     }
+
+    /// <summary>
+    /// Starts a timer that carries no data, so the signal is both its key and its message. Each class declares its signals in a private
+    /// enum, which keeps them apart from those of the actor's other components.
+    /// </summary>
+    public void StartSingleTimer<TSignal>(TSignal signal, TimeSpan delay)
+        where TSignal : struct, Enum => StartSingleTimer(Boxed<TSignal>.Values[signal], Boxed<TSignal>.Values[signal], delay);
+
+    /// <summary>Returns true if the timer of this signal is pending.</summary>
+    public bool IsTimerActive<TSignal>(TSignal signal)
+        where TSignal : struct, Enum => IsTimerActive(Boxed<TSignal>.Values[signal]);
 
     /// <summary>Returns true if a timer with this key is pending.</summary>
     public bool IsTimerActive(object key) => _timers.ContainsKey(key);
@@ -57,6 +68,14 @@ internal sealed class ActorTimers(IActorContext context)
         _timers.Remove(timer.Key);
         message = timer.Message;
         return true;
+    }
+
+    // Some actors check a timer for every request, so each signal is boxed only once.
+    private static class Boxed<TSignal>
+        where TSignal : struct, Enum
+    {
+        public static readonly Dictionary<TSignal, object> Values =
+            Enum.GetValues<TSignal>().ToDictionary(static signal => signal, static signal => (object)signal);
     }
 
     // A class rather than a record, because instances are compared by reference.

@@ -60,13 +60,13 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
     /// <summary>Handles a report or a timer's message. Returns false for any other message.</summary>
     public bool Receive(object message)
     {
-        if (message is Tick)
+        if (message is Signal.Tick)
             OnTick();
         else if (message is SiteReport { Id: 0 } polled && _activeSince is not null)
             OnPolled(polled);
         else if (message is SiteReport report && report.Id == _requestId)
             OnTaken(report);
-        return message is Tick or SiteReport;
+        return message is Signal.Tick or SiteReport;
     }
 
     private void Stop()
@@ -82,7 +82,7 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
             return;
         var isDriver = Settings.Nodes.FirstOrDefault(node => node.Address == peers.OwnAddress || peers.IsUp(node.Address))?.Address
             == peers.OwnAddress;
-        timers.StartSingleTimer(Tick.Instance, Tick.Instance, isDriver ? Settings.CutInterval / PollsPerCut : Settings.HeartbeatInterval);
+        timers.StartSingleTimer(Signal.Tick, isDriver ? Settings.CutInterval / PollsPerCut : Settings.HeartbeatInterval);
         if (!isDriver)
         {
             Stop();
@@ -203,8 +203,8 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
             + $"{_pending[0].Cut.At:u} yet. If it is not making its first copy, check those replicas and the capacity of the link.";
     }
 
-    private sealed record Tick : ILocalMessage
+    private enum Signal
     {
-        public static Tick Instance { get; } = new();
+        Tick,
     }
 }

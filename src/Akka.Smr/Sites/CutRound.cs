@@ -10,11 +10,10 @@ namespace Akka.Smr.Sites;
 /// confirmed its pause, because no leader admits a command between its pause and its cut. It is an actor of its own, so that the pause
 /// never waits for a disk or the thread pool.
 /// </summary>
-internal sealed class CutRound(SiteSettings settings) : UntypedActor
+internal sealed class CutRound(SiteSettings settings) : TimerActor
 {
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly RandomSource _random = RandomSource.For(Context.System, "cuts");
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
     private RequestCompletion? _caller;
@@ -24,11 +23,6 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
     private long _utcTicks;
 
     public static Props Props(SiteSettings settings) => Actor.Props.Create(() => new CutRound(settings));
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-
-    protected override void PostStop() => _timers.CancelAll();
 
     protected override void OnReceive(object message)
     {
@@ -49,7 +43,7 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
             case Signal.Search:
                 foreach (var silent in _groups.Values.Where(static group => !group.IsDone))
                     Search(silent);
-                _timers.StartSingleTimer(Signal.Search, Signal.Search, SearchInterval);
+                Timers.StartSingleTimer(Signal.Search, SearchInterval);
                 break;
             case Signal.Deadline:
                 Fail(_groups.Values.Where(static group => !group.IsDone).ToList());
@@ -67,14 +61,14 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
         _groups.Clear();
         groups.ForEach(group => _groups.Add(group.Scope.Name, group));
         (_caller, _id) = (start.Caller, _random.NextLong() | 1);
-        _timers.StartSingleTimer(Signal.Search, Signal.Search, SearchInterval);
+        Timers.StartSingleTimer(Signal.Search, SearchInterval);
         Begin(CutStep.Prepare);
     }
 
     private void Begin(CutStep step)
     {
         (_step, _awaited, _utcTicks) = (step, _groups.Count, Context.System.Scheduler.Now.UtcTicks);
-        _timers.StartSingleTimer(Signal.Deadline, Signal.Deadline, step == CutStep.Pause ? settings.MaxPause : settings.Timeout / 4);
+        Timers.StartSingleTimer(Signal.Deadline, step == CutStep.Pause ? settings.MaxPause : settings.Timeout / 4);
         foreach (var group in _groups.Values)
         {
             group.IsDone = false;
@@ -108,7 +102,7 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
         (group.IsDone, group.Leader, group.Token, group.Position) = (true, Sender, reply.Token, reply.Position);
         if (--_awaited > 0)
             return;
-        _timers.Cancel(Signal.Search);
+        Timers.Cancel(Signal.Search);
         if (_step == CutStep.Cut)
             Succeed();
         else
@@ -135,7 +129,7 @@ internal sealed class CutRound(SiteSettings settings) : UntypedActor
 
     private void Finish(in SmrResult<object?> result)
     {
-        _timers.CancelAll();
+        Timers.CancelAll();
         var caller = _caller!;
         _caller = null;
         caller.Answer(result);

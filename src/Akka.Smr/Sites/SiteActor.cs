@@ -16,11 +16,10 @@ namespace Akka.Smr.Sites;
 /// Knows the role of its node's site. It stores that role, exchanges it with the nodes of both sites, and publishes it to the node's
 /// replicas and proxies. At the primary it takes cuts, and at the standby it stores them.
 /// </summary>
-internal sealed class SiteActor : UntypedActor, IDisposable
+internal sealed class SiteActor : TimerActor, IDisposable
 {
     private readonly HandlerCulture _culture = HandlerCulture.Of(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorTimers _timers = new(Context);
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly GroupSettings _defaults;
     private readonly string _node;
@@ -47,7 +46,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         _peers = new SitePeers((ExtendedActorSystem)Context.System, Settings);
         _store = new SiteStore(Context, defaults, node, OnStored, OnFault);
         _cuts = new CutService(Context, _site, _peers);
-        _driver = new CutDriver(Context, _timers, _site, _peers);
+        _driver = new CutDriver(Context, Timers, _site, _peers);
         _inventory = new InventoryKeeper(Context, _site, _peers);
         _agreement = new AgreementKeeper(Context, _site, _peers, _store);
     }
@@ -95,14 +94,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         OnHeartbeat();
     }
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        SiteMetrics.Remove(_site);
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => SiteMetrics.Remove(_site);
 
     protected override void OnReceive(object message)
     {
@@ -111,7 +103,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
             case SnapshotStoreCall.Answered answer:
                 _store.OnAnswered(answer);
                 break;
-            case HeartbeatDue:
+            case Signal.HeartbeatDue:
                 OnHeartbeat();
                 break;
             case SiteHello hello when _state is not null && IsOfDeployment(hello.Site, hello.Record):
@@ -148,7 +140,7 @@ internal sealed class SiteActor : UntypedActor, IDisposable
 
     private void OnHeartbeat()
     {
-        _timers.StartSingleTimer(HeartbeatDue.Instance, HeartbeatDue.Instance, Settings.HeartbeatInterval);
+        Timers.StartSingleTimer(Signal.HeartbeatDue, Settings.HeartbeatInterval);
         if (_state is null)
         {
             if (!_isLoading)
@@ -376,8 +368,8 @@ internal sealed class SiteActor : UntypedActor, IDisposable
         };
     }
 
-    private sealed record HeartbeatDue : ILocalMessage
+    private enum Signal
     {
-        public static HeartbeatDue Instance { get; } = new();
+        HeartbeatDue,
     }
 }

@@ -16,9 +16,8 @@ internal sealed record SiteSurveyRequest(SiteRequest Message, IReadOnlyList<stri
 }
 
 /// <summary>Executes one <see cref="SiteSurveyRequest"/>.</summary>
-internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings) : UntypedActor
+internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings) : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
     private readonly Dictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
     private enum Signal
@@ -34,17 +33,12 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
 
     protected override void PreStart()
     {
-        _timers.StartSingleTimer(Signal.Deadline, Signal.Deadline, request.Delay + settings.Timeout);
+        Timers.StartSingleTimer(Signal.Deadline, request.Delay + settings.Timeout);
         if (request.Delay > TimeSpan.Zero)
-            _timers.StartSingleTimer(Signal.Send, Signal.Send, request.Delay);
+            Timers.StartSingleTimer(Signal.Send, request.Delay);
         else
             OnReceive(Signal.Send);
     }
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -54,7 +48,7 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
         {
             foreach (var address in request.Addresses.Where(address => !_reports.ContainsKey(address)))
                 SitePeers.At(Context.System, address).Tell(request.Message, Self);
-            _timers.StartSingleTimer(Signal.Send, Signal.Send, settings.Timeout / 3);
+            Timers.StartSingleTimer(Signal.Send, settings.Timeout / 3);
         }
 
         if (message is not Signal.Deadline && !request.Addresses.All(_reports.ContainsKey))

@@ -50,6 +50,19 @@ public sealed class ActorTimersTests() : Akka.TestKit.Xunit2.TestKit(
         Assert.False(timers.IsTimerActive("another"));
     });
 
+    [Fact]
+    public async Task Signals_of_different_enums_with_the_same_value_are_separate_timers() => await Expect(
+        (timers, pass) =>
+        {
+            timers.StartSingleTimer(DayOfWeek.Sunday, Second);
+            timers.StartSingleTimer(SeekOrigin.Begin, Second);
+            timers.Cancel(SeekOrigin.Begin);
+            Assert.True(timers.IsTimerActive(DayOfWeek.Sunday));
+            Assert.False(timers.IsTimerActive(SeekOrigin.Begin));
+            pass(Second);
+        },
+        nameof(DayOfWeek.Sunday));
+
     /// <summary>Runs a script inside an actor and expects the messages that the actor then receives. The script can advance time.</summary>
     private async Task Expect(Action<ActorTimers, Action<TimeSpan>> script, params string[] messages)
     {
@@ -61,25 +74,21 @@ public sealed class ActorTimersTests() : Akka.TestKit.Xunit2.TestKit(
         await ExpectMsgAsync((End, owner), WaitTimeout);
     }
 
-    private sealed class Owner : UntypedActor
+    private sealed class Owner : TimerActor
     {
-        private readonly ActorTimers _timers = new(Context);
         private readonly IActorRef _witness;
 
         public Owner(IActorRef witness) => _witness = witness;
-
-        protected override bool AroundReceive(Receive receive, object message) =>
-            !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
         protected override void OnReceive(object message)
         {
             if (message is not Action<ActorTimers, Action<TimeSpan>> script)
             {
-                _witness.Tell(((string)message, Sender));
+                _witness.Tell((message.ToString(), Sender));
                 return;
             }
 
-            script(_timers, ((TestScheduler)Context.System.Scheduler).Advance);
+            script(Timers, ((TestScheduler)Context.System.Scheduler).Advance);
             Self.Tell(End);
         }
     }

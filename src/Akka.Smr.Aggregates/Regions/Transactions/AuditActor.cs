@@ -6,20 +6,14 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
 /// <summary>Lets a node have a restored region compared by another node, which has started regions that the first one lacks.</summary>
-internal sealed class AuditActor : UntypedActor
+internal sealed class AuditActor : TimerActor
 {
     private const string Name = "smr-audits";
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly Dictionary<long, AskNode> _pending = [];
     private long _lastNumber;
 
     public static IActorRef Start(ExtendedActorSystem system) => system.SystemActorOf(Props.Create<AuditActor>(), Name);
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -29,7 +23,7 @@ internal sealed class AuditActor : UntypedActor
                 // The time keeps a reply to an earlier run of this node from matching.
                 _lastNumber = Math.Max(_lastNumber + 1, Context.System.Scheduler.Now.UtcTicks);
                 _pending[_lastNumber] = ask;
-                _timers.StartSingleTimer(ask, new Overdue(_lastNumber), ask.Patience);
+                Timers.StartSingleTimer(ask, new Overdue(_lastNumber), ask.Patience);
                 Context.ActorSelection($"{ask.Address}/system/{Name}")
                     .Tell(new AuditRequest(_lastNumber, ask.Region) { LostShards = ask.LostShards }, Self);
                 break;
@@ -37,7 +31,7 @@ internal sealed class AuditActor : UntypedActor
                 _ = Serve(Context.System, request, Sender);
                 break;
             case AuditReply reply when _pending.Remove(reply.Number, out var answered):
-                _timers.Cancel(answered);
+                Timers.Cancel(answered);
                 answered.Caller.Answer(new SmrResult<object?> { Value = reply.Findings });
                 break;
             case Overdue overdue when _pending.Remove(overdue.Number, out var unanswered):

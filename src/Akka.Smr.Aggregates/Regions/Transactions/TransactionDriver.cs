@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// Drives the transactions that start on this node, and resolves the overdue ones of the shards that this node leads. A node creates it
 /// for its first transaction.
 /// </summary>
-internal sealed class TransactionDriver(RegionExtension regions, string node) : UntypedActor, ITransactionHost
+internal sealed class TransactionDriver(RegionExtension regions, string node) : TimerActor, ITransactionHost
 {
     // One entry removes the records of all commits that a shard has finished in this time.
     private const int MaxForgottenAtOnce = 64;
@@ -20,7 +20,6 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly ActorSystem _system = Context.System;
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RandomSource _random = RandomSource.For(Context.System, "transactions");
     private readonly TransactionMetrics _metrics = new(node);
@@ -72,7 +71,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         if (!_toForget.TryGetValue(shard, out var batch))
         {
             _toForget.Add(shard, batch = new ForgetBatch());
-            _timers.StartSingleTimer(batch, new Delayed(() => SendForgotten(shard)), ForgetDelay);
+            Timers.StartSingleTimer(batch, new Delayed(() => SendForgotten(shard)), ForgetDelay);
         }
 
         batch.Commits.Add((home.Id, attempt));
@@ -84,14 +83,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
 
     protected override void PreStart() => _metrics.StartReporting();
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        _metrics.StopReporting();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => _metrics.StopReporting();
 
     protected override void OnReceive(object message)
     {
@@ -244,7 +236,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         void AnswerAt(TimeSpan due, TransactionResult result)
         {
             if (due - _system.Scheduler.HighResMonotonicClock is { Ticks: > 0 } left)
-                _timers.StartSingleTimer(transaction!, new Delayed(() => AnswerAt(due, result)), left);
+                Timers.StartSingleTimer(transaction!, new Delayed(() => AnswerAt(due, result)), left);
             else
                 Answer(result);
         }
@@ -284,7 +276,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     private void SendForgotten((string Region, int Shard) shard)
     {
         _toForget.Remove(shard, out var batch);
-        _timers.Cancel(batch!);
+        Timers.Cancel(batch!);
         var forget = new ForgetCommits(batch!.Commits)
         {
             Dependencies = [.. batch.Receipts.Select(static receipt => new Dependency(receipt.Key, receipt.Value))],

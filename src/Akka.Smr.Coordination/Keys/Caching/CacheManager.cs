@@ -13,14 +13,13 @@ namespace Akka.Smr.Coordination.Keys.Caching;
 /// Acquires key ranges for this node's caches under one session, and returns a range as soon as a writer recalls it. The local cache is
 /// invalidated first, and then the group is notified.
 /// </summary>
-internal sealed class CacheManager : UntypedActor
+internal sealed class CacheManager : TimerActor
 {
     // A range that was just written is likely to be written again.
     private static readonly TimeSpan DelayAfterRecall = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(10);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly Dictionary<KeySpan, CachedRange> _ranges = [];
     private readonly StoreClient _store;
     private readonly NodeTime _time;
@@ -37,9 +36,6 @@ internal sealed class CacheManager : UntypedActor
 
     public static Props Props(StoreClient store, NodeTime time, CacheLimits limits, Func<SessionOptions, Task<Session>> open) =>
         Actor.Props.Create(() => new CacheManager(store, time, limits, open));
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -77,7 +73,6 @@ internal sealed class CacheManager : UntypedActor
 
     protected override void PostStop()
     {
-        _timers.CancelAll();
         foreach (var range in _ranges.Values)
             range.Invalidate();
 
@@ -115,7 +110,7 @@ internal sealed class CacheManager : UntypedActor
         if (session is null)
             return;
         _session = session;
-        _timers.StartSingleTimer(Step.CleanUp, Step.CleanUp, _limits.KeepFor / 4);
+        Timers.StartSingleTimer(Step.CleanUp, _limits.KeepFor / 4);
         foreach (var range in _ranges.Values.Where(range => _time.Now - range.Cache.ReadAt < _limits.KeepFor).ToList())
             Acquire(range.Cache);
     }
@@ -169,7 +164,7 @@ internal sealed class CacheManager : UntypedActor
                 Return(session, found.Recalled);
         }
 
-        _timers.StartSingleTimer(Step.Listen, Step.Listen, delay);
+        Timers.StartSingleTimer(Step.Listen, delay);
     }
 
     private void Return(Session session, IReadOnlyCollection<KeySpan> spans)
@@ -196,7 +191,7 @@ internal sealed class CacheManager : UntypedActor
         {
             if (unread.Length > 0)
                 Return(session, unread);
-            _timers.StartSingleTimer(Step.CleanUp, Step.CleanUp, _limits.KeepFor / 4);
+            Timers.StartSingleTimer(Step.CleanUp, _limits.KeepFor / 4);
         }
         else
         {

@@ -47,7 +47,7 @@ internal sealed class SurveyCall(SurveyRequest request, GroupSettings settings, 
                     Add(configuration.Members.ToArray().Select(MemberNames.AddressOf));
                 FinishIfSettled();
                 break;
-            case Retry:
+            case Signal.Retry:
                 foreach (var (address, _) in _reports.Where(pair => !IsSettled(pair.Value)))
                     replicas.At(address)?.Tell(request.Message, Self);
                 ScheduleRetry();
@@ -74,7 +74,7 @@ internal sealed class SurveyCall(SurveyRequest request, GroupSettings settings, 
         }
     }
 
-    private void ScheduleRetry() => Timers.StartSingleTimer(Retry.Instance, Retry.Instance, Settings.RetryInterval / 2);
+    private void ScheduleRetry() => Timers.StartSingleTimer(Signal.Retry, Settings.RetryInterval / 2);
 
     private void FinishIfSettled()
     {
@@ -86,8 +86,8 @@ internal sealed class SurveyCall(SurveyRequest request, GroupSettings settings, 
         _reports.Values.OfType<SurvivorReport>().OrderBy(static report => MemberNames.NameOf(report.Self), StringComparer.Ordinal).ToList(),
         default));
 
-    private sealed record Retry : ILocalMessage
+    private enum Signal
     {
-        public static Retry Instance { get; } = new();
+        Retry,
     }
 }

@@ -17,12 +17,11 @@ namespace Akka.Smr.Replicas.Effects;
 /// of attempts also produces a result. The executor is separate from the replica actor, so that a user's actor that is slow to stop cannot
 /// block the replica.
 /// </summary>
-internal sealed class EffectExecutor : UntypedActor
+internal sealed class EffectExecutor : TimerActor
 {
     private readonly GroupSettings _settings;
     private readonly Props _worker;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorTimers _timers = new(Context);
     private readonly RandomSource _random;
     private readonly SiteLease? _lease;
     private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
@@ -46,11 +45,6 @@ internal sealed class EffectExecutor : UntypedActor
     private int MaxResultBytes => _settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
 
     public static Props Props(GroupSettings settings, Props worker) => Actor.Props.Create(() => new EffectExecutor(settings, worker));
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-
-    protected override void PostStop() => _timers.CancelAll();
 
     protected override void OnReceive(object message)
     {
@@ -104,7 +98,7 @@ internal sealed class EffectExecutor : UntypedActor
     {
         if (!_effects.Remove(id, out var effect))
             return;
-        _timers.Cancel(id);
+        Timers.Cancel(id);
         _proposed.Remove(effect.Proposal);
         if (effect.Worker is { } worker)
             Context.Stop(worker);
@@ -130,7 +124,7 @@ internal sealed class EffectExecutor : UntypedActor
                 continue;
             if (_lease is { IsHeld: false })
             {
-                _timers.StartSingleTimer(_lease, new CheckLease(), _settings.Raft.HeartbeatInterval);
+                Timers.StartSingleTimer(Signal.CheckLease, _settings.Raft.HeartbeatInterval);
                 return;
             }
 
@@ -241,7 +235,7 @@ internal sealed class EffectExecutor : UntypedActor
     private void ScheduleRetry(EffectExecution effect)
     {
         effect.IsBackingOff = true;
-        _timers.StartSingleTimer(effect.Pending.Id, new RetryEffect(effect.Pending.Id), effect.Backoff.Next());
+        Timers.StartSingleTimer(effect.Pending.Id, new RetryEffect(effect.Pending.Id), effect.Backoff.Next());
     }
 
     private void Propose(EffectExecution effect, byte[] answer)
@@ -306,7 +300,10 @@ internal sealed class EffectExecutor : UntypedActor
         public bool IsGivenUp { get; set; }
     }
 
-    private sealed record CheckLease : ILocalMessage;
+    private enum Signal
+    {
+        CheckLease,
+    }
 
     private sealed record RetryEffect(WorkId EffectId) : ILocalMessage;
 }

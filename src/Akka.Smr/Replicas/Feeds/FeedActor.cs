@@ -17,7 +17,7 @@ namespace Akka.Smr.Replicas.Feeds;
 /// Manages a replica's event feed. It stores the chunks that the state machine closes, fetches missing chunks and serves readers. It is
 /// created on first use.
 /// </summary>
-internal sealed class FeedActor : UntypedActor
+internal sealed class FeedActor : TimerActor
 {
     private const int MaxWaitingReaders = 4096;
     private const int MaxCachedChunks = 8;
@@ -28,7 +28,6 @@ internal sealed class FeedActor : UntypedActor
     private readonly MessageCompressor _compressor = MessageCompressor.Of(Context.System);
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorTimers _timers = new(Context);
     private readonly IActorRef _replica = Context.Parent;
     private readonly SnapshotStoreClient _store;
     private readonly ChunkStore _chunks;
@@ -57,7 +56,7 @@ internal sealed class FeedActor : UntypedActor
         _settings = settings;
         _store = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_store, new SnapshotIds(settings, self.Storage).Events, OnStoreFailed);
-        _fetcher = new ChunkFetcher(settings, Context, _timers, OnFetched, OnChunkUnavailable);
+        _fetcher = new ChunkFetcher(settings, Context, Timers, OnFetched, OnChunkUnavailable);
     }
 
     private long FirstChunk => _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number;
@@ -66,11 +65,6 @@ internal sealed class FeedActor : UntypedActor
     public static Props Props(GroupSettings settings, Identity self) => Actor.Props.Create(() => new FeedActor(settings, self));
 
     protected override void PreStart() => _chunks.Open();
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -116,7 +110,7 @@ internal sealed class FeedActor : UntypedActor
             case FetchAgain:
                 _fetcher.OnTimer();
                 break;
-            case RetryStore:
+            case Signal.RetryStore:
                 _chunks.Resume();
                 break;
             default:
@@ -160,7 +154,7 @@ internal sealed class FeedActor : UntypedActor
                 continue;
             }
 
-            _timers.Cancel(reader);
+            Timers.Cancel(reader);
             Serve(reader);
         }
     }
@@ -224,7 +218,7 @@ internal sealed class FeedActor : UntypedActor
         }
 
         _waiting.Add(reader);
-        _timers.StartSingleTimer(reader, new ReaderWaitExpired(reader), reader.Request.Wait < MaxWait ? reader.Request.Wait : MaxWait);
+        Timers.StartSingleTimer(reader, new ReaderWaitExpired(reader), reader.Request.Wait < MaxWait ? reader.Request.Wait : MaxWait);
     }
 
     private void ServeFrom(FeedChunk chunk, ServeEvents reader, long next)
@@ -344,13 +338,13 @@ internal sealed class FeedActor : UntypedActor
         _lastFailure = reason;
         foreach (var snapshot in _confirming.ToArray())
             Confirm(snapshot, $"Published events can't be stored: {reason}");
-        _timers.StartSingleTimer(RetryStore.Instance, RetryStore.Instance, _settings.JournalRestartInterval);
+        Timers.StartSingleTimer(Signal.RetryStore, _settings.JournalRestartInterval);
     }
 
     private sealed record ReaderWaitExpired(ServeEvents Reader) : ILocalMessage;
 
-    private sealed record RetryStore : ILocalMessage
+    private enum Signal
     {
-        public static RetryStore Instance { get; } = new();
+        RetryStore,
     }
 }

@@ -16,12 +16,11 @@ internal sealed record HistoricalQueryAnswered(Outcome? Outcome, string Fault) :
 /// <summary>
 /// A temporary copy of the state machine, next to the live one. It recovers to a historical state, answers one query and stops.
 /// </summary>
-internal sealed class HistoricalStateMachine : UntypedActor
+internal sealed class HistoricalStateMachine : TimerActor
 {
     // The number of entries that are sent to the copy in one message.
     private const int StepEntries = 4096;
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly IActorRef _replica = Context.Parent;
     private readonly TimeSpan _stuckHandlerTimeout;
     private bool _isAnswered;
@@ -43,7 +42,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
         for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
             machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));
         machine.Tell(new RunQueries(new[] { new PendingQuery(1, query) }));
-        _timers.StartSingleTimer(QueryTimedOut.Instance, QueryTimedOut.Instance, PastQuery.QueryTimeout);
+        Timers.StartSingleTimer(Signal.QueryTimedOut, PastQuery.QueryTimeout);
     }
 
     /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
@@ -53,9 +52,6 @@ internal sealed class HistoricalStateMachine : UntypedActor
         Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, receipts, query));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -79,7 +75,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
             case HandlerStuck or HandlerReturned:
                 _replica.Tell(message, Self);
                 break;
-            case QueryTimedOut:
+            case Signal.QueryTimedOut:
                 Answer(new HistoricalQueryAnswered(null, $"Rebuilding the state took more than {PastQuery.QueryTimeout.TotalSeconds} s."));
                 break;
             default:
@@ -88,11 +84,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
         }
     }
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        Answer(new HistoricalQueryAnswered(null, "The replica has stopped."));
-    }
+    protected override void PostStop() => Answer(new HistoricalQueryAnswered(null, "The replica has stopped."));
 
     private void Answer(HistoricalQueryAnswered answer)
     {
@@ -103,8 +95,8 @@ internal sealed class HistoricalStateMachine : UntypedActor
         Context.Stop(Self);
     }
 
-    private sealed record QueryTimedOut : ILocalMessage
+    private enum Signal
     {
-        public static QueryTimedOut Instance { get; } = new();
+        QueryTimedOut,
     }
 }

@@ -12,7 +12,7 @@ namespace Akka.Smr.Sites.Leases;
 /// <see cref="LeaseFence"/>. A node that reaches neither gets the rest of the lease of another node of its site. The third site and
 /// the nodes are those of the agreed terms, whatever the settings say.
 /// </summary>
-internal sealed class LeaseKeeper : UntypedActor
+internal sealed class LeaseKeeper : TimerActor
 {
     private const int RenewalsPerDuration = 5;
 
@@ -22,7 +22,6 @@ internal sealed class LeaseKeeper : UntypedActor
     // The target number of all nodes of this site. Those of the other site have their position in its list.
     private const int OwnSite = -1;
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly SiteLease _lease = SiteContext.Of(Context.System).Lease!;
@@ -51,20 +50,13 @@ internal sealed class LeaseKeeper : UntypedActor
         OnView();
     }
 
-    protected override void PostStop()
-    {
-        Context.System.EventStream.Unsubscribe(Self);
-        _timers.CancelAll();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case Tick:
+            case Signal.Tick:
                 OnTick();
                 break;
             case SiteView or LeaseTermsChanged:
@@ -122,7 +114,7 @@ internal sealed class LeaseKeeper : UntypedActor
         if (!_terms.HasLease)
             return;
         var heartbeat = _site.Settings.HeartbeatInterval;
-        _timers.StartSingleTimer(Tick.Instance, Tick.Instance, heartbeat < Interval ? heartbeat : Interval);
+        Timers.StartSingleTimer(Signal.Tick, heartbeat < Interval ? heartbeat : Interval);
         var now = _lease.Now;
         if (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2))
             Renew();
@@ -217,8 +209,8 @@ internal sealed class LeaseKeeper : UntypedActor
         public TimeSpan Length { get; set; }
     }
 
-    private sealed record Tick : ILocalMessage
+    private enum Signal
     {
-        public static Tick Instance { get; } = new();
+        Tick,
     }
 }

@@ -27,7 +27,7 @@ namespace Akka.Smr.Storage.Cleanup;
 /// The member stays in the storage owner registry: otherwise, members that were all erased could bootstrap their group a second time from
 /// an outdated plan.
 /// </remarks>
-internal sealed class EraserActor : UntypedActor
+internal sealed class EraserActor : TimerActor
 {
     // The number of chunks deleted at a time, so that the store is not blocked for long.
     private const int StepChunks = 256;
@@ -35,7 +35,6 @@ internal sealed class EraserActor : UntypedActor
     // The number of records read at a time.
     private const int StepRecords = 128;
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly SurvivorReport? _leader;
     private readonly SnapshotStoreClient _store;
@@ -71,14 +70,7 @@ internal sealed class EraserActor : UntypedActor
 
     protected override void PreStart() => Next();
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        _steps.Dispose();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => _steps.Dispose();
 
     protected override void OnReceive(object message)
     {
@@ -108,7 +100,7 @@ internal sealed class EraserActor : UntypedActor
             case DeleteMessagesFailure failed:
                 Finish(failed.Cause.Message);
                 break;
-            case TimedOut:
+            case Signal.TimedOut:
                 Finish($"the journal has not answered for {_settings.JournalWriteTimeout.TotalSeconds} s");
                 break;
             default:
@@ -241,7 +233,7 @@ internal sealed class EraserActor : UntypedActor
     private Action ToJournal(IJournalRequest request) => () =>
     {
         _journal.Tell(request, Self);
-        _timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, _settings.JournalWriteTimeout);
+        Timers.StartSingleTimer(Signal.TimedOut, _settings.JournalWriteTimeout);
     };
 
     private void OnStoreOutcome(StoreOutcome outcome)
@@ -255,7 +247,7 @@ internal sealed class EraserActor : UntypedActor
 
     private void Next()
     {
-        _timers.CancelAll();
+        Timers.CancelAll();
         try
         {
             if (_steps.MoveNext())
@@ -275,8 +267,8 @@ internal sealed class EraserActor : UntypedActor
         Context.Stop(Self);
     }
 
-    private sealed record TimedOut : ILocalMessage
+    private enum Signal
     {
-        public static TimedOut Instance { get; } = new();
+        TimedOut,
     }
 }

@@ -72,7 +72,7 @@ internal sealed class HighWaterMarkWriter(
     /// </summary>
     public void Loaded(SelectedSnapshot? found)
     {
-        timers.Cancel(TimedOut.Instance);
+        timers.Cancel(Signal.TimedOut);
         if (found is null)
             return;
         if (StorageEnvelope.Read(found.Snapshot) is not HighWaterMark mark)
@@ -89,7 +89,7 @@ internal sealed class HighWaterMarkWriter(
     {
         _recovered ??= number;
         _reached = number;
-        if (_saving < 0 && !timers.IsTimerActive(IntervalElapsed.Instance) && _reached > Saved)
+        if (_saving < 0 && !timers.IsTimerActive(Signal.IntervalElapsed) && _reached > Saved)
             Save();
         else if (_reached > Saved)
             sharedMarks?.Tell(new UpdateSharedMark(id, number), journal);
@@ -110,10 +110,10 @@ internal sealed class HighWaterMarkWriter(
             case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id:
                 failure = NotWritten(failed.Cause);
                 return true;
-            case TimedOut:
+            case Signal.TimedOut:
                 failure = NotAnswered(timeout);
                 return true;
-            case IntervalElapsed:
+            case Signal.IntervalElapsed:
                 Advance(_reached);
                 return true;
             case DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
@@ -138,13 +138,13 @@ internal sealed class HighWaterMarkWriter(
         StartTimeout();
     }
 
-    private void StartTimeout() => timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, timeout);
+    private void StartTimeout() => timers.StartSingleTimer(Signal.TimedOut, timeout);
 
     private void OnSaved()
     {
         Saved = _saving;
         _saving = -1;
-        timers.Cancel(TimedOut.Instance);
+        timers.Cancel(Signal.TimedOut);
 
         // Delete the earlier marks; usually there is one. Sequence numbers start at one, so the first mark has no predecessor, and
         // Akka.NET's in-memory store treats "up to zero" as all. Keep the earlier marks if this save may be a retry: when the earlier
@@ -152,20 +152,15 @@ internal sealed class HighWaterMarkWriter(
         if (Saved > _recovered)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
         sharedMarks?.Tell(new HighWaterMarkSaved(id, Saved), journal);
-        timers.StartSingleTimer(
-            IntervalElapsed.Instance, IntervalElapsed.Instance, sharedMarks is null ? Interval : IntervalWithSharedMarks);
+        timers.StartSingleTimer(Signal.IntervalElapsed, sharedMarks is null ? Interval : IntervalWithSharedMarks);
     }
 
     private SaveSnapshot SaveRequest(long number) =>
         new(new SnapshotMetadata(id, number + 1, NoTime), StorageEnvelope.Write(HighWaterMark.Of(storage, number)));
 
-    private sealed record TimedOut : ILocalMessage
+    private enum Signal
     {
-        public static TimedOut Instance { get; } = new();
-    }
-
-    private sealed record IntervalElapsed : ILocalMessage
-    {
-        public static IntervalElapsed Instance { get; } = new();
+        TimedOut,
+        IntervalElapsed,
     }
 }

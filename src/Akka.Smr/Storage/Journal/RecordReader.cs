@@ -64,7 +64,7 @@ internal sealed class RecordReader(
             case ReplayMessagesFailure failed:
                 Finish(failed.Cause);
                 return true;
-            case TimedOut:
+            case Signal.TimedOut:
                 Finish(new TimeoutException($"it has not answered for {_timeout.TotalSeconds} s"));
                 return true;
             default:
@@ -119,17 +119,17 @@ internal sealed class RecordReader(
     private void RequestRange(long from, long to)
     {
         journal.Tell(new ReplayMessages(from, to, long.MaxValue, id, _self), _self);
-        timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, _timeout);
+        timers.StartSingleTimer(Signal.TimedOut, _timeout);
     }
 
     private void Finish(Exception? failure)
     {
-        timers.Cancel(TimedOut.Instance);
+        timers.Cancel(Signal.TimedOut);
         done(failure);
     }
 
-    private sealed record TimedOut : ILocalMessage
+    private enum Signal
     {
-        public static TimedOut Instance { get; } = new();
+        TimedOut,
     }
 }

@@ -12,10 +12,8 @@ namespace Akka.Smr.Storage.Journal;
 /// <see cref="HighWaterMarkWriter"/> would save its own. So the store gets one write per second, however many groups are busy. The groups
 /// save their own marks less often, and a shared mark is removed once the group's own mark has caught up.
 /// </summary>
-internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout) : UntypedActor
+internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout) : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
-
     // Each mark with the journal that reported it, while that journal runs.
     private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
     private readonly List<(string Id, IActorRef Journal)> _readers = [];
@@ -30,11 +28,6 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
 
     public static Props Props(string id, IActorRef store, TimeSpan timeout) =>
         Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout));
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -132,7 +125,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     /// <summary>Replies to the waiting readers. After a failure, the next reader triggers another load.</summary>
     private void AnswerReaders(ILocalMessage? failure)
     {
-        _timers.CancelAll();
+        Timers.CancelAll();
         foreach (var (mark, journal) in _readers)
             journal.Tell(failure is null ? NumberOf(mark) : new SharedMarkFailed(failure), Self);
         _readers.Clear();
@@ -140,7 +133,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
 
     private void SaveIfDue()
     {
-        if (!_isDirty || _timers.IsTimerActive(typeof(Signal)))
+        if (!_isDirty || Timers.IsTimerActive(typeof(Signal)))
             return;
         _isDirty = false;
         var list = new MarkList([.. InOrder.Select(static mark => new ListedMark(mark.Key, mark.Value.Number))]);
@@ -164,7 +157,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     }
 
     // The single timer waits either for the store's reply or for the save interval. A save may start only while it is inactive.
-    private void WaitFor(Signal signal, TimeSpan time) => _timers.StartSingleTimer(typeof(Signal), signal, time);
+    private void WaitFor(Signal signal, TimeSpan time) => Timers.StartSingleTimer(typeof(Signal), signal, time);
 
     private enum Signal
     {

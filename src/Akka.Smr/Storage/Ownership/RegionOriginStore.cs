@@ -13,10 +13,9 @@ namespace Akka.Smr.Storage.Ownership;
 /// Stores the bootstrap of a region to which a node's shards belong. Only group 0 stores the plan, so a restarted node could not otherwise
 /// tell that the region was bootstrapped again. Like the <see cref="StorageOwnerRegistry"/>, it has one entry under each member's id.
 /// </summary>
-internal sealed class RegionOriginStore : UntypedActor
+internal sealed class RegionOriginStore : TimerActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly IActorRef _store;
     private readonly string _id;
@@ -44,11 +43,6 @@ internal sealed class RegionOriginStore : UntypedActor
 
     protected override void PreStart() => CallStore();
 
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -73,7 +67,7 @@ internal sealed class RegionOriginStore : UntypedActor
                 break;
             case SaveSnapshotSuccess:
                 _isStored = true;
-                _timers.CancelAll();
+                Timers.CancelAll();
                 break;
             case Due { HasTimedOut: true }:
                 OnFailed($"no answer within {_settings.JournalWriteTimeout.TotalSeconds} s");
@@ -103,7 +97,7 @@ internal sealed class RegionOriginStore : UntypedActor
             return;
         }
 
-        _timers.StartSingleTimer(_id, new Due(HasTimedOut: true), _settings.JournalWriteTimeout);
+        Timers.StartSingleTimer(_id, new Due(HasTimedOut: true), _settings.JournalWriteTimeout);
     }
 
     private void OnRead(string? origin)
@@ -111,7 +105,7 @@ internal sealed class RegionOriginStore : UntypedActor
         if (_isRead)
             return;
         (_isRead, _isStored) = (true, origin is not null);
-        _timers.CancelAll();
+        Timers.CancelAll();
         Context.Parent.Tell(new OriginRead(origin), Self);
         CallStore();
     }
@@ -123,7 +117,7 @@ internal sealed class RegionOriginStore : UntypedActor
         _hasWarned = true;
         if (!_isRead)
             Context.Parent.Tell(new OriginRead(null), Self);
-        _timers.StartSingleTimer(_id, new Due(HasTimedOut: false), _settings.JournalRestartInterval);
+        Timers.StartSingleTimer(_id, new Due(HasTimedOut: false), _settings.JournalRestartInterval);
     }
 
     private sealed record Due(bool HasTimedOut) : ILocalMessage;

@@ -11,10 +11,9 @@ namespace Akka.Smr.Storage.Ownership;
 /// Copies the role of a node's site into a group's snapshot store, unless the role is in that store. Settings without
 /// <c>akka.smr.site</c> no longer say where the role is, so the <see cref="StoredRoleReader"/> needs the copy.
 /// </summary>
-internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
+internal sealed class StoredRoleCopier(GroupSettings settings) : TimerActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorTimers _timers = new(Context);
     private readonly SnapshotStoreClient _store = new(Context, settings);
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly string _id = JournalIds.SiteRoleCopy(settings);
@@ -35,20 +34,13 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
         Advance();
     }
 
-    protected override void PostStop()
-    {
-        Context.System.EventStream.Unsubscribe(Self);
-        _timers.CancelAll();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     protected override void OnReceive(object message)
     {
         if (message is SnapshotStoreCall.Answered answer)
             _store.OnAnswered(answer);
-        else if (message is RetryDue || !_isBusy)
+        else if (message is Signal.RetryDue || !_isBusy)
             Advance();
     }
 
@@ -88,7 +80,7 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
         _failure = outcome.Failure;
         if (_failure is not null)
         {
-            _timers.StartSingleTimer(nameof(RetryDue), new RetryDue(), settings.JournalRestartInterval);
+            Timers.StartSingleTimer(Signal.RetryDue, settings.JournalRestartInterval);
             return;
         }
 
@@ -103,5 +95,8 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : UntypedActor
         Context.System.EventStream.Unsubscribe(Self);
     };
 
-    private sealed record RetryDue : ILocalMessage;
+    private enum Signal
+    {
+        RetryDue,
+    }
 }

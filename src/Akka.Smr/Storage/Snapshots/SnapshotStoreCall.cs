@@ -17,14 +17,12 @@ internal readonly record struct StoreOutcome(object? Found, long Number, string?
 /// One call to the snapshot store, with a timeout. The actor stops afterwards, so a late reply is dropped. Loads are retried, because they
 /// are idempotent. The effect of a failed write is unknown, so the caller decides how to proceed.
 /// </summary>
-internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan retryDelay) : UntypedActor, IWithTimers
+internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan retryDelay) : TimerActor
 {
     private const int LoadAttempts = 3;
 
     private Start? _start;
     private int _attempts;
-
-    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void OnReceive(object message)
     {
@@ -52,10 +50,10 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
             case DeleteSnapshotsFailure failed:
                 Fail(failed.Cause.Message);
                 break;
-            case RetryDue:
+            case Signal.RetryDue:
                 SendRequest();
                 break;
-            case TimedOut:
+            case Signal.TimedOut:
                 Fail($"the snapshot store has not answered for {timeout.TotalSeconds} s");
                 break;
             default:
@@ -67,7 +65,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     private void SendRequest()
     {
         _attempts++;
-        Timers.StartSingleTimer(nameof(SnapshotStoreCall), TimedOut.Instance, timeout);
+        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Signal.TimedOut, timeout);
         store.Tell(_start!.Request, Self);
     }
 
@@ -79,7 +77,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
             return;
         }
 
-        Timers.StartSingleTimer(nameof(SnapshotStoreCall), RetryDue.Instance, retryDelay);
+        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Signal.RetryDue, retryDelay);
     }
 
     private void OnLoaded(SelectedSnapshot selected)
@@ -116,13 +114,9 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     /// <summary>The result of a call, sent to the actor that made it.</summary>
     internal sealed record Answered(long Call, StoreOutcome Outcome) : ILocalMessage;
 
-    private sealed record TimedOut : ILocalMessage
+    private enum Signal
     {
-        public static TimedOut Instance { get; } = new();
-    }
-
-    private sealed record RetryDue : ILocalMessage
-    {
-        public static RetryDue Instance { get; } = new();
+        TimedOut,
+        RetryDue,
     }
 }

@@ -22,7 +22,7 @@ namespace Akka.Smr.Storage.Snapshots;
 /// serves the bytes to the state machine's <see cref="SnapshotRestorer"/>, and <see cref="SnapshotSender"/> sends them to a peer. Both use
 /// a <see cref="SnapshotReader"/>.
 /// </remarks>
-internal sealed class SnapshotsActor : UntypedActor, IWithTimers
+internal sealed class SnapshotsActor : TimerActor
 {
     /// <summary>
     /// The receive buffer holds the window of a sender with equal settings, plus one more window for its retransmissions.
@@ -62,9 +62,6 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
             group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes,
             ScheduleReceiverRetry);
     }
-
-    /// <inheritdoc />
-    public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -110,7 +107,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
             case StageSnapshotFrom stage:
                 _receiver.Expect(stage.Snapshot);
                 break;
-            case ResumeReceiving:
+            case Signal.ResumeReceiving:
                 _receiver.Resume();
                 break;
             case PurgeFiles purge:
@@ -211,7 +208,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private void ScheduleReceiverRetry(string reason)
     {
         _log.Warning("Restarting the incoming transfer of {0}: {1}", _receiver.Expected, reason);
-        Timers.StartSingleTimer(nameof(ResumeReceiving), ResumeReceiving.Instance, _settings.JournalRestartInterval);
+        Timers.StartSingleTimer(Signal.ResumeReceiving, _settings.JournalRestartInterval);
     }
 
     private void OnDeleteBelow(SnapshotMeta keep, IReadOnlyList<SnapshotName> spared)
@@ -234,8 +231,8 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private sealed record SendingTick(Identity To) : ILocalMessage;
 
-    private sealed record ResumeReceiving : ILocalMessage
+    private enum Signal
     {
-        public static ResumeReceiving Instance { get; } = new();
+        ResumeReceiving,
     }
 }

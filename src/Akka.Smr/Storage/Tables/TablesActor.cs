@@ -14,13 +14,12 @@ namespace Akka.Smr.Storage.Tables;
 /// disk, so it has a dispatcher of its own. The state machine reads the file on its own thread, through a view.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "PostStop disposes the files.")]
-internal sealed class TablesActor(GroupSettings settings, GroupId group, StorageId owner, bool isOfReplica) : UntypedActor
+internal sealed class TablesActor(GroupSettings settings, GroupId group, StorageId owner, bool isOfReplica) : TimerActor
 {
     public const string Dispatcher = "akka.smr.dispatchers.tables";
 
     private static readonly TimeSpan ScrubInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private TableFiles? _files;
     private PageServer _server = null!;
@@ -43,20 +42,13 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
     protected override void PreStart() => Guarded(() =>
     {
         _files = new TableFiles(TableStorages.For(Context.System, settings), settings, group, owner);
-        _server = new PageServer(Context, _timers, settings, _files);
-        _puller = new PagePuller(Context, _timers, settings, group);
+        _server = new PageServer(Context, Timers, settings, _files);
+        _puller = new PagePuller(Context, Timers, settings, group);
         if (isOfReplica)
             _files.DeleteOtherEpochs();
     });
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        _files?.Dispose();
-    }
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+    protected override void PostStop() => _files?.Dispose();
 
     protected override void OnReceive(object message)
     {
@@ -64,8 +56,8 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
             Guarded(() => Handle(message));
 
         // A long query or a backup keeps removed values in the file, and no further checkpoint may follow.
-        if (!_hasFailed && Files.HasRemovedValues && !_timers.IsTimerActive(nameof(ScrubDue)))
-            _timers.StartSingleTimer(nameof(ScrubDue), new ScrubDue(), ScrubInterval);
+        if (!_hasFailed && Files.HasRemovedValues && !Timers.IsTimerActive(Signal.ScrubDue))
+            Timers.StartSingleTimer(Signal.ScrubDue, ScrubInterval);
     }
 
     private void Guarded(Action action)
@@ -128,7 +120,7 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
             case UnpinTables unpin:
                 _server.Remove(unpin.Pin);
                 break;
-            case ScrubDue:
+            case Signal.ScrubDue:
                 Files.Scrub();
                 break;
             case PurgeFiles purge:
@@ -270,5 +262,8 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
         _copying = null;
     }
 
-    private sealed record ScrubDue : ILocalMessage;
+    private enum Signal
+    {
+        ScrubDue,
+    }
 }

@@ -61,7 +61,7 @@ internal sealed class MessageBatchActor : UntypedActor
             case MessageBatch batch:
                 Deliver(batch);
                 break;
-            case Flush:
+            case FlushBatch:
                 SendAll();
                 break;
             case ActorIdentity answer:
@@ -97,7 +97,7 @@ internal sealed class MessageBatchActor : UntypedActor
         }
 
         if (_waiting.Count == 0)
-            Self.Tell(Flush.Instance);
+            Self.Tell(FlushBatch.Instance);
         if (buffer.IsEmpty)
             _waiting.Add(buffer);
         buffer.Add(item);
@@ -152,10 +152,5 @@ internal sealed class MessageBatchActor : UntypedActor
         _pendingProbes.Remove(node);
         _buffers[node] = new PeerBuffer(
             _system.Provider.ResolveActorRef(GroupPaths.BatcherAt(node)), Self, _maxBytes, MessageCompressor.Of(_system));
-    }
-
-    private sealed record Flush : ILocalMessage
-    {
-        public static Flush Instance { get; } = new();
     }
 }

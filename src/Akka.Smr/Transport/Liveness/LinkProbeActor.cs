@@ -9,7 +9,7 @@ namespace Akka.Smr.Transport.Liveness;
 /// Probes the nodes that <see cref="NodeLinks"/> was recently asked about. Every version answers a probe that lists no groups. Probes are
 /// counted instead of time, so that a pause of this process is not taken for a broken link.
 /// </summary>
-internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> states) : UntypedActor
+internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> states) : TimerActor
 {
     private const int MaxUnanswered = 4;
 
@@ -19,15 +19,9 @@ internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> st
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly LivenessProbe Probe = new(0, []);
 
-    private readonly ActorTimers _timers = new(Context);
     private readonly SortedDictionary<Address, Link> _links = new(Address.Comparer);
 
     public static Props Props(ConcurrentDictionary<Address, LinkState> states) => Actor.Props.Create(() => new LinkProbeActor(states));
-
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -47,7 +41,7 @@ internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> st
                 break;
             case LivenessProbeResponse:
                 break;
-            case ProbesDue:
+            case Signal.ProbesDue:
                 SendProbes();
                 break;
             default:
@@ -78,16 +72,16 @@ internal sealed class LinkProbeActor(ConcurrentDictionary<Address, LinkState> st
 
     private void ScheduleProbes()
     {
-        if (_links.Count > 0 && !_timers.IsTimerActive(ProbesDue.Instance))
-            _timers.StartSingleTimer(ProbesDue.Instance, ProbesDue.Instance, Interval);
+        if (_links.Count > 0 && !Timers.IsTimerActive(Signal.ProbesDue))
+            Timers.StartSingleTimer(Signal.ProbesDue, Interval);
     }
 
     /// <summary>Starts or extends the probing of a node.</summary>
     internal sealed record Watch(Address Node) : ILocalMessage;
 
-    private sealed record ProbesDue : ILocalMessage
+    private enum Signal
     {
-        public static ProbesDue Instance { get; } = new();
+        ProbesDue,
     }
 
     private sealed class Link(IActorRef peer)

@@ -10,13 +10,12 @@ namespace Akka.Smr.Transport.Liveness;
 /// live node may no longer be the leader (<c>tests/HAZARDS.md</c>, 74), so the probed node is told which leaderships the sender relies on,
 /// and its reply lists those that it has lost.
 /// </summary>
-internal sealed class NodeLivenessActor : UntypedActor
+internal sealed class NodeLivenessActor : TimerActor
 {
     // A heartbeat waits for others for at most this fraction of the probe interval, which is small compared to any election timeout.
     private const int FlushesPerInterval = 10;
 
     private readonly SmrSettings _settings;
-    private readonly ActorTimers _timers = new(Context);
     private readonly SortedDictionary<string, long> _ledTerms = new(StringComparer.Ordinal);
     private readonly SortedDictionary<Address, MonitoredNode> _nodes = new(Address.Comparer);
     private readonly Dictionary<Address, LivenessProbe> _lastProbes = [];
@@ -42,25 +41,19 @@ internal sealed class NodeLivenessActor : UntypedActor
         ((ExtendedActorSystem)system).Provider.ResolveActorRef(
             (new RootActorPath(NodeAddress.Normalize(node)) / "system" / GroupPaths.NodeLiveness).ToSerializationFormat());
 
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override bool AroundReceive(Receive receive, object message) =>
-        !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-
     protected override void OnReceive(object message)
     {
         switch (message)
         {
             case SendHeartbeat beat:
                 _coalescer.Add(beat);
-                if (!_timers.IsTimerActive(FlushHeartbeats.Instance))
-                    _timers.StartSingleTimer(
-                        FlushHeartbeats.Instance, FlushHeartbeats.Instance, _settings.PulseInterval / FlushesPerInterval);
+                if (!Timers.IsTimerActive(Signal.FlushHeartbeats))
+                    Timers.StartSingleTimer(Signal.FlushHeartbeats, _settings.PulseInterval / FlushesPerInterval);
                 break;
             case HeartbeatBatch beats:
                 _coalescer.Deliver(beats, Sender.Path.Address);
                 break;
-            case FlushHeartbeats:
+            case Signal.FlushHeartbeats:
                 _coalescer.Send();
                 break;
             case RegisterReplica register:
@@ -88,7 +81,7 @@ internal sealed class NodeLivenessActor : UntypedActor
             case LeadershipEnded former:
                 _ledTerms.Remove(former.Group);
                 break;
-            case Tick:
+            case Signal.Tick:
                 ProbeNodes();
                 break;
             default:
@@ -102,10 +95,10 @@ internal sealed class NodeLivenessActor : UntypedActor
         if (!_nodes.TryGetValue(watch.Leader, out var node))
             _nodes[watch.Leader] = node = new MonitoredNode(At(Context.System, watch.Leader), Now);
         node.Add(watch, Sender, ++_lastListId);
-        if (_timers.IsTimerActive(Tick.Instance))
+        if (Timers.IsTimerActive(Signal.Tick))
             return;
         _tickedAt = Now;
-        _timers.StartSingleTimer(Tick.Instance, Tick.Instance, _settings.PulseInterval);
+        Timers.StartSingleTimer(Signal.Tick, _settings.PulseInterval);
     }
 
     private void Unwatch(string group)
@@ -140,7 +133,7 @@ internal sealed class NodeLivenessActor : UntypedActor
         }
 
         if (_nodes.Count > 0)
-            _timers.StartSingleTimer(Tick.Instance, Tick.Instance, _settings.PulseInterval);
+            Timers.StartSingleTimer(Signal.Tick, _settings.PulseInterval);
     }
 
     private void OnProbeResponse(MonitoredNode node, LivenessProbeResponse answer)
@@ -173,13 +166,9 @@ internal sealed class NodeLivenessActor : UntypedActor
         Sender.Tell(new LivenessProbeResponse(probe.ListId, gone ?? []), Self);
     }
 
-    private sealed record Tick : Runtime.ILocalMessage
+    private enum Signal
     {
-        public static Tick Instance { get; } = new();
-    }
-
-    private sealed record FlushHeartbeats : Runtime.ILocalMessage
-    {
-        public static FlushHeartbeats Instance { get; } = new();
+        Tick,
+        FlushHeartbeats,
     }
 }
