@@ -20,6 +20,8 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     {
         var seeds = Soak.Range(RegularSeeds, SoakSeeds);
         var campaign = AssertPass(seeds.Select(static seed => Plan.Draw(seed)));
+        if (seeds.Count >= RegularSeeds)
+            Assert.All(Enum.GetValues<ForkKind>(), kind => Assert.Contains($"fork: {kind}", campaign.Outcomes, StringComparison.Ordinal));
         if (seeds.Count >= SoakSeeds)
             Assert.Empty(campaign.MissingPairs);
     }

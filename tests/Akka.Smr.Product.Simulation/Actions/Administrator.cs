@@ -73,17 +73,21 @@ internal sealed class Administrator(ProductRun run)
     /// <summary>Adds a server to each group outside regions of which it is no working voter.</summary>
     public void AddToGroups(Host server)
     {
+        var (isWitness, address) = (run.Fleet[server].IsWitness, run.Fleet.AddressOf(server));
         foreach (var group in run.Groups)
         {
             Until("add a member", () =>
             {
                 if (Try(server, host => host.Smr.Status(group), out var own) is null && own is { IsHealthy: true, Leader: not null }
-                    && own.Members.Any(member => member.Name == server.Name && member.Kind == "voter"))
+                    && own.Members.Any(member => member.Name == server.Name && member.Kind == (isWitness ? "witness" : "voter")))
                     return null;
-                return Try(Any(), host => host.Smr.Client(group).AddMember(server.Name, run.Fleet.AddressOf(server)), out var added)
+                return Try(Any(), host => Add(host.Smr.Client(group)), out var added)
                     ?? (added.IsDone ? null : $"{group}, {server}: {added.Detail} Its status: {own?.Role} {own?.Fault}");
             });
         }
+
+        Task<SmrResult<bool>> Add(SmrClient group) =>
+            isWitness ? group.AddWitness(server.Name, address) : group.AddMember(server.Name, address);
     }
 
     /// <summary>Resumes all timers and effects. The operator sometimes forgets that for a while, or does it twice.</summary>

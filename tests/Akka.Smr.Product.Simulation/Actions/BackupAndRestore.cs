@@ -45,16 +45,16 @@ internal static class BackupAndRestore
         foreach (var group in backup.Info.Groups)
             fork.Kept[group.Group] = (group.Index, long.MaxValue);
 
-        // A client stores the roles of the sites, so it is lost with its site.
-        var lost = fleet.Hosts.FindAll(host => !host.IsClient || run.Plan.Layout.HasStandby);
+        var keepsClient = !run.Plan.Layout.HasStandby || run.Choose("a client outlives both sites", true, false);
+        var lost = fleet.Hosts.FindAll(host => !(keepsClient && host is { IsClient: true, Site: Fleet.East }));
         fleet.Wipe(lost);
         lost.ForEach(host => (fleet[host].Joins, fleet[host].Lease) = (false, fleet.Lease));
         fork.EndedAt = run.World.Now;
         fleet.Primary = Fleet.East;
         fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = (backup.File, true));
         fleet.Start(lost.Where(static host => host.Site == Fleet.East));
-        if (fleet.Lease.ThirdSite is not null)
-            ClaimLease(run);
+        if (fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby))
+            ClaimRole(run);
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Wait(2);
         foreach (var group in run.Health.AwaitPrimary().Where(group => fork.Kept.ContainsKey(group.Name)))
@@ -67,8 +67,8 @@ internal static class BackupAndRestore
         run.CompleteFork(fork);
     }
 
-    /// <summary>Promotes the rebuilt site if the third site remembers another primary.</summary>
-    private static void ClaimLease(ProductRun run)
+    /// <summary>Promotes the rebuilt site if the third site or a client remembers another primary.</summary>
+    private static void ClaimRole(ProductRun run)
     {
         var options = new PromotionOptions { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
         run.Wait(5);

@@ -11,7 +11,7 @@ internal static class ClonedVolumes
     {
         run.Health.AwaitPrimary();
         var (fleet, isTwin) = (run.Fleet, random.Chance(0.5));
-        var sources = isTwin ? [random.Pick(fleet.Primaries)] : fleet.Primaries[..3];
+        var sources = isTwin ? [random.Pick(fleet.Primaries)] : fleet.Primaries.Take(3).ToList();
         var copies = sources.ConvertAll(source => fleet.Add($"s{fleet.Machines.Count}", source.Site, cloneOf: source));
         foreach (var (source, copy) in sources.Zip(copies))
         {
@@ -20,7 +20,7 @@ internal static class ClonedVolumes
         }
 
         // Only the other members can then tell the twin from a move.
-        var isHidden = isTwin && random.Chance(0.6);
+        var isHidden = isTwin && random.Chance(0.6) && fleet.Primaries.Count > 1;
         if (isHidden)
             fleet.Between(sources, copies).Partition();
         fleet.Start(copies);
@@ -34,7 +34,7 @@ internal static class ClonedVolumes
 
         foreach (var copy in copies)
             run.Groups.ForEach(group => run.Health.AwaitFault([copy], group, ReplicaFault.CopiedStorage));
-        run.Health.AwaitPrimary();
+        run.Health.Settle();
         fleet.Stop(copies);
         return true;
     }

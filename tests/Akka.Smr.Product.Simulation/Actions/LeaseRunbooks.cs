@@ -30,13 +30,17 @@ internal static class LeaseRunbooks
     /// <summary>Promotes without the confirmation. That may be refused, but if it succeeds, the old primary must have stopped.</summary>
     public static bool Promote(ProductRun run, SeededRandom random)
     {
-        var (fleet, old) = (run.Fleet, run.Fleet.Primaries);
         run.Health.Settle();
         if (random.Chance(0.5))
             Change(run, random);
+        Promote(run, random, run.Fleet.Standbys.Count > 1 && random.Chance(0.25) ? run.Fleet.Standbys[..1] : []);
+        return true;
+    }
 
-        // The primary may keep a minority of the standby, and a third site that only its own settings name.
-        var minority = fleet.Standbys.Count > 1 && random.Chance(0.25) ? fleet.Standbys[..1] : [];
+    /// <summary>The partition leaves the primary a minority of the standby, and any third site that only its own settings name.</summary>
+    public static void Promote(ProductRun run, SeededRandom random, List<Host> minority)
+    {
+        var (fleet, old) = (run.Fleet, run.Fleet.Primaries);
         var callers = fleet.Standbys.Except(minority).ToList();
         var thirds = fleet.At(Fleet.Third).Where(third => third.Name != fleet[callers[0]].Lease.ThirdSite);
         var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
@@ -58,6 +62,5 @@ internal static class LeaseRunbooks
         }
 
         SiteRunbooks.FailBack(run, random, fork);
-        return true;
     }
 }

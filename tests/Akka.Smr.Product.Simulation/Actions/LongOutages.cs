@@ -9,8 +9,6 @@ internal static class LongOutages
     public static bool DeposeLeader(ProductRun run, SeededRandom random)
     {
         var servers = random.Shuffle(run.Fleet.Primaries);
-        if (servers.Count < 3)
-            return false;
         run.Health.AwaitPrimary();
         Reshaping.InGroups(servers[0], group => group.TransferLeadership(servers[0].Name));
         run.Hurry(1.5);

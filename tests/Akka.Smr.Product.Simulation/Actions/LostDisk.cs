@@ -66,10 +66,13 @@ internal static class LostDisk
 
     private static bool Lose(ProductRun run, SeededRandom random, Action<Host> damage)
     {
-        if (run.Fleet.Primaries.Count < 3)
-            return false;
         var host = random.Pick(run.Fleet.Primaries);
-        run.Health.AwaitPrimary();
+
+        // With a witness, a single disk may have the writes that were acknowledged during a fault.
+        if (run.Plan.Layout.HasWitness)
+            run.Health.AwaitReplication();
+        else
+            run.Health.AwaitPrimary();
         damage(host);
         run.Fleet.Wipe(host);
         run.Fleet[host].Joins = random.Chance(0.7);

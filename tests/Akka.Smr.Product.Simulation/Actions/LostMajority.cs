@@ -11,8 +11,8 @@ internal static class LostMajority
     public static bool Recover(ProductRun run, SeededRandom random)
     {
         var (fleet, servers) = (run.Fleet, random.Shuffle(run.Fleet.Primaries));
-        if (servers.Count < 3)
-            return false;
+        if (servers.Count == 3 && fleet[servers[0]].IsWitness)
+            servers.Reverse();
         var keptBefore = run.Health.AwaitReplication();
         var (survivors, lost) = (servers[..(servers.Count / 2)], servers[(servers.Count / 2)..]);
         if (run.Regions.Exists(region => !survivors.Exists(host => run.Admin.PlanOf(region).Groups[0].Members.Contains(host.Name))))

@@ -3,7 +3,7 @@ using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
-/// <summary>Adds, drains, removes and moves the servers of a single site.</summary>
+/// <summary>Adds, drains, removes and moves the servers of the primary.</summary>
 internal static class NodeChanges
 {
     /// <summary>Adds a server, removes one, or replaces one by doing both.</summary>
@@ -26,18 +26,19 @@ internal static class NodeChanges
         fleet.Stop(moved);
         moved.ForEach(host => fleet[host].Port++);
         fleet.Start([.. moved, fleet.Client]);
+        SiteLists.Deploy(run, random, [.. moved, fleet.Client]);
         run.Health.Settle();
         return true;
     }
 
     private static void Add(ProductRun run, SeededRandom random)
     {
-        var fleet = run.Fleet;
-        var host = fleet.Add($"e{fleet.Machines.Count}", fleet.Primary);
-        (fleet[host].Joins, fleet[host].Listed) = (true, fleet.Primaries);
-        fleet.Hosts.Add(host);
+        var (fleet, members) = (run.Fleet, run.Fleet.Primaries);
+        var host = fleet.AddServer(fleet.Primary);
+        (fleet[host].Joins, fleet[host].Listed) = (true, members);
         fleet.Start(host);
         fleet[host].Listed = null;
+        SiteLists.Deploy(run, random);
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Hurry(1.5);
         run.Admin.AddToGroups(host);
@@ -71,5 +72,6 @@ internal static class NodeChanges
 
         run.Fleet.ShutDown(leaving);
         run.Fleet.Hosts.Remove(leaving);
+        SiteLists.Deploy(run, random);
     }
 }

@@ -33,9 +33,7 @@ internal static class Rollouts
     /// <summary>Deploys other results without a new version to one member. It must report that, and a rollback must heal it.</summary>
     public static bool DeployChangedHandler(ProductRun run, SeededRandom random)
     {
-        var (fleet, host) = (run.Fleet, random.Pick(run.Fleet.Primaries));
-        if (fleet.Primaries.Count < 3)
-            return false;
+        var (fleet, host) = (run.Fleet, random.Pick(run.Fleet.FullPrimaries));
         run.Health.AwaitPrimary();
         fleet[host].IsSuspect = true;
 

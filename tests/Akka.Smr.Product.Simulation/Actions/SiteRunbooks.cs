@@ -57,6 +57,27 @@ internal static class SiteRunbooks
         return true;
     }
 
+    /// <summary>Loses the new primary before the old one has rejoined. The probe must keep all that the old one has acknowledged.</summary>
+    public static bool PromoteHaltedSite(ProductRun run, SeededRandom random)
+    {
+        var (fleet, old) = (run.Fleet, run.Fleet.Primaries);
+        AwaitRightClocks(run);
+        Reshaping.Maybe(run, random);
+        var keptBefore = run.Health.AwaitReplication();
+        var first = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
+        fleet.Stop(old);
+        Promote(run, random, first);
+        run.Faults.AwaitEnd();
+        run.Probe.WriteMany(1);
+        AwaitHalt(run, old);
+
+        var second = run.BeginFork(ForkKind.Promotion, keptBefore);
+        fleet.Wipe(fleet.Primaries);
+        Promote(run, random, second, isHalted: true);
+        FailBack(run, random, second);
+        return true;
+    }
+
     public static bool WipeStandby(ProductRun run, SeededRandom random)
     {
         run.Health.AwaitPrimary();
@@ -75,8 +96,8 @@ internal static class SiteRunbooks
             run.Health.Settle();
     }
 
-    /// <summary>Promotes the standby of a stopped primary. Only a single replica may lack a consistent cut.</summary>
-    public static void Promote(ProductRun run, SeededRandom random, Fork fork)
+    /// <summary>Promotes the standby of a stopped primary. Only a halted site or a single replica may lack a consistent cut.</summary>
+    public static void Promote(ProductRun run, SeededRandom random, Fork fork, bool isHalted = false)
     {
         var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true });
         fork.EndedAt = run.World.Now;
@@ -87,7 +108,8 @@ internal static class SiteRunbooks
         run.Admin.Until("promote", () =>
         {
             var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
-            if (standbys.Count == 1 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
+            if ((isHalted || standbys.Count == 1)
+                && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
                 options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };
             return refusal;
         });
@@ -115,9 +137,7 @@ internal static class SiteRunbooks
             run.Admin.Do("resume the site", static host => host.Smr.Site.Resume());
         run.Fleet.Primaries.ForEach(run.Admin.AddToGroups);
         run.World.Network.All.Heal();
-        run.Fleet.Start(old.Where(static host => !host.IsRunning));
-        RequireNoWrites(run, old, "two sites acknowledge");
-        run.Admin.Until("the old primary halts", () => old.Find(static host => host.Smr.Site.Role != SiteRole.Halted)?.Name);
+        AwaitHalt(run, old);
         run.Faults.MayInterrupt(old, random, 1);
         for (var times = random.Pick([1, 1, 2]); times > 0; times--)
             run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), old);
@@ -147,6 +167,13 @@ internal static class SiteRunbooks
         run.Wait(10, () => writes.TrueForAll(static write => write.IsCompleted));
         var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
         run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
+    }
+
+    private static void AwaitHalt(ProductRun run, List<Host> old)
+    {
+        run.Fleet.Start(old.Where(static host => !host.IsRunning));
+        RequireNoWrites(run, old, "two sites acknowledge");
+        run.Admin.Until("the old primary halts", () => old.Find(static host => host.Smr.Site.Role != SiteRole.Halted)?.Name);
     }
 
     /// <summary>

@@ -8,8 +8,6 @@ internal static class TrustedStatus
     public static bool Perform(ProductRun run, SeededRandom random)
     {
         var (fleet, servers) = (run.Fleet, random.Shuffle(run.Fleet.Primaries));
-        if (servers.Count < 3)
-            return false;
         run.Health.Settle();
         var (one, other) = (servers[^1].Name, servers[^2].Name);
         var link = random.Chance(0.7) ? run.World.Network.Between(one, other) : run.World.Network.OneWay(one, other);

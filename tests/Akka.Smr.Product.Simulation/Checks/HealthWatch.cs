@@ -38,6 +38,7 @@ internal sealed class HealthWatch(ProductRun run)
         var since = run.World.Now;
         var committed = AwaitPrimary().ToDictionary(static group => group.Name, static group => group.Seen.Leader!.CommitIndex);
         run.Admin.Call("replicate", Survey, groups => groups.SelectMany(static group => group.Seen.Statuses)
+            .Where(static status => !status.Members.Any(member => member.Name == status.Node && member.IsWitness()))
             .FirstOrDefault(status => status.AppliedIndex < committed.GetValueOrDefault(status.Group))?.ToString());
         return since;
     }

@@ -8,12 +8,15 @@ internal delegate ActiveFault FaultStart(ProductRun run, Host host, SeededRandom
 /// <summary>A fault that has started.</summary>
 /// <param name="End">Ends it.</param>
 /// <param name="Evidence">A part of the names in <see cref="SimulatedWorld.Faults"/> that show its effect; null if it is certain.</param>
-internal sealed record ActiveFault(Action End, string? Evidence = null);
+/// <param name="StopsService">True if nothing can be acknowledged during the fault, so that the restart counts as a part of it.</param>
+internal sealed record ActiveFault(Action End, string? Evidence = null, bool StopsService = false);
 
 /// <summary>Starts machine faults, and ends each after a few seconds. Any number can be active, because none destroys data.</summary>
 internal sealed class FaultInjector(ProductRun run)
 {
     public const string Clock = "wrong-clock";
+
+    private const int RestartSeconds = 5;
 
     private int _active;
     private int _generation;
@@ -40,7 +43,9 @@ internal sealed class FaultInjector(ProductRun run)
             _active--;
             run.Note($"{name} at {host} ends");
             fault.End();
-            if (fault.Evidence is null || Effects(fault) > effects)
+            if (fault.StopsService)
+                run.After(RestartSeconds, overlap);
+            else if (fault.Evidence is null || Effects(fault) > effects)
                 overlap();
         }
     }

@@ -26,7 +26,7 @@ internal static class ProcessFaults
     public static ActiveFault Blackout(ProductRun run, Host host, SeededRandom random)
     {
         var crashes = run.Fleet.Servers(host.Site).ConvertAll(server => Crash(run, server, random));
-        return new ActiveFault(() => crashes.ForEach(static crash => crash.End()));
+        return new ActiveFault(() => crashes.ForEach(static crash => crash.End()), StopsService: host.Site == run.Primary);
     }
 
     public static ActiveFault Pause(ProductRun run, Host host, SeededRandom random)

@@ -26,6 +26,9 @@ internal sealed class Fleet(ProductRun run)
 
     public List<Host> Primaries => Servers(Primary);
 
+    /// <summary>The primary's servers that are no witnesses.</summary>
+    public List<Host> FullPrimaries => Primaries.FindAll(host => !this[host].IsWitness);
+
     public List<Host> Standbys => Servers(Standby);
 
     public Host Client => Hosts.First(host => host.IsClient && host.Site == Primary);
@@ -65,9 +68,22 @@ internal sealed class Fleet(ProductRun run)
             Release = Hosts.FirstOrDefault()?.Release ?? 0,
         };
         _machines.Add(host);
-        _installations[host] = new Installation(cloneOf?.Name ?? name, Lease) { IsSuspect = host.IsClone };
+        var (layout, position) = (run.Plan.Layout, At(site).IndexOf(cloneOf ?? host));
+        _installations[host] = new Installation(cloneOf?.Name ?? name, Lease)
+        {
+            IsSuspect = host.IsClone,
+            IsWitness = layout.HasWitness && position == 2 && (site == East ? layout.East : layout.West) > position,
+            Zone = layout.HasZones ? $"zone{position % 3}" : "",
+        };
         ResetLatency(host);
         return host;
+    }
+
+    /// <summary>Adds a server to the lists of a site, without starting it.</summary>
+    public Host AddServer(string site)
+    {
+        Hosts.Add(Add($"{site[0]}{_machines.Count}", site));
+        return Hosts[^1];
     }
 
     /// <summary>Starts nodes. A running process is killed first.</summary>

@@ -17,6 +17,11 @@ internal sealed class Installation(string member, LeaseChoice lease)
     /// <summary>The node's name in groups. A clone has that of its source.</summary>
     public string Member => member;
 
+    /// <summary>True for a witness of the groups outside regions. It has full replicas of regions.</summary>
+    public bool IsWitness { get; init; }
+
+    public string Zone { get; init; } = "";
+
     public int Port { get; set; } = 2552;
 
     public LeaseChoice Lease { get; set; } = lease;

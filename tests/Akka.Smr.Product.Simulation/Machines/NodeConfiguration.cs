@@ -29,12 +29,14 @@ internal static class NodeConfiguration
     private static string Groups(ProductRun run, Host host)
     {
         var installed = run.Fleet[host];
-        var members = ListOf(run.Fleet, installed.Listed ?? run.Fleet.Servers(host.Site));
+        var members = installed.Listed ?? run.Fleet.Servers(host.Site);
         var random = run.World.RandomOf(run.Choose("limits differ by node and start", true, false) ? $"{host} {host.Starts}" : "limits");
         return $$"""
             akka.smr.compression = {{random.Pick(["auto", "off", "off"])}}
+            akka.smr.zone = "{{installed.Zone}}"
             akka.smr.group {
-              members = {{members}}
+              members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
+              {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
               bootstrap = {{(installed.Joins ? "join" : "new")}}
               restore-from = "{{installed.RestoreFrom}}"
               journal-plugin-id = "akka.persistence.journal.simulated"
@@ -45,7 +47,7 @@ internal static class NodeConfiguration
               raft.max-append-entries = {{random.Pick([4, 256])}}
             }
             akka.smr.region {
-              members = {{members}}
+              members = {{ListOf(run.Fleet, members)}}
               shards = {{run.Choose("shards", 1, 2)}}
               beacon-interval = 1500 ms
               away-after = 4500 ms
@@ -64,8 +66,8 @@ internal static class NodeConfiguration
               name = {{host.Site}}
               initial-primary = east
               bootstrap-alone = {{(fleet[host].BootstrapsAlone ? "on" : "off")}}
-              nodes.east = {{ListOf(fleet, fleet.Servers(Fleet.East))}}
-              nodes.west = {{ListOf(fleet, fleet.Servers(Fleet.West))}}
+              nodes.east = {{ListOf(fleet, NodesOf(Fleet.East))}}
+              nodes.west = {{ListOf(fleet, NodesOf(Fleet.West))}}
               cut-interval = {{run.Choose($"cut-interval at {host.Site}", 500, 1000)}} ms
               heartbeat-interval = 700 ms
               timeout = 2100 ms
@@ -74,8 +76,14 @@ internal static class NodeConfiguration
               lease.duration = {{lease.Seconds}} s
             }
             """;
+
+        IEnumerable<Host> NodesOf(string site) => host.IsClone && site == host.Site ? fleet[host].Listed! : fleet.Servers(site);
     }
 
-    private static string ListOf(Fleet fleet, IEnumerable<Host> hosts) =>
-        $"[{string.Join(", ", hosts.Select(host => $"\"{fleet[host].Member}={fleet.AddressOf(host)}\""))}]";
+    private static string ListOf(Fleet fleet, IEnumerable<Host> hosts, bool marksWitnesses = false)
+    {
+        var entries = hosts.Select(host =>
+            $"\"{fleet[host].Member}={fleet.AddressOf(host)}{(marksWitnesses && fleet[host].IsWitness ? " witness" : "")}\"");
+        return $"[{string.Join(", ", entries)}]";
+    }
 }

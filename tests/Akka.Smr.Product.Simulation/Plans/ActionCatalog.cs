@@ -24,6 +24,14 @@ internal enum ActionClass
 internal sealed record ActionKind(string Name, ActionClass Class, Func<ProductRun, SeededRandom, bool> Perform, int Weight = 1)
 {
     public Predicate<Layout> Fits { get; init; } = static _ => true;
+
+    /// <summary>The number of servers that the primary needs at the time of the action.</summary>
+    public int MinServers { get; init; }
+
+    public bool NeedsRegion { get; init; }
+
+    /// <summary>Returns true if the action has something to act on before any other has changed the nodes.</summary>
+    public bool TakesEffectIn(Layout layout) => Fits(layout) && layout.East >= MinServers;
 }
 
 /// <summary>Lists the actions from which a seed chooses.</summary>
@@ -50,27 +58,27 @@ internal static class ActionCatalog
         Fault("full-disk", DiskFaults.Fill),
         Fault("failed-write", DiskFaults.FailWrite),
         Fault("unreadable-disk", DiskFaults.FailReads),
-        new("split", ActionClass.Change, Reshaping.Split, 3),
-        new("merge", ActionClass.Change, Reshaping.Merge, 2),
-        new("move-replica", ActionClass.Change, Reshaping.MoveReplica, 3) { Fits = static layout => layout.East > 3 },
+        new("split", ActionClass.Change, Reshaping.Split, 3) { NeedsRegion = true },
+        new("merge", ActionClass.Change, Reshaping.Merge, 2) { NeedsRegion = true },
+        new("move-replica", ActionClass.Change, Reshaping.MoveReplica, 3) { Fits = static layout => layout.East > 3, NeedsRegion = true },
         new("transfer", ActionClass.Change, Reshaping.TransferLeadership),
         new("snapshot", ActionClass.Change, Reshaping.TakeSnapshots),
         new("backup", ActionClass.Change, BackupAndRestore.TakeBackup),
         new("restore", ActionClass.Runbook, BackupAndRestore.Restore, 4),
-        new("recover", ActionClass.Runbook, LostMajority.Recover, 3),
-        new("wipe-disk", ActionClass.Runbook, LostDisk.Wipe),
-        new("corrupt-disk", ActionClass.Runbook, LostDisk.Corrupt),
-        new("torn-write", ActionClass.Runbook, LostDisk.TearWrite),
-        new("old-disk", ActionClass.Runbook, LostDisk.StartFromOldCopy),
-        new("wipe-shard", ActionClass.Runbook, WipedShard.Perform, 2) { Fits = OneSite },
-        new("resize", ActionClass.Runbook, NodeChanges.Resize, 2) { Fits = OneSite },
-        new("move-nodes", ActionClass.Runbook, NodeChanges.Move) { Fits = OneSite },
-        new("clone", ActionClass.Runbook, ClonedVolumes.Start, 2) { Fits = OneSite },
+        new("recover", ActionClass.Runbook, LostMajority.Recover, 3) { MinServers = 3 },
+        new("wipe-disk", ActionClass.Runbook, LostDisk.Wipe) { MinServers = 3 },
+        new("corrupt-disk", ActionClass.Runbook, LostDisk.Corrupt) { MinServers = 3 },
+        new("torn-write", ActionClass.Runbook, LostDisk.TearWrite) { MinServers = 3 },
+        new("old-disk", ActionClass.Runbook, LostDisk.StartFromOldCopy) { MinServers = 3 },
+        new("wipe-shard", ActionClass.Runbook, WipedShard.Perform, 2) { Fits = OneSite, NeedsRegion = true },
+        new("resize", ActionClass.Runbook, NodeChanges.Resize, 2) { MinServers = 3 },
+        new("move-nodes", ActionClass.Runbook, NodeChanges.Move),
+        new("clone", ActionClass.Runbook, ClonedVolumes.Start, 2),
         new("deploy", ActionClass.Runbook, Rollouts.Deploy, 3),
-        new("deploy-changed-handler", ActionClass.Runbook, Rollouts.DeployChangedHandler),
+        new("deploy-changed-handler", ActionClass.Runbook, Rollouts.DeployChangedHandler) { MinServers = 3 },
         new("deploy-failing-upgrade", ActionClass.Runbook, Rollouts.DeployFailingUpgrade),
-        new("trust-status", ActionClass.Runbook, TrustedStatus.Perform, 2),
-        new("depose-leader", ActionClass.Runbook, LongOutages.DeposeLeader, 2),
+        new("trust-status", ActionClass.Runbook, TrustedStatus.Perform, 2) { MinServers = 3 },
+        new("depose-leader", ActionClass.Runbook, LongOutages.DeposeLeader, 2) { MinServers = 3 },
         new("fall-behind", ActionClass.Runbook, LongOutages.FallBehind, 2),
         new("idle", ActionClass.Runbook, Reshaping.Idle),
         new("switch-over", ActionClass.Runbook, SiteRunbooks.SwitchOver, 6) { Fits = TwoSites },
@@ -79,7 +87,10 @@ internal static class ActionCatalog
         new("wipe-standby", ActionClass.Runbook, SiteRunbooks.WipeStandby, 2) { Fits = TwoSites },
         new("change-lease", ActionClass.Runbook, LeaseRunbooks.Change, 2) { Fits = TwoSites },
         new("promote-by-lease", ActionClass.Runbook, LeaseRunbooks.Promote, 12) { Fits = static layout => layout.HasLease },
-        new("old-majority", ActionClass.Destruction, OldVolumes.FormMajority) { Fits = OneSite },
+        new("promote-halted", ActionClass.Runbook, SiteRunbooks.PromoteHaltedSite, 2) { Fits = TwoSites },
+        new("resize-standby", ActionClass.Runbook, SiteLists.ResizeStandby, 2) { Fits = TwoSites },
+        new("promote-grown", ActionClass.Runbook, SiteLists.PromoteGrownStandby) { Fits = SmallStandbyWithLease },
+        new("old-majority", ActionClass.Destruction, OldVolumes.FormMajority) { Fits = static one => OneSite(one) && !one.HasWitness },
         new("old-primary", ActionClass.Destruction, OldVolumes.RollBackPrimary) { Fits = TwoSites },
     ];
 
@@ -92,4 +103,6 @@ internal static class ActionCatalog
     private static bool OneSite(Layout layout) => !layout.HasStandby;
 
     private static bool TwoSites(Layout layout) => layout.HasStandby;
+
+    private static bool SmallStandbyWithLease(Layout layout) => layout is { HasLease: true, West: 1 };
 }

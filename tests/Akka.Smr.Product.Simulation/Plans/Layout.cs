@@ -2,23 +2,36 @@ using System.Globalization;
 
 namespace Akka.Smr.Product.Simulation.Plans;
 
-/// <summary>The number of servers at each site, and whether the sites start with a lease. As text: <c>3</c> or <c>3+1+lease</c>.</summary>
-internal sealed record Layout(int East, int West = 0, bool HasLease = false)
+/// <summary>The nodes at the start of a run. As text: <c>3</c>, <c>5+witness+zones</c> or <c>3+1+lease</c>.</summary>
+/// <param name="East">The number of servers at the primary.</param>
+/// <param name="West">The number of servers at the standby.</param>
+/// <param name="HasLease">True if there is a third site.</param>
+/// <param name="HasWitness">True if the third server of each site is a witness in all groups outside regions.</param>
+/// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
+internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 3), new(3, 3), new(4, 3)];
+    private static readonly string[] Options = ["lease", "witness", "zones"];
+    private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     public bool HasStandby => West > 0;
 
-    public static Layout Draw(SeededRandom random) => random.Chance(0.55)
-        ? new Layout(random.Pick([3, 3, 3, 3, 3, 3, 4, 4, 5]))
-        : random.Pick(TwoSites) with { HasLease = random.Chance(0.5) };
+    public static Layout Draw(SeededRandom random)
+    {
+        var layout = random.Chance(0.7)
+            ? new Layout(random.Pick([3, 3, 3, 3, 3, 3, 3, 4, 4, 5]))
+            : random.Pick(TwoSites) with { HasLease = random.Chance(0.5) };
+        return layout is { East: < 3, West: < 3 } ? layout : layout with { HasWitness = random.Chance(0.2), HasZones = random.Chance(0.2) };
+    }
 
     public static Layout Parse(string text)
     {
         var parts = text.Split('+');
-        var sizes = parts.Take(2).Select(static size => int.Parse(size, CultureInfo.InvariantCulture)).ToList();
-        return new Layout(sizes[0], sizes.ElementAtOrDefault(1), parts is [_, _, "lease"]);
+        var sizes = parts.Where(static part => !Options.Contains(part))
+            .Select(static size => int.Parse(size, CultureInfo.InvariantCulture)).ToList();
+        var has = Array.ConvertAll(Options, option => parts.Contains(option));
+        return new Layout(sizes[0], sizes.ElementAtOrDefault(1), has[0], has[1], has[2]);
     }
 
-    public override string ToString() => $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}";
+    public override string ToString() =>
+        $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}";
 }

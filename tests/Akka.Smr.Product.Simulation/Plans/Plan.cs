@@ -16,47 +16,10 @@ internal sealed record PlannedAction(string Name, ulong Number)
 /// <param name="Actions">Faults, operations and mistakes, in order. A fault lasts into the actions after it.</param>
 internal sealed record Plan(ulong Seed, Layout Layout, IReadOnlyList<string> Workloads, IReadOnlyList<PlannedAction> Actions)
 {
-    /// <summary>Draws a few kinds of action first, and then the list from those, so that rare pairs meet often.</summary>
+    /// <summary>Returns the plan of a seed.</summary>
     /// <param name="seed">The seed.</param>
     /// <param name="only">The kinds of action to choose from; null for all.</param>
-    public static Plan Draw(ulong seed, IReadOnlyList<string>? only = null)
-    {
-        var random = new SeededRandom(seed, "plan");
-        var allowed = ActionCatalog.All.Where(kind => only?.Contains(kind.Name) != false).ToList();
-        var layout = Layout.Draw(random);
-        while (allowed.Count > 0 && !allowed.Exists(kind => kind.Fits(layout)))
-            layout = Layout.Draw(random);
-
-        var (faults, changes, runbooks) = (Subset(ActionClass.Fault, 4), Subset(ActionClass.Change, 2), Subset(ActionClass.Runbook, 3));
-        List<PlannedAction> actions = [];
-        for (var rounds = random.Pick([1, 2, 2, 3]); rounds > 0; rounds--)
-        {
-            for (var small = 1 + random.Next(4); small > 0; small--)
-                Add(random.Chance(0.65) ? faults : changes);
-            Add(runbooks);
-        }
-
-        if (only is not null || random.Chance(0.15))
-            Add(Subset(ActionClass.Destruction, 1));
-
-        // A run's cost is about the product of its nodes and its groups.
-        var workloads = new SeededRandom(seed, "workloads");
-        var count = layout.East + layout.West > 3 ? workloads.Pick([1, 1, 1, 1, 1, 2]) : workloads.Pick([1, 1, 1, 2, 2, 3]);
-        var names = workloads.Shuffle(WorkloadCatalog.All.Select(static workload => workload.Name)).Take(count);
-        return new Plan(seed, layout, [.. names.Order(StringComparer.Ordinal)], actions);
-
-        List<string> Subset(ActionClass of, int size) =>
-        [
-            .. random.Shuffle(allowed.Where(kind => kind.Class == of && kind.Fits(layout))
-                .SelectMany(static kind => Enumerable.Repeat(kind.Name, kind.Weight))).Take(size),
-        ];
-
-        void Add(List<string> kinds)
-        {
-            if (kinds.Count > 0)
-                actions.Add(new PlannedAction(random.Pick(kinds), (ulong)random.Next(1000)));
-        }
-    }
+    public static Plan Draw(ulong seed, IReadOnlyList<string>? only = null) => new PlanDrawer(seed, only).Draw();
 
     public static Plan Parse(string text)
     {

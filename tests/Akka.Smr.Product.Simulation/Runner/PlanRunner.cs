@@ -77,7 +77,7 @@ internal static class PlanRunner
         if (random.Chance(0.5))
             run.Wait(0.5, () => run.Fleet.Hosts.Exists(static host => host.Node.Disk.IsWriting));
         var overlap = run.BeginOverlap(action.Name);
-        if (!kind.Perform(run, random))
+        if (run.Fleet.Primaries.Count < kind.MinServers || !kind.Perform(run, random))
             return;
         run.Count($"action {action.Name}");
         if (kind.Class == ActionClass.Runbook)

@@ -145,6 +145,7 @@ internal sealed class ProductRun : IRun
     public void CompleteFork(Fork fork)
     {
         Note($"{fork.Kind} has kept {string.Join(", ", fork.Kept)}; damaged: {string.Join(", ", fork.Damaged)}");
+        Count($"fork: {fork.Kind}");
         Health.Settle();
         foreach (var workload in Workloads.Values)
             workload.Forked(fork);
