@@ -110,7 +110,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
                 OnHello(hello);
                 break;
             case SiteRequest { Id: InventoryKeeper.RequestId } when !_isRoleKnown:
-                // Any other request would settle this node's role. This one is repeated.
+                // Any other request may settle this node's role. This one is repeated.
                 break;
             case SiteRequest request when _state is not null && IsOfDeployment(Settings.Name, request.Record):
                 OnRequest(request);
@@ -159,7 +159,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
         // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
         if (Now - (_isNew ? _disputedAt ?? _startedAt : _startedAt) >= Settings.Timeout)
-            ConfirmRole();
+            ConfirmRole(isOverdue: true);
         if (Now - _disputedAt >= Settings.Timeout)
             (_disputedAt, _fault) = (null, null);
         Update(_state);
@@ -211,10 +211,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
             record = record with { IsAgreed = true };
         Update(_agreement.OnHello(_state with { Record = record }, address, hello));
-
-        // A promotion does not wait for unlisted nodes, such as clients, so they cannot confirm that there has been none.
-        var canConfirm = _peers.Listed.Contains(address) || record.RoleOf(Settings.Name) != SiteRole.Primary;
-        if (isSettled && canConfirm && !AgreementKeeper.IsBehind(_state, hello))
+        if (isSettled && _peers.Confirms(address, record) && !AgreementKeeper.IsBehind(_state, hello))
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
             Sender.Tell(_agreement.Complete(CreateHello() with { IsReply = true }, address), Self);
@@ -240,8 +237,10 @@ internal sealed class SiteActor : TimerActor, IDisposable
             }
         }
 
-        // The request comes from a node that knows its role.
+        // The sender knows its role, and repeats a request that gets no report.
         Update(state);
+        if (!_isRoleKnown && !_peers.Confirms(requester.Path.Address.ToString(), record))
+            return;
         ConfirmRole();
         _store.Save(_state, stored =>
         {
@@ -284,11 +283,19 @@ internal sealed class SiteActor : TimerActor, IDisposable
         _store.Save(_state);
     }
 
-    private void ConfirmRole()
+    private void ConfirmRole(bool isOverdue = false)
     {
         if (_isRoleKnown)
             return;
         _isRoleKnown = true;
+        if (isOverdue && _state!.Record.RoleOf(Settings.Name) == SiteRole.Primary && _peers.UnheardAtOtherSite.Any())
+        {
+            _log.Warning(
+                "Site {0}: this node starts as part of the primary without an answer from {1}. If {2} was promoted meanwhile, stop this "
+                + "node, because the commands that it acknowledges will be lost.",
+                Settings.Name, SitePicture.List(_peers.UnheardAtOtherSite), Settings.OtherName);
+        }
+
         _store.Save(_state!, OnStored);
     }
 

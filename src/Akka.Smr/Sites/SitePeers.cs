@@ -23,6 +23,10 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
 
     public bool HaveAllAnswered => Listed.All(_heard.ContainsKey);
 
+    /// <summary>The names of the other site's nodes that have sent no hello since this node has started.</summary>
+    public IEnumerable<string> UnheardAtOtherSite =>
+        settings.OtherNodes.Where(node => !_heard.ContainsKey(node.Address)).Select(static node => node.Name);
+
     /// <summary>The addresses of the other nodes that are up, whether or not they are listed.</summary>
     public IEnumerable<string> Up => _heard.Keys.Where(IsUp);
 
@@ -30,6 +34,14 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
     public static IActorRef At(ActorSystem system, string address) => AddressCache.TryParse(address, out var node)
         ? ((ExtendedActorSystem)system).Provider.ResolveActorRef(AddressCache.SystemAt(node) / GroupPaths.Site)
         : ActorRefs.Nobody;
+
+    /// <summary>
+    /// Returns true if a message from a node that knows its role confirms the role that a record gives to this node. Any node may have
+    /// missed a promotion, and a majority may have lost it with a disk. So a node of the primary must have heard the whole other site. An
+    /// unlisted node has only proxies, and follows any listed one.
+    /// </summary>
+    public bool Confirms(string sender, SiteRecord record) => record.RoleOf(settings.Name) != SiteRole.Primary
+        || (settings.Nodes.Any(node => node.Address == OwnAddress) ? !UnheardAtOtherSite.Any() : Listed.Contains(sender));
 
     public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;
 

@@ -1,0 +1,57 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Sites;
+using Akka.Smr.TestKit.Tests.Recovery;
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
+
+namespace Akka.Smr.TestKit.Tests.Sites;
+
+/// <summary>An old primary starts, and hears from a node that has missed the promotion before it hears from the others.</summary>
+public sealed class ReturningPrimaryTests
+{
+    [Theory]
+    [InlineData("w3", false)]
+    [InlineData("e3", false)]
+    [InlineData("w3", true)]
+    public void Node_that_has_missed_the_promotion_does_not_confirm_the_old_primary(string stale, bool sendsRequest) => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        var promoted = West.Except([stale]).ToList();
+        sites.Crash([.. East.Except([stale])]);
+        sites.World.Network.Across([stale], promoted).Partition();
+        sites.Await(sites.Site("w1").Promote(Confirmed));
+
+        var late = sites.World.Network.Across(["e1", "e2"], promoted).Partition();
+        sites.Start("e1", "e2");
+        var write = sites["e1"].Execute<int>(new Note(2));
+        sites.World.RunFor(TimeSpan.FromSeconds(1));
+        if (sendsRequest)
+        {
+            SitePeers.At(sites.World[stale].System, SimulatedGroup.AddressOf("e1"))
+                .Tell(new SiteRequest(1, SiteStep.Update, SiteRecord.Initial("east")), ActorRefs.NoSender);
+        }
+
+        sites.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(SiteRole.Starting, sites.Site("e1").Role);
+        late.Heal();
+
+        sites.AwaitRole(["e1", "e2"], SiteRole.Halted);
+        Assert.False(sites.Await(write).IsDone);
+    });
+
+    [Fact]
+    public void Primary_that_starts_without_an_answer_warns_and_serves() => Run(2, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        List<string> lines = [];
+        sites.World.Trace.Logged = (_, line) => lines.Add(line);
+        sites.Crash([.. East, "w2", "w3"]);
+
+        sites.Start(East);
+
+        sites.Write("e1", 2, 1);
+        Assert.Contains(lines, static line => line.Contains("without an answer from w2, w3", StringComparison.Ordinal));
+    }, "akka.loglevel = WARNING");
+}
