@@ -41,6 +41,10 @@ internal sealed class MemberStatusSurvey(int memberCount)
     /// <summary>Returns a node's status; null until it has replied.</summary>
     public GroupStatus? StatusOf(string node) => _statuses.Find(status => status.Node == node);
 
+    /// <summary>Returns a node's address in the latest configuration that was reported; null if that has no such member.</summary>
+    public string? AddressOf(string node) =>
+        _statuses.MaxBy(static status => status.CommitIndex)?.Members.FirstOrDefault(member => member.Name == node)?.Address;
+
     /// <summary>Returns true if the leader lists the node as a voter.</summary>
     public bool IsVoter(string node) => Voters.Contains(node);
 

@@ -123,6 +123,13 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
             _survey = null;
             Change(leader, survey.IsVoter(_node));
         }
+        else if (survey is { IsComplete: true, Leader: null } && survey.AddressOf(_node) is { } configured
+            && groups.Addresses.Update(_node, configured) is { } address && !_members.Contains(address))
+        {
+            // An earlier attempt has added the node, which the effect does not list as a member. It may be the leader.
+            _members = [.. _members, address];
+            FindLeader();
+        }
         else if (survey.IsComplete)
         {
             _survey = null;
