@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
@@ -9,14 +10,16 @@ namespace Akka.Smr.Clients;
 /// redirects to the leader, and retries within <c>request-timeout</c> while there is no leader. A read-only request is retried when there
 /// is no reply. A change is resent only after a replica has confirmed that it did not apply it, and so is never tried blindly on replicas
 /// that may be down. If a replica names no leader, for example because it is waiting to be added, all replicas are asked whether they are
-/// the leader.
+/// the leader. A membership change may take long, so the call checks regularly that the leader still works on one.
 /// </summary>
 internal sealed class AdministrationCall : ReplicaCall
 {
     private const int MaxHops = 4;
+    private const int MaxChecksWithoutProgress = 2;
 
     // A new member may take a while to catch up.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MinCheckInterval = TimeSpan.FromSeconds(3);
 
     private readonly AdministrationRequest _request;
     private readonly IReadOnlyList<string> _leaderCandidates;
@@ -24,6 +27,7 @@ internal sealed class AdministrationCall : ReplicaCall
     private string? _target;
     private int _hops;
     private int _refusals;
+    private int _checksWithoutProgress;
 
     public AdministrationCall(
         AdministrationRequest request,
@@ -71,6 +75,13 @@ internal sealed class AdministrationCall : ReplicaCall
             case TimedOut:
                 Finish(Unanswered("No replica answered in time."));
                 break;
+            case Signal.CheckDue:
+                CheckProgress();
+                break;
+            case StatusReport report when !_request.IsReadOnly:
+                if (report.Status.IsLeader() && report.Status.IntendedMembers.Count > 0)
+                    _checksWithoutProgress = 0;
+                break;
             case StatusReport or DigestAnswer or LogDescription or BackupPart or FilesPurged:
                 Finish(Results.Done(message, default));
                 break;
@@ -102,6 +113,22 @@ internal sealed class AdministrationCall : ReplicaCall
     }
 
     private void ScheduleRetry() => Timers.StartSingleTimer(Signal.Retry, Settings.RetryInterval);
+
+    private void ScheduleCheck() =>
+        Timers.StartSingleTimer(Signal.CheckDue, Settings.RequestTimeout > MinCheckInterval ? Settings.RequestTimeout : MinCheckInterval);
+
+    /// <summary>Ends the call if the request or its reply was lost, so that the caller can retry before the whole timeout.</summary>
+    private void CheckProgress()
+    {
+        if (_checksWithoutProgress++ == MaxChecksWithoutProgress)
+        {
+            Finish(Unanswered($"The replica at {_target} has neither answered nor reported a change in progress."));
+            return;
+        }
+
+        _replicas.At(_target!)?.Tell(GetStatus.Instance, Self);
+        ScheduleCheck();
+    }
 
     private void OnDone(AdministrationDone done)
     {
@@ -158,12 +185,15 @@ internal sealed class AdministrationCall : ReplicaCall
 
     private void Ask(string address)
     {
-        _target = address;
+        (_target, _checksWithoutProgress) = (address, 0);
+        if (_request.Message is ChangeMembership or TransferLeadership)
+            ScheduleCheck();
         _replicas.At(address)?.Tell(_request.Message, Self);
     }
 
     private enum Signal
     {
         Retry,
+        CheckDue,
     }
 }

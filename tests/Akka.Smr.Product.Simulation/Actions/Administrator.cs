@@ -8,8 +8,7 @@ namespace Akka.Smr.Product.Simulation.Actions;
 /// <summary>Makes an operator's calls, and repeats them as the runbooks say. A step that does not succeed in time fails the run.</summary>
 internal sealed class Administrator(ProductRun run)
 {
-    // A membership change whose request is lost is repeated only after 60 seconds.
-    private const int PatienceSeconds = 90;
+    private const int PatienceSeconds = 45;
 
     private readonly SeededRandom _random = run.World.RandomOf("administrator");
 
