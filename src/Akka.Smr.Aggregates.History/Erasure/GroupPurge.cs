@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.History.Archiving;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
@@ -103,14 +104,15 @@ internal sealed class GroupPurge(
         cancellation.ThrowIfCancellationRequested();
     }
 
-    private async Task<IReadOnlyList<GroupMember>> Members()
+    /// <summary>Returns the members with data. A witness stores only hashes, and never applies an entry.</summary>
+    private async Task<IEnumerable<GroupMember>> Members()
     {
         // A group that has just started, or has lost its leader, needs a moment for the election.
         for (var started = _clock.Now; ; await _clock.Delay(PollInterval, cancellation).ConfigureAwait(false))
         {
             var known = await group.Status(cancellation).ConfigureAwait(false);
             if (known.Members.FirstOrDefault(member => member.Name == known.Leader) is { } leader)
-                return (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members;
+                return (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members.Where(static one => !one.IsWitness());
             if (_clock.Now - started >= patience)
                 throw new SmrRejectedException(SmrRejection.NoLeader, $"The group {group.Group} has no leader. Purge again later.");
         }

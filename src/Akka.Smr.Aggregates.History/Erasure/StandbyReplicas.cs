@@ -23,7 +23,7 @@ internal sealed class StandbyReplicas(SiteStatus? sites, bool isComplete)
 
     public IEnumerable<GroupMember> Of(string group)
     {
-        var names = sites?.Groups.FirstOrDefault(copy => copy.Group == group)?.Replicas ?? [];
+        var names = sites?.Groups.FirstOrDefault(copy => copy.Group == group)?.FullReplicas ?? [];
         return sites?.Nodes.Where(node => names.Contains(node.Name)).Select(static node => new GroupMember(node.Name, node.Address, ""))
             ?? [];
     }

@@ -66,4 +66,7 @@ public sealed record StandbyGroupStatus
 
     /// <summary>The nodes of the standby that run a replica of the group.</summary>
     public IReadOnlyList<string> Replicas { get; init; } = [];
+
+    /// <summary>Those of <see cref="Replicas"/> that are no witnesses.</summary>
+    internal IReadOnlyList<string> FullReplicas { get; init; } = [];
 }
