@@ -10,8 +10,12 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
 {
     private readonly PriorityQueue<PendingRequest, long> _unnumbered = new();
 
-    /// <summary>True if commands are waiting for the proxy's session to be opened.</summary>
-    public bool NeedsSession => !session.IsOpen && Head(_unnumbered) is not null;
+    /// <summary>
+    /// True if the proxy must open a session for the waiting commands. It first waits for the replies to those of its previous session,
+    /// which may return for a new number: later commands would overtake them.
+    /// </summary>
+    public bool NeedsSession => !session.IsOpen && Head(_unnumbered) is not null
+        && !InflightBatches.Exists(static batch => batch.Attempts.Exists(AwaitsReplyInOwnSession));
 
     /// <summary>
     /// True if a command that the leader has deferred keeps the window from moving, while the sender of a later command holds locks. The
@@ -69,6 +73,10 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
             all.Add(Dequeue(_unnumbered));
         return all;
     }
+
+    // A deferred command may wait for a lock that only a later command releases.
+    private static bool AwaitsReplyInOwnSession(SendAttempt attempt) =>
+        attempt is { IsDeferred: false, Request.Kind: RequestKind.OwnSession } && attempt.Request.Attempts.Contains(attempt);
 
     // A sequence number of an abandoned session is useless. A command that certainly did not run under it gets a new number. A command that
     // may have run keeps its number, and the group reports what it still knows about it.

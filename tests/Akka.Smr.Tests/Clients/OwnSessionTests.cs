@@ -128,6 +128,28 @@ public sealed class OwnSessionTests : ProxyTest
     }
 
     [Fact]
+    public void Commands_keep_their_order_when_their_session_has_expired()
+    {
+        var proxy = Proxy(Group with { MaxBatchRequests = 1 }, _n1);
+        proxy.Tell(new Add(0), TestActor);
+        _n1.Complete(_n1.Commands());
+        ExpectMsg(new Total(0));
+        SendOneByOne(proxy, 1, 2);
+        var (one, two) = (_n1.Commands(), _n1.Commands());
+
+        // A command in a caller's session needs no opening, so it shows what the proxy sends first.
+        _n1.Reply(two, ReplyKind.SessionExpired);
+        proxy.Tell(new SmrCommand(new Add(3), "caller", 1), TestActor);
+        _n1.Complete(_n1.Commands());
+        Assert.Equal(1, _n1.Openings);
+        _n1.Reply(one, ReplyKind.SessionExpired);
+        _n1.Complete(_n1.Commands());
+        _n1.Complete(_n1.Commands());
+
+        Assert.Equal([new Total(6), new Total(2), new Total(4)], ReceiveN(3));
+    }
+
+    [Fact]
     public void A_command_that_was_only_refused_moves_to_the_new_session()
     {
         var proxy = Proxy(ShortBackoff with { MaxBatchRequests = 1 }, _n1);
