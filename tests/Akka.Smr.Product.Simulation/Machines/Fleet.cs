@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Product.Simulation.Runner;
 
@@ -96,7 +97,9 @@ internal sealed class Fleet(ProductRun run)
             host.Starts++;
             host.Node.Install(NodeConfiguration.Of(run, host), ActorSystemSetup.Empty);
             var system = host.Node.Restart();
-            system.EventStream.Subscribe(system.ActorOf(Props.Create<FaultListener>(this, host)), typeof(SmrReplicaFaulted));
+            var listener = system.ActorOf(Props.Create<FaultListener>(this, host));
+            system.EventStream.Subscribe(listener, typeof(SmrReplicaFaulted));
+            system.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
             _ = host.Smr;
             foreach (var workload in host.Site == Third ? [] : run.Workloads.Values.ToList())
                 workload.Start(host);
@@ -163,8 +166,27 @@ internal sealed class Fleet(ProductRun run)
             run.Fail($"unexpected {fault.Kind}", $"{fault.Group} on {host}: {fault.Detail}");
     }
 
+    /// <summary>
+    /// Acts as the supervisor that the deployment guide requires. Akka.Remote also quarantines a restarted process without a fault, if it
+    /// handles a handshake of the previous process last.
+    /// </summary>
+    private void RestartQuarantined(Host host, int starts) => run.After(7, () =>
+    {
+        if (host.IsRunning && host.Starts == starts && !this[host].IsStopped)
+        {
+            run.Count("restart of a quarantined process");
+            Start(host);
+        }
+    });
+
     private sealed class FaultListener(Fleet fleet, Host host) : UntypedActor
     {
-        protected override void OnReceive(object message) => fleet.Judge(host, (SmrReplicaFaulted)message);
+        protected override void OnReceive(object message)
+        {
+            if (message is SmrReplicaFaulted fault)
+                fleet.Judge(host, fault);
+            else
+                fleet.RestartQuarantined(host, host.Starts);
+        }
     }
 }
