@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 
@@ -7,7 +6,7 @@ namespace Akka.Smr.Observability;
 /// <summary>The gauges of one backup schedule on one node. They are reported until disposed.</summary>
 internal sealed class BackupMetrics : IDisposable
 {
-    private static readonly ConcurrentDictionary<BackupMetrics, bool> Schedules = new();
+    private static readonly GaugeSet<BackupMetrics> Schedules = new();
 
     private readonly KeyValuePair<string, object?>[] _tags;
     private readonly ITimeProvider _clock;
@@ -18,7 +17,7 @@ internal sealed class BackupMetrics : IDisposable
     {
         (_tags, _interval, _clock) = ([new("smr.group", name), new("smr.node", node), new("smr.kind", kind)], interval, clock);
         _newestUtcTicks = clock.Now.UtcTicks;
-        Schedules[this] = true;
+        Schedules.Add(this);
     }
 
     private TimeSpan Age => new(Math.Max(0, _clock.Now.UtcTicks - Volatile.Read(ref _newestUtcTicks)));
@@ -36,8 +35,8 @@ internal sealed class BackupMetrics : IDisposable
     /// <summary>Records the time of the newest good backup.</summary>
     public void Record(DateTimeOffset takenAt) => Volatile.Write(ref _newestUtcTicks, takenAt.UtcTicks);
 
-    public void Dispose() => Schedules.TryRemove(this, out _);
+    public void Dispose() => Schedules.Remove(this);
 
     private static IEnumerable<Measurement<double>> Observe(Func<BackupMetrics, TimeSpan> read) =>
-        Schedules.Keys.Select(schedule => new Measurement<double>(read(schedule).TotalSeconds, schedule._tags));
+        Schedules.Sources.Select(schedule => new Measurement<double>(read(schedule).TotalSeconds, schedule._tags));
 }

@@ -1,22 +1,23 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Observability;
 
 /// <summary>Gauges of the meter "Akka.Smr" that read their values from a changing set of objects. Thread-safe.</summary>
+/// <remarks>The objects are held weakly, because a simulated process ends without removing them.</remarks>
 [ExtensionApi]
 internal sealed class GaugeSet<TSource>
     where TSource : class
 {
-    private readonly ConcurrentDictionary<TSource, bool> _sources = new(ReferenceEqualityComparer.Instance);
+    private readonly ConditionalWeakTable<TSource, object?> _sources = [];
 
     /// <summary>The objects that are currently reported.</summary>
-    public IEnumerable<TSource> Sources => _sources.Keys;
+    public IEnumerable<TSource> Sources => [.. _sources.Select(static source => source.Key)];
 
-    public void Add(TSource source) => _sources[source] = true;
+    public void Add(TSource source) => _sources.TryAdd(source, null);
 
-    public void Remove(TSource source) => _sources.TryRemove(source, out _);
+    public void Remove(TSource source) => _sources.Remove(source);
 
     /// <summary>Creates a counter that accompanies the gauges.</summary>
     public static Counter<long> DefineCounter(string name, string unit, string description) =>

@@ -23,6 +23,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly GroupSettings _defaults;
     private readonly string _node;
+    private readonly SiteMetrics _metrics;
     private readonly SitePeers _peers;
     private readonly SiteStore _store;
     private readonly CutService _cuts;
@@ -42,7 +43,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
     public SiteActor(GroupSettings defaults, string node)
     {
-        (_defaults, _node) = (defaults, node);
+        (_defaults, _node, _metrics) = (defaults, node, new SiteMetrics(_site, node));
         _peers = new SitePeers((ExtendedActorSystem)Context.System, Settings);
         _store = new SiteStore(Context, defaults, node, OnStored, OnFault);
         _cuts = new CutService(Context, _site, _peers);
@@ -90,11 +91,11 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
     protected override void PreStart()
     {
-        SiteMetrics.Add(_site, _node);
+        _metrics.Start();
         OnHeartbeat();
     }
 
-    protected override void PostStop() => SiteMetrics.Remove(_site);
+    protected override void PostStop() => _metrics.Stop();
 
     protected override void OnReceive(object message)
     {

@@ -5,22 +5,17 @@ using Akka.Smr.Protocol.Sites;
 namespace Akka.Smr.Sites;
 
 /// <summary>The gauge of a site's role.</summary>
-internal static class SiteMetrics
+internal sealed class SiteMetrics(SiteContext site, string node)
 {
-    private static readonly GaugeSet<Source> Sources = new();
+    private static readonly GaugeSet<SiteMetrics> Nodes = new();
 
-    static SiteMetrics() => Sources.Define(
+    static SiteMetrics() => Nodes.Define(
         "smr.site.role", "{role}", "The value of the SiteRole of the node's site: 2 primary, 3 standby, 7 halted.",
-        static sources => sources.Select(static source => new Measurement<long>(
-            (long)source.Site.View.Role, new("smr.site", source.Site.Settings.Name), new("smr.node", source.Node))));
+        static nodes => nodes.Select(static one => one.Role));
 
-    public static void Add(SiteContext site, string node) => Sources.Add(new Source(site, node));
+    private Measurement<long> Role => new((long)site.View.Role, new("smr.site", site.Settings.Name), new("smr.node", node));
 
-    public static void Remove(SiteContext site)
-    {
-        foreach (var source in Sources.Sources.Where(source => source.Site == site))
-            Sources.Remove(source);
-    }
+    public void Start() => Nodes.Add(this);
 
-    private sealed record Source(SiteContext Site, string Node);
+    public void Stop() => Nodes.Remove(this);
 }
