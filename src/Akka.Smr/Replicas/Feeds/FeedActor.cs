@@ -96,7 +96,7 @@ internal sealed class FeedActor : TimerActor
                 purge.Continue("A running backup reads its trimmed events.");
                 break;
             case PurgeFiles purge:
-                _chunks.DeleteAgain(failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
+                _chunks.DeleteAgain(_state, failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
                 break;
             case ReadChunk read:
                 SendChunk(read.Chunk, Sender);
@@ -131,7 +131,7 @@ internal sealed class FeedActor : TimerActor
         }
 
         if (update.IsRestored)
-            _chunks.Expect(_state.Closed, OnChunksCounted);
+            _chunks.Expect(_state, OnChunksCounted);
         foreach (var filled in update.Closed)
         {
             _unsaved[filled.Chunk.Number] = filled.Events;

@@ -175,7 +175,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         var feed = ((EntriesApplied)_received!).Feed?.State ?? FeedState.Empty;
         if (source.Backup is not { } backup)
         {
-            _chunks.Expect(feed.Closed, static () => { });
+            _chunks.Expect(feed, static () => { });
             yield break;
         }
 

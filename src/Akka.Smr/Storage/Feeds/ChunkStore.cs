@@ -68,17 +68,45 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         done(null);
     })));
 
-    /// <summary>Registers chunks that the feed refers to without their events. Those that are not stored are marked as missing.</summary>
-    public void Expect(IReadOnlyList<FeedChunk> chunks, Action done) => Enqueue(end =>
+    /// <summary>Registers the chunks of a restored feed. Those that are not stored are marked as missing.</summary>
+    /// <remarks>
+    /// After a fork, this storage may have followed the lost history. That has given other events to the last chunk numbers, and may have
+    /// trimmed the first chunks. So the chunks at both ends are read, up to the first that matches.
+    /// </remarks>
+    public void Expect(FeedState feed, Action done) => Enqueue(end =>
     {
-        var absent = chunks.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
+        var absent = feed.Closed.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
         _missing.UnionWith(absent);
+        var doubted = feed.Gaps.IsEmpty ? [] : feed.Closed.RemoveAll(chunk => _missing.Contains(chunk.Number));
+        Compare(doubted.Count - 1, step: -1, () => Compare(0, step: 1, Record));
+
+        void Compare(int at, int step, Action next)
+        {
+            if (at < 0 || at >= doubted.Count || _missing.Contains(doubted[at].Number))
+            {
+                next();
+                return;
+            }
+
+            MarkIfDifferent(doubted[at], failure =>
+            {
+                if (failure is not null)
+                    End(failure);
+                else if (_missing.Contains(doubted[at].Number) || doubted[at].Number < _deletedBelow)
+                    Compare(at + step, step, next);
+                else
+                    next();
+            });
+        }
 
         // Write the list even if no chunk is newly missing, because an earlier attempt may have failed to write it.
-        if (absent.Count > 0)
-            WriteList(End);
-        else
-            End(null);
+        void Record()
+        {
+            if (absent.Count > 0 || (!feed.Gaps.IsEmpty && _missing.Count > 0))
+                WriteList(End);
+            else
+                End(null);
+        }
 
         void End(string? failure)
         {
@@ -92,16 +120,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Verify(IReadOnlyList<FeedChunk> chunks)
     {
         foreach (var chunk in chunks)
-        {
-            Enqueue(end => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
-            {
-                var failure = outcome.IsCorrupt ? null : outcome.Failure;
-                if (failure is null && !IsCopyOf(chunk, outcome) && chunk.Number >= _deletedBelow)
-                    _missing.Add(chunk.Number);
-                end(failure);
-            }));
-        }
-
+            Enqueue(end => MarkIfDifferent(chunk, end));
         if (chunks.Count > 0)
             WriteListLater();
     }
@@ -185,13 +204,38 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         Enqueue(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
     }
 
-    /// <summary>Repeats the last deletion, and reports its failure, or null.</summary>
-    public void DeleteAgain(Action<string?> done) => Enqueue(end =>
-        store.DeleteUpTo(persistenceId, LastNumberOf(Math.Max(_deletedBelow - 1, 0)), outcome =>
+    /// <summary>
+    /// Repeats the last deletion, and deletes the chunks that a lost history has left beyond the feed's end. Reports a failure, or null.
+    /// </summary>
+    public void DeleteAgain(FeedState feed, Action<string?> done) => Enqueue(end =>
+    {
+        var lastDeleted = long.MaxValue;
+        store.DeleteUpTo(persistenceId, LastNumberOf(Math.Max(_deletedBelow - 1, 0)), OnDeleted);
+
+        void OnDeleted(StoreOutcome outcome)
+        {
+            if (outcome.Failure is null && !feed.Gaps.IsEmpty && _highest >= feed.Open.Number)
+                store.LoadHighest(persistenceId, lastDeleted - 1, OnLoaded);
+            else
+                End(outcome.Failure);
+        }
+
+        void OnLoaded(StoreOutcome highest)
+        {
+            if (highest.Failure is null)
+                _highest = ChunkOf(highest.Number);
+            if (ChunkOf(highest.Number) >= feed.Open.Number)
+                store.Delete(persistenceId, lastDeleted = highest.Number, OnDeleted);
+            else
+                End(highest.Failure);
+        }
+
+        void End(string? failure)
         {
             end(null);
-            done(outcome.Failure);
-        }));
+            done(failure);
+        }
+    });
 
     /// <summary>Retries the failed operation after a pause.</summary>
     public void Resume()
@@ -205,6 +249,15 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     private static bool IsCopyOf(in FeedChunk chunk, StoreOutcome outcome) =>
         ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
+
+    private void MarkIfDifferent(FeedChunk chunk, Action<string?> done) =>
+        store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
+        {
+            var failure = outcome.IsCorrupt ? null : outcome.Failure;
+            if (failure is null && !IsCopyOf(chunk, outcome) && chunk.Number >= _deletedBelow)
+                _missing.Add(chunk.Number);
+            done(failure);
+        });
 
     private void WriteListLater() => Enqueue(WriteList);
 
