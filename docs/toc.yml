@@ -48,7 +48,6 @@
     - href: operations/deployment.md
     - href: operations/storage.md
     - href: operations/transport.md
-    - href: operations/compression.md
     - href: operations/security.md
     - href: operations/zones.md
     - href: operations/monitoring.md
@@ -59,12 +58,9 @@
     - href: operations/runbooks.md
     - href: operations/recovery.md
     - href: operations/standby.md
-    - href: operations/standby-components.md
     - href: operations/site-lease.md
     - href: operations/site-runbooks.md
     - href: operations/performance.md
-    - href: operations/transaction-performance.md
-    - href: operations/standby-performance.md
 - name: Reference
   items:
     - href: reference/configuration.md

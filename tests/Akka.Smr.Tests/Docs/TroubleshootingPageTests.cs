@@ -6,11 +6,11 @@ namespace Akka.Smr.Tests.Docs;
 /// <summary>Checks that the manual explains every replica fault, rejection and unknown outcome.</summary>
 public sealed class TroubleshootingPageTests
 {
-    public static TheoryData<string> FaultsAndRejections => [.. Enum.GetNames<ReplicaFault>(), .. Enum.GetNames<SmrRejection>()];
+    public static TheoryData<string> Faults => [.. Enum.GetNames<ReplicaFault>()];
 
     [Theory]
-    [MemberData(nameof(FaultsAndRejections))]
-    public void Every_fault_and_rejection_has_a_section_with_symptom_cause_and_remedy(string value)
+    [MemberData(nameof(Faults))]
+    public void Every_fault_has_a_section_with_symptom_cause_and_remedy(string value)
     {
         var sections = Page("operations/troubleshooting.md").Split("\n#");
 
@@ -28,6 +28,11 @@ public sealed class TroubleshootingPageTests
 
         Assert.All(values, value => Assert.Contains($"\n| `{value}` |", page, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void Every_rejection_has_a_cause_and_a_remedy() => Assert.All(
+        Enum.GetNames<SmrRejection>(),
+        static value => Assert.Matches($@"\n\| `{value}` \| [^|]+ \| [^|]+ \|\n", Page("reference/errors.md")));
 
     private static string Page(string path, [CallerFilePath] string here = "") =>
         File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs", path)).ReplaceLineEndings("\n");
