@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Migration;
 
@@ -25,6 +26,7 @@ public sealed class ActorMigration
     private readonly IPastAdapter _adapter;
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
+    private readonly RetryLoop _retries;
     private readonly ILoggingAdapter _log;
 
     // For each actor, the sequence number of the last event that its aggregate has imported.
@@ -72,6 +74,7 @@ public sealed class ActorMigration
         (_region, _adapter) = (region, adapter);
         _journal = new JournalReader(system, journal, journalPlugin ?? JournalPlugins.FindAdapting(system, journal));
         _snapshots = new SnapshotReader(system, snapshotPlugin);
+        _retries = new RetryLoop(system, RetryDelay) { AlsoAfter = IsWorthRetrying };
         _log = Logging.GetLogger(system, typeof(ActorMigration));
     }
 
@@ -298,22 +301,11 @@ public sealed class ActorMigration
     }
 
     /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
-    private async Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                return await _region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception transient)
-                when (transient is SmrUnknownOutcomeException
-                    or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
-            {
-                await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    private Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken) =>
+        _retries.Run(() => _region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken), cancellationToken);
+
+    private static bool IsWorthRetrying(Exception failure) =>
+        failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NotYetHandled };
 
     // Journals store either ticks or milliseconds since 1970.
     private static long UtcTicksOf(long timestamp) =>

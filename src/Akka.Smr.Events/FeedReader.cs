@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Event;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -50,7 +51,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
             // A reader that has passed no event loses nothing in a new bootstrap.
             return CutAtUnreadable(page, origin != 0 && (page.Count > 0 || position.After > 0) ? WithOrigin(position, origin) : position);
         }
-        catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
+        catch (SmrRejectedException rejected) when (rejected.IsTransient() || rejected.Reason == SmrRejection.NodeLeaving)
         {
             // On a node that is leaving, the stream retries until its materializer shuts down.
             await new TaskClock(client.System).Delay(SmrEvents.RetryDelay).ConfigureAwait(false);
@@ -74,8 +75,8 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         // A commit of zero creates the subscription at zero even if the feed was trimmed since the probe, so the first read fails then.
         var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.SubscribeWithoutProbe(subscription))
             .ConfigureAwait(false);
-        return SmrEvents.IsDone(known)
-            ? new FeedPosition(known.Value)
+        return known.Outcome != SmrOutcome.Unknown
+            ? new FeedPosition(known.ValueOrThrow())
             : throw new SmrRejectedException(SmrRejection.Unavailable, known.Detail ?? "");
     }
 

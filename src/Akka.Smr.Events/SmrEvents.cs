@@ -1,5 +1,7 @@
 using Akka.Persistence.Query;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Akka.Streams.Dsl;
 
@@ -87,8 +89,11 @@ public static class SmrEvents
     {
         ArgumentNullException.ThrowIfNull(smr);
         var (client, sequence) = (smr.Client(group), SequenceOf(offset));
-        while (!IsDone(await client.CommitEvents(subscription, sequence, cancellationToken).ConfigureAwait(false)))
-            await new TaskClock(smr.System).Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+        var retries = new RetryLoop(smr.System, RetryDelay) { AlsoAfter = static failure => failure is SmrUnknownOutcomeException };
+        await retries.Run(Commit, cancellationToken).ConfigureAwait(false);
+
+        async Task<long> Commit() =>
+            (await client.CommitEvents(subscription, sequence, cancellationToken).ConfigureAwait(false)).ValueOrThrow();
     }
 
     private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options) =>
@@ -107,16 +112,4 @@ public static class SmrEvents
         ? sequence.Value
         : throw new ArgumentException(
             $"The offset of a group's event must be a non-negative {nameof(Sequence)}, but was {offset}.", nameof(offset));
-
-    /// <summary>Returns true on success and false for a retryable result. Throws for a permanent failure.</summary>
-    internal static bool IsDone(in SmrResult<long> result) => result.Outcome switch
-    {
-        SmrOutcome.Done => true,
-        SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
-        SmrOutcome.Rejected when !IsTransient(result.Rejection) => throw new SmrRejectedException(result.Rejection, result.Detail ?? ""),
-        _ => false,
-    };
-
-    internal static bool IsTransient(SmrRejection reason) =>
-        reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable;
 }

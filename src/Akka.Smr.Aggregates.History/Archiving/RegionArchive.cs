@@ -2,11 +2,13 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
@@ -45,13 +47,7 @@ internal sealed class RegionArchive(Smr smr, string region)
     {
         var result = await request.ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
-        return result.Outcome switch
-        {
-            SmrOutcome.Done => result.Value!,
-            SmrOutcome.Rejected => throw new SmrRejectedException(result.Rejection, result.Detail ?? "", result.Leader, result.RetryAfter),
-            SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
-            _ => throw new SmrUnknownOutcomeException(result.Unknown, result.Detail ?? ""),
-        };
+        return result.ValueOrThrow();
     }
 
     /// <summary>Allows a shard to trim the events up to an archived one.</summary>
@@ -100,24 +96,14 @@ internal sealed class RegionArchive(Smr smr, string region)
     }
 
     /// <summary>Repeats a call that changes nothing while a group is unavailable, for at most the given time; null for no limit.</summary>
-    public async Task WhenAvailable(Func<Task> call, TimeSpan? limit, CancellationToken cancellation)
+    public Task WhenAvailable(Func<Task> call, TimeSpan? limit, CancellationToken cancellation)
     {
         var started = Clock.Now;
-        while (true)
+        var retries = new RetryLoop(smr.System, MaxPollInterval)
         {
-            try
-            {
-                await call().ConfigureAwait(false);
-                return;
-            }
-            catch (SmrRejectedException rejected)
-                when (rejected.Reason is SmrRejection.Unavailable or SmrRejection.NoLeader or SmrRejection.Overloaded
-                    && !smr.System.WhenTerminated.IsCompleted && (limit is null || Clock.Now - started < limit))
-            {
-                // The backoff before a retry: nothing signals that the journal has a leader again.
-                await Clock.Delay(MaxPollInterval, cancellation).ConfigureAwait(false);
-            }
-        }
+            While = () => !smr.System.WhenTerminated.IsCompleted && (limit is null || Clock.Now - started < limit),
+        };
+        return retries.Run(call, cancellation);
     }
 
     /// <summary>Returns the shards that were told of archived events, if the journal has never archived any for the region.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Smr.Clients;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Watches;
@@ -83,20 +84,8 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     }
 
     /// <summary>Retries an idempotent operation until its outcome is known.</summary>
-    public async Task<T> Retry<T>(Func<Task<T>> action, CancellationToken cancellationToken)
-    {
-        for (; ; )
-        {
-            try
-            {
-                return await action().ConfigureAwait(false);
-            }
-            catch (Exception failure) when (IsTransient(failure))
-            {
-                await DelayBeforeRetry(failure, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    public Task<T> Retry<T>(Func<Task<T>> action, CancellationToken cancellationToken) =>
+        new RetryLoop(DelayBeforeRetry) { AlsoAfter = IsWorthRetrying }.Run(action, cancellationToken);
 
     /// <summary>
     /// Waits before the next attempt, for at least the delay that the failure requests. Throws <see cref="SmrUnknownOutcomeException"/> if
@@ -114,11 +103,7 @@ internal sealed class RetryingKeyClient(Coordination coordination)
         await systemEnds.Task.ConfigureAwait(false);
     }
 
-    private static bool IsTransient(Exception failure) => failure switch
-    {
-        SmrUnknownOutcomeException unknown => unknown.Reason != UnknownReason.UnreadableReply,
-        SmrRejectedException rejected => rejected.Reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable
-            or SmrRejection.TooManySessions or SmrRejection.StateTooOld,
-        _ => false,
-    };
+    private static bool IsWorthRetrying(Exception failure) => failure
+        is SmrUnknownOutcomeException { Reason: not UnknownReason.UnreadableReply }
+        or SmrRejectedException { Reason: SmrRejection.TooManySessions or SmrRejection.StateTooOld };
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Smr.Clients;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
@@ -61,20 +62,14 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         }
     }
 
-    private async Task<T> Retry<T>(Func<Task<T>> query, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                return await query().ConfigureAwait(false);
-            }
-            catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
-            {
-                await time.Delay(DelayAfter((transient as SmrRejectedException)?.Reason), cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    // A watch outlasts every failure of its group.
+    private static bool IsWorthRetrying(Exception failure) => failure is SmrRejectedException or SmrUnknownOutcomeException;
+
+    private Task<T> Retry<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
+        new RetryLoop(DelayBeforeRetry) { AlsoAfter = IsWorthRetrying }.Run(query, cancellationToken);
+
+    private Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken) =>
+        time.Delay(DelayAfter((failure as SmrRejectedException)?.Reason), cancellationToken);
 
     /// <summary>Fetches the previous entries that did not fit into one reply with their event. Compacted entries stay missing.</summary>
     private async Task<IReadOnlyList<Protos.Event>> WithPrevious(IReadOnlyList<Protos.Event> events, CancellationToken cancellationToken)
@@ -145,9 +140,9 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             // This replica lags, or the revision does not exist yet.
             await store.WaitForIndexAfter(index, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
+        catch (Exception failure) when (IsWorthRetrying(failure))
         {
-            await time.Delay(DelayAfter((transient as SmrRejectedException)?.Reason), cancellationToken).ConfigureAwait(false);
+            await DelayBeforeRetry(failure, cancellationToken).ConfigureAwait(false);
         }
 
         return new ChangePage([], after, IsBehind: true);

@@ -3,6 +3,7 @@ using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
 
@@ -170,10 +171,7 @@ internal sealed class JournalClient
     {
         { IsDone: true, Value: Closed closed } => throw new SmrRejectedException(SmrRejection.Unavailable, Describe(closed.Reason)),
         { IsDone: true } => result.Value,
-        { Outcome: SmrOutcome.Rejected } =>
-            throw new SmrRejectedException(result.Rejection, Describe(result.Detail), result.Leader, result.RetryAfter),
-        { Outcome: SmrOutcome.Failed } => throw new SmrCommandFailedException(Describe(result.Detail), result.Index),
-        _ => throw new SmrUnknownOutcomeException(result.Unknown, Describe(result.Detail)),
+        _ => throw (result with { Detail = Describe(result.Detail) }).ToException(),
     };
 
     private string Describe(string? detail) => $"The replicated journal \"{Group.Group}\": {detail}";

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
+using Akka.Smr.Clients;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 
@@ -183,25 +184,22 @@ internal sealed class QueryCursor(JournalClient client, QueryRange query, bool i
     }
 
     /// <summary>Repeats a read of a live query while the journal is unavailable. A current query fails instead.</summary>
-    private async Task<T> Retrying<T>(Func<Task<T>> read, CancellationToken cancellationToken)
+    private Task<T> Retrying<T>(Func<Task<T>> read, CancellationToken cancellationToken)
     {
-        for (var isFirst = true; ; isFirst = false)
+        var failures = 0;
+        return new RetryLoop(Wait) { AlsoAfter = IsWorthRetrying, While = () => isLive && !client.System.WhenTerminated.IsCompleted }
+            .Run(read, cancellationToken);
+
+        Task Wait(Exception failure, CancellationToken cancellation)
         {
-            try
-            {
-                return await read().ConfigureAwait(false);
-            }
-            catch (Exception failure) when (isLive && IsTransient(failure) && !client.System.WhenTerminated.IsCompleted)
-            {
-                if (isFirst && failure is not SmrRejectedException { Reason: SmrRejection.NodeLeaving })
-                    client.System.Log.Warning("A live query waits until its journal is available. {0}", failure.Message);
-                _index = 0;
-                await client.Delay(RetryDelay).WaitAsync(cancellationToken).ConfigureAwait(false);
-            }
+            if (failures++ == 0 && failure is not SmrRejectedException { Reason: SmrRejection.NodeLeaving })
+                client.System.Log.Warning("A live query waits until its journal is available. {0}", failure.Message);
+            _index = 0;
+            return client.Delay(RetryDelay).WaitAsync(cancellation);
         }
     }
 
-    private static bool IsTransient(Exception failure) => failure
+    private static bool IsWorthRetrying(Exception failure) => failure
         is SmrUnknownOutcomeException { Reason: not UnknownReason.UnreadableReply }
         or SmrRejectedException { Reason: not (SmrRejection.NotHandled or SmrRejection.NotSerializable or SmrRejection.TooLarge) };
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Retries;
 
 namespace Akka.Smr.Clients;
 
@@ -18,7 +19,7 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
     {
         var typed = Expected is { } expected && expected != typeof(Done) ? Results.OfType(result, expected) : result;
         if (!typed.IsDone)
-            receiver.Tell(new Status.Failure(Failure(typed)), self);
+            receiver.Tell(new Status.Failure(typed.ToException()), self);
         else if (typed.Value is null && Expected is { } type && type != typeof(Done))
             TellNull();
         else
@@ -45,17 +46,5 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
         while (receiver is not null && !(receiver.IsGenericType && receiver.GetGenericTypeDefinition() == typeof(FutureActorRef<>)))
             receiver = receiver.BaseType;
         return receiver?.GetGenericArguments()[0];
-    }
-
-    private static Exception Failure(in SmrResult<object?> result)
-    {
-        var detail = result.Detail ?? "";
-        return result.Outcome switch
-        {
-            SmrOutcome.Rejected when result.FirstOutcome is { } first => new SmrKeyReusedException(detail, first),
-            SmrOutcome.Rejected => new SmrRejectedException(result.Rejection, detail, result.Leader, result.RetryAfter),
-            SmrOutcome.Failed => new SmrCommandFailedException(detail, result.Index),
-            _ => new SmrUnknownOutcomeException(result.Unknown, detail),
-        };
     }
 }
