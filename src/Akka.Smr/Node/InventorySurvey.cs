@@ -12,23 +12,22 @@ namespace Akka.Smr.Node;
 internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
-internal sealed class InventorySurvey(SurveyInventories request) : TimerActor
+internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(request.Caller, Interval, Timeout)
 {
-    private const int Rounds = 5;
-
-    private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly SortedSet<int> _awaited = [.. Enumerable.Range(0, request.Nodes.Count)];
     private readonly List<NodeInventory> _inventories = [];
-    private int _rounds;
+
+    protected override IEnumerable<int> Awaited => _awaited;
 
     public static Props Props(SurveyInventories request) => Actor.Props.Create(() => new InventorySurvey(request));
 
-    protected override void PreStart() => AskAwaited();
+    protected override void Ask(int node) =>
+        Context.ActorSelection(AddressCache.SystemAt(request.Nodes[node]) / GroupPaths.Guardian).Tell(new Identify(node), Self);
 
-    protected override void PostStop() => request.Caller.Answer(Results.Done(_inventories, default));
-
-    protected override void OnReceive(object message)
+    protected override void OnReply(object message)
     {
         switch (message)
         {
@@ -43,35 +42,22 @@ internal sealed class InventorySurvey(SurveyInventories request) : TimerActor
                 if (_awaited.Remove(inventory.Number))
                     _inventories.Add(inventory);
                 break;
-            case Signal.RoundEnded when _rounds < Rounds:
-                AskAwaited();
-                break;
-            case Signal.RoundEnded:
-                Context.GetLogger().Warning(
-                    "A backup has asked other nodes for their groups and regions, and these have not answered within {0} s: {1}. They are "
-                    + "down or unreachable, or run version 1.1.0 or earlier. The backup lacks any group or region that only they know.",
-                    (Rounds * RoundInterval).TotalSeconds, string.Join(", ", _awaited.Select(number => request.Nodes[number])));
-                _awaited.Clear();
-                break;
             default:
                 Unhandled(message);
                 break;
         }
-
-        if (_awaited.Count == 0)
-            Context.Stop(Self);
     }
 
-    private void AskAwaited()
+    protected override object Conclude()
     {
-        _rounds++;
-        foreach (var number in _awaited)
-            Context.ActorSelection(AddressCache.SystemAt(request.Nodes[number]) / GroupPaths.Guardian).Tell(new Identify(number), Self);
-        Timers.StartSingleTimer(Signal.RoundEnded, RoundInterval);
-    }
+        if (_awaited.Count > 0)
+        {
+            Context.GetLogger().Warning(
+                "A backup has asked other nodes for their groups and regions, and these have not answered within {0} s: {1}. They are "
+                + "down or unreachable, or run version 1.1.0 or earlier. The backup lacks any group or region that only they know.",
+                Timeout.TotalSeconds, string.Join(", ", _awaited.Select(number => request.Nodes[number])));
+        }
 
-    private enum Signal
-    {
-        RoundEnded,
+        return _inventories;
     }
 }

@@ -16,46 +16,27 @@ internal sealed record SiteSurveyRequest(SiteRequest Message, IReadOnlyList<stri
 }
 
 /// <summary>Executes one <see cref="SiteSurveyRequest"/>.</summary>
-internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings) : TimerActor
+internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings)
+    : Survey<string>(request.Caller, settings.Timeout / 3, settings.Timeout, request.Delay)
 {
     private readonly Dictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
-    private enum Signal
-    {
-        Send,
-        Deadline,
-    }
+    protected override IEnumerable<string> Awaited => request.Addresses.Where(address => !_reports.ContainsKey(address));
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static Props Props(SiteSurveyRequest request, SiteSettings settings) =>
         Actor.Props.Create(() => new SiteSurvey(request, settings));
 
-    protected override void PreStart()
-    {
-        Timers.StartSingleTimer(Signal.Deadline, request.Delay + settings.Timeout);
-        if (request.Delay > TimeSpan.Zero)
-            Timers.StartSingleTimer(Signal.Send, request.Delay);
-        else
-            OnReceive(Signal.Send);
-    }
+    protected override void Ask(string node) => SitePeers.At(Context.System, node).Tell(request.Message, Self);
 
-    protected override void OnReceive(object message)
+    protected override void OnReply(object message)
     {
         if (message is SiteReport report && request.Addresses.Contains(report.Address))
             _reports.TryAdd(report.Address, (report, Now));
-        if (message is Signal.Send)
-        {
-            foreach (var address in request.Addresses.Where(address => !_reports.ContainsKey(address)))
-                SitePeers.At(Context.System, address).Tell(request.Message, Self);
-            Timers.StartSingleTimer(Signal.Send, settings.Timeout / 3);
-        }
-
-        if (message is not Signal.Deadline && !request.Addresses.All(_reports.ContainsKey))
-            return;
-        Context.Stop(Self);
-        request.Caller.Answer(Results.Done(request.Addresses.Where(_reports.ContainsKey).Select(Aged).ToList(), default));
     }
+
+    protected override object Conclude() => request.Addresses.Where(_reports.ContainsKey).Select(Aged).ToList();
 
     /// <summary>Adds the time for which the survey has waited for other nodes to the lags in a node's report.</summary>
     private SiteReport Aged(string address)

@@ -22,72 +22,53 @@ internal sealed record SurveyRequest(
 
 /// <summary>Executes one <see cref="SurveyRequest"/>.</summary>
 internal sealed class SurveyCall(SurveyRequest request, GroupSettings settings, IReadOnlyList<string> known, ReplicaRefs replicas)
-    : ReplicaCall(request.Caller, settings, [])
+    : Survey<string>(request.Caller, settings.RetryInterval / 2, settings.RequestTimeout)
 {
     private readonly SortedDictionary<string, SurvivorReport?> _reports = new(StringComparer.Ordinal);
+
+    protected override IEnumerable<string> Awaited => _reports.Where(pair => !IsSettled(pair.Value)).Select(static pair => pair.Key);
+
+    protected override bool IsComplete => request.NeedsOnlyOne ? _reports.Values.Any(IsSettled) : base.IsComplete;
 
     public static Props Props(SurveyRequest request, GroupSettings settings, IReadOnlyList<string> known, ReplicaRefs replicas) =>
         Actor.Props.Create(() => new SurveyCall(request, settings, known, replicas));
 
     protected override void PreStart()
     {
-        StartDeadlines(Settings.RequestTimeout);
         Add(request.Discovers ? request.Addresses.Concat(known) : request.Addresses);
-        ScheduleRetry();
-        FinishIfSettled();
+        base.PreStart();
     }
 
-    protected override void OnReceive(object message)
+    protected override void Ask(string node) => replicas.At(node)?.Tell(request.Message, Self);
+
+    protected override void OnReply(object message)
     {
-        switch (message)
+        if (message is not SurvivorReport report)
         {
-            case SurvivorReport report:
-                _reports[MemberNames.AddressOf(report.Self)] = report;
-                if (request.Discovers && report.Configuration is { } configuration)
-                    Add(configuration.Members.ToArray().Select(MemberNames.AddressOf));
-                FinishIfSettled();
-                break;
-            case Signal.Retry:
-                foreach (var (address, _) in _reports.Where(pair => !IsSettled(pair.Value)))
-                    replicas.At(address)?.Tell(request.Message, Self);
-                ScheduleRetry();
-                break;
-            case TimedOut:
-                Finish();
-                break;
-            default:
-                Unhandled(message);
-                break;
+            Unhandled(message);
+            return;
         }
+
+        _reports[MemberNames.AddressOf(report.Self)] = report;
+        if (request.Discovers && report.Configuration is { } configuration)
+            Add(configuration.Members.ToArray().Select(MemberNames.AddressOf)).ForEach(Ask);
     }
 
-    protected override SmrResult<object?> Unanswered(string detail) => Results.Rejected(SmrRejection.NodeLeaving, detail);
+    protected override object Conclude() =>
+        _reports.Values.OfType<SurvivorReport>().OrderBy(static report => MemberNames.NameOf(report.Self), StringComparer.Ordinal).ToList();
 
     private bool IsSettled(SurvivorReport? report) => report is not null && request.IsSettled(report);
 
-    private void Add(IEnumerable<string> addresses)
+    /// <summary>Adds nodes to the survey, and returns those that are new.</summary>
+    private List<string> Add(IEnumerable<string> addresses)
     {
+        var added = new List<string>();
         foreach (var address in addresses)
         {
             if (AddressCache.TryParse(address, out var node) && _reports.TryAdd(node.ToString(), null))
-                replicas.At(node.ToString())?.Tell(request.Message, Self);
+                added.Add(node.ToString());
         }
-    }
 
-    private void ScheduleRetry() => Timers.StartSingleTimer(Signal.Retry, Settings.RetryInterval / 2);
-
-    private void FinishIfSettled()
-    {
-        if (request.NeedsOnlyOne ? _reports.Values.Any(IsSettled) : _reports.Values.All(IsSettled))
-            Finish();
-    }
-
-    private void Finish() => Finish(Results.Done(
-        _reports.Values.OfType<SurvivorReport>().OrderBy(static report => MemberNames.NameOf(report.Self), StringComparer.Ordinal).ToList(),
-        default));
-
-    private enum Signal
-    {
-        Retry,
+        return added;
     }
 }
