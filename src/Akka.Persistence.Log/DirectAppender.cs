@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log;

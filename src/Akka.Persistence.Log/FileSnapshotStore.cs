@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Snapshot;

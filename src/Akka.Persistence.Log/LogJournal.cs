@@ -6,6 +6,7 @@ using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
 using Akka.Shared;
 

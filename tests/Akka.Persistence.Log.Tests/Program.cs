@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Processes;

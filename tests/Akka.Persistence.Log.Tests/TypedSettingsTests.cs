@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
 using Xunit;
 

@@ -1,4 +1,5 @@
 using Akka.Remote.Sockets.Framing;
+using Akka.Remote.Sockets.IO;
 
 namespace Akka.Remote.Sockets.Tests;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Remote.Sockets.Channels;
 using Akka.Remote.Sockets.Framing;
 using Akka.Remote.Sockets.IO;
 using Akka.Remote.Transport;

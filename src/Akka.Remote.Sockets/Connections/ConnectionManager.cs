@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Remote.Sockets.Channels;
 using Akka.Remote.Sockets.IO;
 using Akka.Remote.Sockets.Loops;
 using Akka.Remote.Sockets.Settings;

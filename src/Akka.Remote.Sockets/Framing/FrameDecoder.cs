@@ -1,3 +1,4 @@
+using Akka.Remote.Sockets.IO;
 using Google.Protobuf;
 
 namespace Akka.Remote.Sockets.Framing;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Remote.Sockets.Channels;
 using Akka.Remote.Sockets.Framing;
-using Akka.Remote.Sockets.IO;
 
 namespace Akka.Remote.Sockets.Settings;
 

@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Akka.Remote.Sockets.Channels;
 using Akka.Remote.Sockets.IO;
 
 namespace Akka.Remote.Sockets.Tls;

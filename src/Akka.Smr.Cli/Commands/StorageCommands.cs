@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 using Akka.Shared;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Storage;

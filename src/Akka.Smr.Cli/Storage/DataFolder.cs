@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 using Akka.Shared;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;

@@ -1,5 +1,5 @@
 using Akka.Persistence.Log.FileSystem;
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 using Akka.Smr.Cli.Commands;
 
 namespace Akka.Smr.Cli.Storage;

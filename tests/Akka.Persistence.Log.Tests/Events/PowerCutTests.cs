@@ -1,4 +1,4 @@
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;

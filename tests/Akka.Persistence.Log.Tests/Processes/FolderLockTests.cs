@@ -1,5 +1,6 @@
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Contracts;
 using Akka.Smr.Raft.Tests;

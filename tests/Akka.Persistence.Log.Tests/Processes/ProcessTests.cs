@@ -1,6 +1,6 @@
 using System.Globalization;
 using Akka.Persistence.Log.FileSystem;
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;
 

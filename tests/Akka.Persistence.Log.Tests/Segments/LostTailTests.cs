@@ -1,5 +1,5 @@
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
-using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Smr.Raft.Tests;
 using Xunit;

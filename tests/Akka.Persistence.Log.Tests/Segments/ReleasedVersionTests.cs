@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.Loader;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;

@@ -1,4 +1,5 @@
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;

@@ -1,4 +1,4 @@
-using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Folders;
 
 namespace Akka.Persistence.Log.Tests.Workloads;
 

@@ -1,4 +1,4 @@
-namespace Akka.Remote.Sockets.IO;
+namespace Akka.Remote.Sockets.Channels;
 
 /// <summary>The settings of a <see cref="SocketChannel"/>.</summary>
 /// <param name="SendQueueBytes">The size of the send queue from which a stalled channel has no room.</param>

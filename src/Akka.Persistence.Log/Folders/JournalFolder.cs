@@ -1,8 +1,9 @@
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Segments;
+using Akka.Persistence.Log.Storage;
 
-namespace Akka.Persistence.Log.Storage;
+namespace Akka.Persistence.Log.Folders;
 
 /// <summary>
 /// Determines the format of a folder's journal, and opens, creates or migrates it. The caller holds the folder's lock.

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Akka.Remote.Sockets;
+namespace Akka.Remote.Sockets.IO;
 
 /// <summary>A first-in, first-out queue of bytes in one pooled array. An empty queue holds no memory. It is not thread-safe.</summary>
 internal sealed class ByteQueue

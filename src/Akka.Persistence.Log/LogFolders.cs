@@ -2,10 +2,11 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Folders;
 using Akka.Shared;
 using Akka.Smr.Model.Settings;
 
-namespace Akka.Persistence.Log.Storage;
+namespace Akka.Persistence.Log;
 
 /// <summary>The folders that an actor system has open. All journals and snapshot stores with the same path share one instance.</summary>
 internal sealed class LogFolders : IExtension

@@ -1,4 +1,4 @@
-namespace Akka.Remote.Sockets.IO;
+namespace Akka.Remote.Sockets.Channels;
 
 /// <summary>Consumes the input of a <see cref="SocketChannel"/>. It is called on the event loop's thread and must not block.</summary>
 internal interface IByteReceiver

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Akka.Dispatch;
+using Akka.Remote.Sockets.IO;
 using Akka.Remote.Sockets.Loops;
 
-namespace Akka.Remote.Sockets.IO;
+namespace Akka.Remote.Sockets.Channels;
 
 /// <summary>
 /// The I/O of one connected socket. It knows neither frames nor TLS. A writer sends on its own thread, which saves a thread wake-up, and

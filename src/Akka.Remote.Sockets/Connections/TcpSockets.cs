@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Remote.Sockets.IO;
 using Akka.Remote.Sockets.Settings;
 using Akka.Shared;
 
-namespace Akka.Remote.Sockets.IO;
+namespace Akka.Remote.Sockets.Connections;
 
 /// <summary>Resolves names, and opens non-blocking sockets according to the settings.</summary>
 internal sealed class TcpSockets(TransportSettings settings)

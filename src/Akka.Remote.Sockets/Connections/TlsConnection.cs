@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Net.Security;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Remote.Sockets.Connections;
+using Akka.Remote.Sockets.Channels;
 using Akka.Remote.Sockets.Framing;
-using Akka.Remote.Sockets.IO;
+using Akka.Remote.Sockets.Tls;
 
-namespace Akka.Remote.Sockets.Tls;
+namespace Akka.Remote.Sockets.Connections;
 
 /// <summary>
 /// A connection with TLS between the frames and the channel. The handshake runs on the .NET thread pool, because validating a certificate

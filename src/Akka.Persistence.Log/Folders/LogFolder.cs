@@ -2,7 +2,7 @@ using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Snapshots;
 
-namespace Akka.Persistence.Log.Storage;
+namespace Akka.Persistence.Log.Folders;
 
 /// <summary>
 /// A folder with its journal and snapshots. Files are opened lazily, so any problem with the folder is reported to each persistent actor

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 
-namespace Akka.Persistence.Log.Storage;
+namespace Akka.Persistence.Log.Folders;
 
 /// <summary>The settings of a folder's journal. <c>reference.conf</c> describes them.</summary>
 internal sealed record JournalOptions

@@ -1,4 +1,4 @@
-namespace Akka.Persistence.Log.Storage;
+namespace Akka.Persistence.Log.Folders;
 
 /// <summary>The ways in which a folder can store its events.</summary>
 internal enum JournalFormat

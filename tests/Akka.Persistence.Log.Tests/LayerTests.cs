@@ -1,0 +1,19 @@
+using Akka.Smr.Tests;
+using Xunit;
+
+namespace Akka.Persistence.Log.Tests;
+
+/// <summary>Enforces the layers that docs/internals/architecture.md describes.</summary>
+public sealed class LayerTests
+{
+    private static readonly string[] BottomUp =
+        ["FileSystem", "Storage", "Events", "Segments", "Snapshots", "Folders", Layering.Root];
+
+    private static readonly Layering Layering = new(typeof(LogPersistence).Assembly);
+
+    [Fact]
+    public void No_layer_references_a_layer_above_it() => Assert.Empty(Layering.Violations(Layering.BottomUp(BottomUp)));
+
+    [Fact]
+    public void Every_folder_is_a_layer() => Assert.Equal(BottomUp.Order(StringComparer.Ordinal), Layering.Layers);
+}
