@@ -7,19 +7,8 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>
-/// The data that one batch moves between shards. It is stored in the target's log as protocol buffers:
-/// <code>
-/// message TransferPayload {
-///   uint64 version = 1;       // of the aggregates' class
-///   bytes batch = 2;          // JSON
-///   ShardPart aggregates = 3;
-///   bytes sessions = 4;       // an export of the session table
-///   bool is_checked = 5;      // the source's states have always been checked for serialization loss
-///   string after = 6;         // of a page from disk: the source's position before it; present but empty for the first
-///   string next = 7;          // the position after it; absent for the last page
-///   KeyPart keys = 330;       // of a page of keys, which has no aggregates
-/// }
-/// </code>
+/// The data that one batch moves between shards. It is stored in the target's log as protocol buffers. See <c>TransferPayload</c> in
+/// <c>aggregates.proto</c>.
 /// </summary>
 internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPart Aggregates, ReadOnlyMemory<byte> Sessions)
 {

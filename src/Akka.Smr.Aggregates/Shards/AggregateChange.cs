@@ -4,30 +4,8 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// The change that a decision makes to one aggregate, as protocol buffers. A decision that changes nothing has no bytes.
-/// <code>
-/// message AggregateChange {
-///   string id = 1;
-///   string fired_timer = 2;       // the key of the single timer whose command this is
-///   bool answers_effect = 3;
-///   uint64 sequence = 4;          // of the aggregate's last event afterwards; zero if there are no events
-///   uint64 created_at_index = 5;  // of an aggregate that did not exist
-///   repeated bytes events = 6;    // as they are published
-///   repeated Timer timers = 7;
-///   repeated bytes effects = 8;
-///   bool is_end = 9;
-///   fixed64 fingerprint = 10;     // of the state afterwards: its shape in the upper half, its values in the lower
-///   bytes timer_answers = 11;     // what IsTimerActive returned to the event handlers
-///   uint32 import = 12;           // 1: part of an import; 2: its last part
-///   bytes start_state = 13;       // the state before the events: an imported one, or the leader's initial state before the first
-///   uint32 summary = 14;          // of the state afterwards, for replicas whose state has another shape
-///   uint32 summary_without_defaults = 300;   // only if it differs from summary
-///   fixed64 full_fingerprint = 410;          // like fingerprint; only if that is a sample, and not in every change
-///   uint64 fork = 100;            // of the slice, with the aggregate's first event after that fork
-///   uint64 unpublished = 420;     // events that an imported snapshot has replaced since the last published one
-/// }
-/// message Timer { string key = 1; bytes command = 2; uint64 delay_ticks = 3; uint64 interval_ticks = 4; }  // no command: cancelled
-/// </code>
+/// The change that a decision makes to one aggregate, as protocol buffers. A decision that changes nothing has no bytes. See
+/// <c>AggregateChange</c> in <c>aggregates.proto</c>.
 /// </summary>
 internal sealed class AggregateChange(string id)
 {

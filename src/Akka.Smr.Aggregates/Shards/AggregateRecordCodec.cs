@@ -8,24 +8,9 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Encodes an aggregate's record, for passivation and snapshots, as protocol buffers:
-/// <code>
-/// message AggregateRecord {
-///   uint64 sequence = 1;
-///   uint64 created_at_index = 2;
-///   int64 pending_effects = 3;
-///   repeated string timers = 4;
-///   bytes state = 5;               // a UserPayload
-///   bool of_version_before = 6;    // the state is still to be upgraded
-///   uint64 last_imported = 7;      // of an imported aggregate
-///   bool is_importing = 8;
-///   OpenTransactions transactions = 9;
-///   uint64 fork = 100;             // of its slice, at its last event
-///   uint64 unpublished = 420;      // events that an imported snapshot has replaced since the last published one
-/// }
-/// </code>
-/// A record with transactions starts with an impossible number of effects, so that a version without transactions refuses it instead of
-/// ignoring its lock.
+/// Encodes an aggregate's record, for passivation and snapshots, as protocol buffers. See <c>AggregateRecord</c> in
+/// <c>aggregates.proto</c>. A record with transactions starts with an impossible number of effects, so that a version without transactions
+/// refuses it instead of ignoring its lock.
 /// </summary>
 internal sealed class AggregateRecordCodec
 {

@@ -8,13 +8,8 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 
 /// <summary>
-/// The idempotency key of a command or transaction, as a shard receives it. A session's sequence number is a key too.
-/// <code>
-/// message RequestKey {
-///   bytes id = 1; bytes fingerprint = 2; string owner = 3; string session = 4; uint64 number = 5; fixed64 claimed_at = 6;
-///   bool was_claimed = 7; repeated fixed64 subjects = 8; bytes session_hash = 9; bytes number_id = 10;
-/// }
-/// </code>
+/// The idempotency key of a command or transaction, as a shard receives it. A session's sequence number is a key too. See <c>RequestKey</c>
+/// in <c>aggregates.proto</c>.
 /// </summary>
 /// <param name="Id">The hash of the key and its scope.</param>
 /// <param name="Fingerprint">Identifies the request's content.</param>

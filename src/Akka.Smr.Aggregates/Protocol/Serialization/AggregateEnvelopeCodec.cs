@@ -9,17 +9,7 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
 /// <summary>
-/// Encodes all kinds of <see cref="AggregateEnvelope"/> as protocol buffers:
-/// <code>
-/// message AggregateEnvelope {
-///   string id = 1;
-///   bytes message = 2;            // a UserPayload
-///   string key = 3;               // of a timer, or of an effect that another shard started
-///   bool is_periodic = 4;
-///   uint64 created_at_index = 5;  // of an effect and its result
-///   RequestKey request_key = 330; // of a command
-/// }
-/// </code>
+/// Encodes all kinds of <see cref="AggregateEnvelope"/> as protocol buffers. See <c>AggregateEnvelope</c> in <c>aggregates.proto</c>.
 /// </summary>
 internal readonly struct AggregateEnvelopeCodec
 {

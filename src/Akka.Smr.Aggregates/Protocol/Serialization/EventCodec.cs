@@ -6,24 +6,7 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
-/// <summary>
-/// Events of aggregates as protocol buffers:
-/// <code>
-/// message AggregateEvent {
-///   string aggregate_id = 1;
-///   uint64 sequence = 2;
-///   bytes event = 3;            // a UserPayload
-///   fixed64 utc_ticks = 4;
-///   repeated string tags = 5;
-///   bool is_last = 6;
-///   repeated FeedPlace follows = 7;
-///   string transaction = 14;
-///   fixed64 stamp = 15;         // of the transaction
-///   uint64 missing_before = 420;
-/// }
-/// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
-/// </code>
-/// </summary>
+/// <summary>Events of aggregates as protocol buffers. See <c>AggregateEvent</c> in <c>aggregates.proto</c>.</summary>
 internal static class EventCodec
 {
     private const int ExpectedHeaderBytes = 96;

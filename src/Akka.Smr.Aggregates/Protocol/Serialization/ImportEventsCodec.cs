@@ -4,24 +4,7 @@ using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
-/// <summary>
-/// Encodes <see cref="ImportEvents"/> as protocol buffers:
-/// <code>
-/// message ImportEvents {
-///   uint64 after = 1;
-///   repeated ImportedEvent events = 2;
-///   bytes snapshot = 3;         // a UserPayload
-///   bool is_complete = 4;
-///   bool starts_no_scheduled_work = 5;
-/// }
-/// message ImportedEvent {
-///   bytes event = 1;
-///   fixed64 utc_ticks = 2;
-///   repeated bytes parts = 3;   // in place of event, if is_group; only in an AdaptedImport
-///   bool is_group = 4;
-/// }
-/// </code>
-/// </summary>
+/// <summary>Encodes <see cref="ImportEvents"/> as protocol buffers. See <c>ImportEvents</c> in <c>aggregates.proto</c>.</summary>
 internal static class ImportEventsCodec
 {
     private const int ExpectedBytes = 4096;

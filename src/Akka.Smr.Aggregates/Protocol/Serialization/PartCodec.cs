@@ -2,14 +2,7 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
-/// <summary>
-/// Parts of a shard's snapshot as protocol buffers:
-/// <code>
-/// message ShardPart { repeated Aggregate aggregates = 1; repeated EndedImport ended_imports = 2; }
-/// message EndedImport { string id = 1; uint64 sequence = 2; }
-/// message Aggregate { string id = 1; bytes record = 2; }
-/// </code>
-/// </summary>
+/// <summary>Parts of a shard's snapshot as protocol buffers. See <c>ShardPart</c> in <c>aggregates.proto</c>.</summary>
 internal static class PartCodec
 {
     private const int ExpectedBytes = 36 * 1024;

@@ -4,13 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
 /// <summary>
-/// Encodes the values that messages, log entries and records of transactions share, as protocol buffers:
-/// <code>
-/// message Attempt { fixed64 begun = 1; fixed64 nonce = 2; string home = 3; }  // home: only in a list of commits to forget
-/// message Ticket { string region = 1; string id = 2; fixed64 stamp = 3; }     // an address has no stamp
-/// message Dependency { string group = 2; fixed64 stamp = 3; }
-/// message StepResult { uint32 index = 1; bytes reply = 2; uint64 incarnation = 3; uint64 sequence = 4; }
-/// </code>
+/// Encodes the values that messages, log entries and records of transactions share, as protocol buffers. See <c>aggregates.proto</c>.
 /// </summary>
 internal static class TransactionFields
 {

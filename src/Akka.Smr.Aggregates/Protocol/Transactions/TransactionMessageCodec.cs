@@ -6,19 +6,8 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
 /// <summary>
-/// Encodes all kinds of <see cref="TransactionMessage"/> as protocol buffers; see also <see cref="TransactionFields"/>. The manifest names
-/// the kind. The id is the first field, as in an aggregate's envelope, so that a shard finds the slice in the same way.
-/// <code>
-/// message TransactionMessage {
-///   string id = 1; Attempt attempt = 2; fixed64 stamp = 3; repeated Dependency dependencies = 4;
-///   repeated Participant participants = 5; string transaction = 6; uint64 wait_ticks = 7;
-///   Ticket home = 8; uint64 resolve_after_ticks = 9; repeated Ticket tickets = 10; repeated StepResult results = 11;
-///   TransactionReply outcome = 12; fixed64 ticket = 13; bool is_committed_or_of_lock = 14; repeated Attempt commits = 15;
-///   bytes query = 16; int64 fingerprint = 17; RequestKey key = 330; bytes content = 421;
-/// }
-/// message Participant { string id = 1; repeated Step steps = 2; }
-/// message Step { uint32 index = 1; uint32 kind = 2; bytes message = 3; uint64 incarnation = 4; uint64 sequence = 5; }
-/// </code>
+/// Encodes all kinds of <see cref="TransactionMessage"/> as protocol buffers. The manifest names the kind. The id is the first field, as in
+/// an aggregate's envelope, so that a shard finds the slice in the same way. See <c>TransactionMessage</c> in <c>aggregates.proto</c>.
 /// </summary>
 internal sealed class TransactionMessageCodec
 {

@@ -3,16 +3,7 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
-/// <summary>
-/// Encodes a <see cref="TransactionReply"/> as protocol buffers; see also <see cref="TransactionFields"/>.
-/// <code>
-/// message TransactionReply {
-///   uint32 status = 1; Attempt attempt = 2; fixed64 stamp = 3; uint32 shard = 4; repeated StepResult results = 5;
-///   bool has_changes = 6; repeated Ticket tickets = 7; optional uint32 step = 8; string detail = 9; fixed64 fence = 10;
-///   int64 fingerprint = 11; uint32 verdict = 330; bytes content = 421;
-/// }
-/// </code>
-/// </summary>
+/// <summary>Encodes a <see cref="TransactionReply"/> as protocol buffers. See <c>TransactionReply</c> in <c>aggregates.proto</c>.</summary>
 internal static class TransactionReplyCodec
 {
     private const int ExpectedBytes = 256;

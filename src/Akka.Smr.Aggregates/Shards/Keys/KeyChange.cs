@@ -6,13 +6,7 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 
 /// <summary>
 /// A decision's change together with the keys that it stores. It starts with a value that is invalid in an <see cref="AggregateChange"/>,
-/// so a version without keys stops at it instead of skipping it.
-/// <code>
-/// message KeyChange {
-///   uint32 marker = 12;  // 126, and always first
-///   repeated bytes rows = 1; uint64 cluster_time_ticks = 2; uint32 swept_slice = 3; bytes change = 4; bool has_only_new_keys = 5;
-/// }
-/// </code>
+/// so a version without keys stops at it instead of skipping it. See <c>KeyChange</c> in <c>aggregates.proto</c>.
 /// </summary>
 /// <param name="Rows">The rows to store.</param>
 /// <param name="Time">The shard's cluster time at the decision.</param>

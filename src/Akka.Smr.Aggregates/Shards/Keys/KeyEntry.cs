@@ -8,13 +8,7 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 
 /// <summary>
 /// The body of a key's row. The slice of the key's owner has the claim, and the slice of the home has the outcome. If they are the same
-/// slice, the outcome replaces the claim's home.
-/// <code>
-/// message KeyEntry {
-///   Ticket home = 1; bytes session = 2; uint64 number = 3; fixed64 claimed_at = 4;
-///   bytes fingerprint = 5; repeated fixed64 subjects = 6; TransactionReply outcome = 7;
-/// }
-/// </code>
+/// slice, the outcome replaces the claim's home. See <c>KeyEntry</c> in <c>aggregates.proto</c>.
 /// </summary>
 internal readonly record struct KeyEntry
 {

@@ -5,15 +5,7 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 
 /// <summary>
-/// Encodes locks and records of commits, for an aggregate's record and for the log; see also <see cref="TransactionFields"/>.
-/// <code>
-/// message OpenTransactions { Lock lock = 1; repeated Commit commits = 2; }
-/// message Lock {
-///   Attempt attempt = 1; string transaction = 2; fixed64 ticket = 3; Ticket home = 4; repeated StepResult results = 5;
-///   repeated AggregateChange changes = 6; AggregateRecord staged = 7;  // not in the log
-/// }
-/// message Commit { Attempt attempt = 1; string transaction = 2; fixed64 stamp = 3; repeated Ticket tickets = 4; }
-/// </code>
+/// Encodes locks and records of commits, for an aggregate's record and for the log. See <c>OpenTransactions</c> in <c>aggregates.proto</c>.
 /// </summary>
 internal static class OpenTransactionsCodec
 {

@@ -5,25 +5,8 @@ namespace Akka.Smr.Aggregates.Shards.Transactions;
 
 /// <summary>
 /// The change that a decision of the transaction protocol makes to a shard, as protocol buffers. It starts with a value that is invalid in
-/// an <see cref="AggregateChange"/>, so a version without transactions stops at it instead of skipping it.
-/// <code>
-/// message TransactionChange {
-///   uint32 marker = 12;           // 127, and always first
-///   fixed64 stamp = 1;            // of this entry
-///   fixed64 fence = 2;
-///   repeated Dependency dependencies = 3;
-///   repeated Part parts = 4;
-///   string transaction = 5;       // of steps that are applied at once
-/// }
-/// message Part {
-///   string id = 1;
-///   repeated StepChange steps = 2;  // applied at once, unless there is a lock
-///   Lock lock = 3; uint64 resolve_after_ticks = 4;
-///   bool unlocks = 5; fixed64 committed_at = 6;
-///   Commit commit = 7; repeated Attempt forgotten = 8;
-/// }
-/// message StepChange { uint32 step = 1; AggregateChange change = 2; }
-/// </code>
+/// an <see cref="AggregateChange"/>, so a version without transactions stops at it instead of skipping it. See <c>TransactionChange</c> in
+/// <c>aggregates.proto</c>.
 /// </summary>
 internal sealed class TransactionChange
 {

@@ -7,7 +7,7 @@ namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
 /// Writes protocol buffers directly, without intermediate objects, for the frequent messages that carry commands and snapshot chunks. As in
-/// proto3, fields with their default value are omitted. <c>frequent.proto</c> defines the fields, and tests check that the code matches it.
+/// proto3, fields with their default value are omitted. <c>.proto</c> files define the fields, and tests check that the code matches them.
 /// The buffer is rented from a pool. <see cref="ToArray"/> returns it, after which the writer must not be used.
 /// </summary>
 internal ref struct ProtoWriter(int expectedBytes)

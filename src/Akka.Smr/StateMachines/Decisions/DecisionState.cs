@@ -7,10 +7,7 @@ namespace Akka.Smr.StateMachines.Decisions;
 /// <summary>
 /// The replicated state that determines whether a logged decision is valid. A decision is computed for one log position, on the leader's
 /// applied state plus its earlier decisions. It is therefore valid unless an entry after that state had a result that the leader did not
-/// predict. In a snapshot:
-/// <code>
-/// message DecisionState { uint64 switched_at = 1; uint64 invalidated_at = 2; bytes parts = 3; }
-/// </code>
+/// predict. It is part of each snapshot. See <c>DecisionState</c> in <c>decisions.proto</c>.
 /// </summary>
 internal sealed class DecisionState
 {

@@ -5,26 +5,7 @@ using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines.Decisions;
 
-/// <summary>
-/// A decision as it is logged, in protocol buffers:
-/// <code>
-/// message Decision {
-///   uint64 index = 1;             // the only log position at which it is valid
-///   uint64 term = 2;
-///   uint64 base = 3;              // the leader's applied index when it decided
-///   uint64 cluster_ticks = 4;     // the times that its handlers saw
-///   fixed64 utc_ticks = 5;
-///   fixed64 seed = 6;
-///   bytes session = 7;            // a session command without its body
-///   string timer = 8;             // the key of the timer that fired
-///   uint64 effect_index = 9;      // the effect whose result this is
-///   uint32 effect_ordinal = 10;
-///   bool has_failed = 11;
-///   bytes reply = 12;             // a UserPayload, or the reason for the failure in UTF-8
-///   bytes change = 13;            // defined by the state machine
-/// }
-/// </code>
-/// </summary>
+/// <summary>A decision as it is logged, in protocol buffers. See <c>Decision</c> in <c>decisions.proto</c>.</summary>
 internal readonly record struct LoggedDecision
 {
     private const int ExpectedHeaderBytes = 96;
