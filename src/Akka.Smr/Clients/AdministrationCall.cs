@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

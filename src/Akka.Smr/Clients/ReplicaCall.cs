@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
