@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
@@ -10,6 +11,8 @@ namespace Akka.Smr.StateMachines.Fidelity;
 internal static class RunningValue
 {
     private static readonly string[] MergingCodes = ["blt", "ble", "bgt", "bge", "clt", "cgt", "or", "and"];
+
+    private static readonly string[] Creation = ["dup", "brtrue", "pop", "ldarg", "newobj", "dup", "stloc", "stfld", "ldloc"];
 
     private static readonly string[] MergingMethods =
     [
@@ -40,11 +43,19 @@ internal static class RunningValue
         && code.IndexOf(only) is var store && code[store - 1].Code == OpCodes.Ldc_I4_1
         && code[store - 2].Argument == 0 && code.FindIndex(one => one.Reads(field)) > store;
 
-    /// <summary>Returns true for a getter that adds to a collection at every call, without clearing or replacing it first.</summary>
+    /// <summary>Returns true for a getter that adds to a collection without testing, clearing or replacing private content first.</summary>
     public static bool Accumulates(FieldInfo field, List<Instruction> code) =>
         code.FindIndex(one => one.Member?.HasSameMetadataDefinitionAs(field) == true) is >= 0 and var first && code[first].Reads(field)
-        && !code.Take(first).Any(static one => one.Code.FlowControl is FlowControl.Cond_Branch or FlowControl.Branch or FlowControl.Call)
-        && UsesOf(code, first).Any(static use => use.By.Member?.Name is "Add" or "UnionWith" or "TryAdd");
+        && code.Take(first).All(static one => one.Code.FlowControl != FlowControl.Branch
+            && (one.Member is null || IsPublicData(one.Member)))
+        && UsesOf(code, AfterCreation(code, first)).Any(static use => use.By.Member?.Name is "Add" or "UnionWith" or "TryAdd");
+
+    private static bool IsPublicData(MemberInfo member) => member is FieldInfo { IsPublic: true }
+        || (member is MethodInfo { IsPublic: true } && member.IsDefined(typeof(CompilerGeneratedAttribute)));
+
+    /// <summary>Returns the end of <c>_items ??= []</c> if this load starts that expression, or else the load.</summary>
+    private static int AfterCreation(List<Instruction> code, int load) =>
+        code.Skip(load + 1).Take(Creation.Length).Select(KindOf).SequenceEqual(Creation) ? load + Creation.Length : load;
 
     /// <summary>Follows the value that an instruction pushes, through conversions and locals, to the instructions that take it.</summary>
     private static IEnumerable<(Instruction By, bool HasConstant)> UsesOf(List<Instruction> code, int load)

@@ -78,6 +78,15 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public void Collection_that_grows_under_a_condition_or_is_created_on_use_is_a_loss()
+    {
+        var (positive, all) = (new Levels { Level = 7 }, new Levels { Level = 7 });
+        Assert.Equal((1, 1), (positive.Positive, all.All));
+
+        Assert.Equal(("Levels._positive", "Levels._all"), (LossOf(positive)?.Member, LossOf(all)?.Member));
+    }
+
+    [Fact]
     public void Caches_with_a_cursor_a_version_or_a_sentinel_are_no_running_values()
     {
         var totals = new Totals { Items = [3, 4], Version = 1 };
@@ -153,6 +162,33 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         }
 
         public bool WasFull() => _wasFull |= Level > 5;
+    }
+
+    private sealed class Levels
+    {
+        private readonly HashSet<int> _positive = [];
+        private HashSet<int>? _all;
+
+        public int Level { get; set; }
+
+        public int Positive
+        {
+            get
+            {
+                if (Level > 0)
+                    _positive.Add(Level);
+                return _positive.Count;
+            }
+        }
+
+        public int All
+        {
+            get
+            {
+                (_all ??= []).Add(Level);
+                return _all.Count;
+            }
+        }
     }
 
     private sealed class Totals
