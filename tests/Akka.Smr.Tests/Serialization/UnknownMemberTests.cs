@@ -87,6 +87,14 @@ public sealed class UnknownMemberTests : ChangedTypesTest
             Assert.Throws<UnknownMemberException>(() => Read(Replace(Write(one.Message, 4), $"\"{one.Member}\"", "\"Old\""))).Message,
             StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("true")]
+    [InlineData("\"text\"")]
+    [InlineData("[1]")]
+    [InlineData("0")]
+    public void Message_is_read_if_its_unknown_member_is_unset_or_does_not_fit_the_missing_one(string value) =>
+        Assert.Equal(new Before(0), Read(Replace(Write(new Before(700), 4), "\"Sum\":\"700\"", $"\"Old\":{value}")));
+
     [Fact]
     public void Older_code_reads_a_message_with_an_added_member() =>
         Assert.Equal(new Before(7), Read(Retype<Extended, Before>(Write(new Extended(7) { Note = "a" }, 4))));

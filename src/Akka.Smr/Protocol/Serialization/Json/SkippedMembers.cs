@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Globalization;
 using System.Text;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -21,7 +23,7 @@ internal sealed class SkippedMembers
     private readonly Dictionary<string, int> _references = [];
     private JContainer? _root;
 
-    private sealed record Occurrence((Type Type, string Member) Key, JsonObjectContract Contract, IJsonLineInfo Position);
+    private sealed record Occurrence((Type Type, string Member) Key, JsonObjectContract Contract, JToken Value);
 
     /// <summary>The first value that lost content in a conversion to its member's type; see <see cref="LossyConversions"/>.</summary>
     public (Type Type, string Path, string Loss)? Conversion { get; set; }
@@ -73,7 +75,8 @@ internal sealed class SkippedMembers
         {
             var hasAll = isComplete && skipped.Contract.ItemNullValueHandling != NullValueHandling.Ignore;
             var missing = FindMissing(skipped, json, property =>
-                (TextJsonAttributes.Names(property, skipped.Key.Member) || (hasAll && IsAlwaysStored(property)))
+                (TextJsonAttributes.Names(property, skipped.Key.Member)
+                    || (hasAll && IsAlwaysStored(property) && Fits(skipped.Value, property)))
                 && (_filled.Contains(skipped) || IsInitialized(skipped.Contract, property)));
             if (missing is not null)
                 return (skipped.Key.Type, skipped.Key.Member, missing.PropertyName!);
@@ -101,6 +104,30 @@ internal sealed class SkippedMembers
     private static bool IsAlwaysStored(JsonProperty property) =>
         property is { Readable: true, NullValueHandling: null, DefaultValueHandling: null, ShouldSerialize: null, GetIsSpecified: null };
 
+    /// <summary>Returns false if the value is evidently of another kind than the member. It creates none of the user's types.</summary>
+    private static bool Fits(JToken value, JsonProperty property)
+    {
+        var type = Nullable.GetUnderlyingType(property.PropertyType!) ?? property.PropertyType!;
+        if (property.Converter is not null || value.Type == JTokenType.Null)
+            return true;
+        var (text, isNumber) = ((value as JValue)?.Value as string, value.Type is JTokenType.Integer or JTokenType.Float);
+        return Type.GetTypeCode(type) switch
+        {
+            _ when type.IsEnum => isNumber || text is not null,
+            TypeCode.Boolean => value.Type == JTokenType.Boolean,
+            >= TypeCode.SByte and <= TypeCode.Decimal => isNumber || double.TryParse(text, CultureInfo.InvariantCulture, out _),
+            TypeCode.String or TypeCode.Char => text is not null,
+            _ when type == typeof(Guid) => Guid.TryParse(text, out _),
+            _ when type == typeof(DateTime) || type == typeof(DateTimeOffset) =>
+                DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
+            _ when type.IsAssignableTo(typeof(IEnumerable)) && (type.IsGenericType || type.IsArray) && type != typeof(byte[]) =>
+                value is JContainer,
+
+            // A converter may store any other type as any value.
+            _ => true,
+        };
+    }
+
     private static bool IsInitialized(JsonObjectContract contract, JsonProperty property) => property.Writable && IsAlwaysStored(property)
         && (contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is { } parameter
             ? DeclaredDefaults.AppliesTo(parameter)
@@ -109,7 +136,7 @@ internal sealed class SkippedMembers
     /// <summary>Returns the first expected member that the object with a skipped member lacks, or null.</summary>
     private JsonProperty? FindMissing(Occurrence skipped, ReadOnlySpan<byte> json, Func<JsonProperty, bool> isExpected)
     {
-        var (properties, position) = (skipped.Contract.Properties, skipped.Position);
+        var (properties, position) = (skipped.Contract.Properties, (IJsonLineInfo)skipped.Value);
         var expected = properties.Where(property => !property.Ignored && isExpected(property)).ToList();
         if (expected.Count == 0)
             return null;
