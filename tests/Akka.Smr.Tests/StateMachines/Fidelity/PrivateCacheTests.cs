@@ -87,6 +87,19 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public void Field_that_looks_like_a_cache_is_a_loss_once_its_getter_differs() => Assert.All<Func<Alarm, object>>(
+        [static alarm => alarm.HasRung, static alarm => alarm.First()],
+        read =>
+        {
+            var alarm = new Alarm { Level = 7 };
+            read(alarm);
+            Assert.Null(LossOf(alarm));
+
+            alarm.Level = 0;
+            Assert.NotNull(LossOf(alarm));
+        });
+
+    [Fact]
     public void Caches_with_a_cursor_a_version_or_a_sentinel_are_no_running_values()
     {
         var totals = new Totals { Items = [3, 4], Version = 1 };
@@ -162,6 +175,18 @@ public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
         }
 
         public bool WasFull() => _wasFull |= Level > 5;
+    }
+
+    private sealed class Alarm
+    {
+        private bool _hasRung;
+        private int? _first;
+
+        public int Level { get; set; }
+
+        public bool HasRung => _hasRung = _hasRung || Level > 5;
+
+        public int First() => _first ??= Level;
     }
 
     private sealed class Levels
