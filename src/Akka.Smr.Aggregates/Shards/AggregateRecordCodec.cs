@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -30,6 +31,15 @@ internal sealed class AggregateRecordCodec
         _states = new StateCodec(serialization, definition.StateType);
         _previousStates = definition.Upgrade is { } upgrade ? new StateCodec(serialization, upgrade.OldState) : null;
     }
+
+    /// <summary>Returns true while a replica of an earlier version may read the records.</summary>
+    public Func<bool> MayHaveEarlierReplicas { get; init; } = static () => false;
+
+    /// <summary>
+    /// True if such a replica may have activated this version with its aggregates in memory. It then stores all converted states in the
+    /// second format with its next snapshot, and so must this replica, however late it converts them.
+    /// </summary>
+    public bool ConvertsToSecondFormat { get; set; }
 
     /// <summary>
     /// Serializes a record. The bytes replace the objects, so they are deserialized once as a check. Throws
@@ -133,7 +143,11 @@ internal sealed class AggregateRecordCodec
         if (isPreviousVersion && _previousStates is null)
             throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
         return isPreviousVersion
-            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state))) { Transactions = open }
+            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state)))
+            {
+                Transactions = open,
+                OmitsMembers = ConvertsToSecondFormat || MayHaveEarlierReplicas(),
+            }
             : new AggregateRecord(sequence, metadata, Decode(_states, state))
             {
                 Bytes = bytes,
@@ -148,11 +162,33 @@ internal sealed class AggregateRecordCodec
 
     private byte[] Encode(object? state, bool omitsMembers)
     {
-        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
-        var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByName(_serialization, state));
-        var loss = _states.FindLoss(state, bytes);
+        var (bytes, loss) = EncodeInFourthFormat(state, omitsComparers: MayHaveEarlierReplicas());
+        if (omitsMembers && ComparerMarks.MayBeIn(bytes) && TryEncodeWithoutComparers(state) is { } earlier)
+            (bytes, loss) = earlier;
         _losses.Enforce(loss);
         return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;
+    }
+
+    private (byte[] Bytes, StateLoss? Loss) EncodeInFourthFormat(object? state, bool omitsComparers)
+    {
+        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
+        using var comparers = ComparerScope.OmitIf(omitsComparers);
+        var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByName(_serialization, state));
+        return (bytes, _states.FindLoss(state, bytes));
+    }
+
+    /// <summary>Returns the state as another replica may have stored it before the upgrade; null if none can have.</summary>
+    private (byte[] Bytes, StateLoss? Loss)? TryEncodeWithoutComparers(object? state)
+    {
+        try
+        {
+            var earlier = EncodeInFourthFormat(state, omitsComparers: true);
+            return earlier.Loss is { } loss && _losses.Refuses(loss) ? null : earlier;
+        }
+        catch (UnreadablePartException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Returns the bytes that version 1.1 stores; null if they would lose more than the fourth format does.</summary>

@@ -173,6 +173,15 @@ internal sealed partial class AggregateStore
     private bool TryMarkChanged(string id)
     {
         var active = ActiveOf(id);
+
+        // The format of a converted row must not depend on whether, or when, this replica has read it.
+        if (active is { ChangedAt: 0 } && active.Record.OmitsMembers != OmitsMembers())
+        {
+            SliceOf(id).Remove(id);
+            Forget(active);
+            return false;
+        }
+
         active?.ChangedAt = Rows!.Index;
         return active is not null;
     }

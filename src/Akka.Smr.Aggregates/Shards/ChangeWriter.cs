@@ -100,7 +100,11 @@ internal sealed class ChangeWriter(
 
     private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
 
-    private byte[] Encode(object message) => UserPayload.EncodeByName(serialization, message);
+    private byte[] Encode(object message)
+    {
+        using var comparers = ComparerScope.OmitIf(shard.MayHaveEarlierReplicas);
+        return UserPayload.EncodeByName(serialization, message);
+    }
 
     /// <summary>Deserializes the user's message. Throws if it is unreadable, or has a loss that the group refuses.</summary>
     private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)
@@ -121,7 +125,7 @@ internal sealed class ChangeWriter(
         loss = loss with { IsOfBoundSerializer = serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer };
         if (shard.Losses.Refuses(loss))
             throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}");
-        shard.Losses.Report(loss, $"The {purpose} is stored without this content.");
+        shard.Losses.ReportMessage(loss, purpose);
         return read;
     }
 }

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Keys;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 
@@ -85,6 +86,7 @@ internal sealed partial class HandoverParticipant(
     /// <summary>
     /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
     /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
+    /// A batch with stored comparers has that form too, because an earlier version would drop them.
     /// The batch's keys come first, each chunk as a <see cref="KeyTransfer"/>.
     /// </summary>
     public object? Read(ReadTransferChunk query)
@@ -104,7 +106,7 @@ internal sealed partial class HandoverParticipant(
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
         if (_packed.Value.HasKeys)
             return new KeyTransfer(chunk);
-        if (shard.LastForkIndex != 0 || HasForkedSlices)
+        if (shard.LastForkIndex != 0 || HasForkedSlices || ComparerMarks.MayBeIn(whole.Bytes.Span))
             return new ForkedTransfer(chunk, wanted.IsPage);
         return wanted.IsPage ? new TransferPage(chunk) : chunk;
     }

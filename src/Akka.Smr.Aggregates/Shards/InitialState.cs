@@ -9,17 +9,21 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class InitialState
 {
+    private readonly byte[] _complete;
+    private readonly byte[] _compatible;
     private readonly byte[] _earlier;
 
     public InitialState(object? state, StateCodec codec, Akka.Serialization.Serialization serialization)
     {
-        Bytes = _earlier = UserPayload.EncodeByName(serialization, state);
+        _complete = UserPayload.EncodeByName(serialization, state);
+        using var comparers = ComparerScope.OmitIf(true);
+        _compatible = _earlier = UserPayload.EncodeByName(serialization, state);
         try
         {
             // A member of version 1.1 must recognize a state that it cannot restore from the bytes.
             _earlier = UserPayload.EncodeByNameInSecondFormat(serialization, state);
-            if (codec.FindLoss(state, Bytes) is not null)
-                Bytes = _earlier;
+            if (codec.FindLoss(state, _compatible) is not null)
+                _compatible = _earlier;
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
@@ -27,8 +31,9 @@ internal sealed class InitialState
         }
     }
 
-    public byte[] Bytes { get; }
+    public byte[] BytesFor(StateMachineApi shard) => shard.MayHaveEarlierReplicas ? _compatible : _complete;
 
     /// <summary>True if a decision of any version holds this state.</summary>
-    public bool Matches(ReadOnlySpan<byte> logged) => logged.SequenceEqual(Bytes) || logged.SequenceEqual(_earlier);
+    public bool Matches(ReadOnlySpan<byte> logged) =>
+        logged.SequenceEqual(_complete) || logged.SequenceEqual(_compatible) || logged.SequenceEqual(_earlier);
 }

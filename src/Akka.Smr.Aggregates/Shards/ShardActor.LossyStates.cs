@@ -20,6 +20,7 @@ internal sealed partial class ShardActor
             return;
         }
 
+        _store.RowCodec.Records.ConvertsToSecondFormat = _api.MayHaveEarlierReplicas;
         foreach (var (id, stored) in old._store.View())
         {
             if (stored is not AggregateRecord record || !old._store.IsLossy(record))

@@ -18,7 +18,7 @@ internal sealed partial class ShardActor
     private void DeclareTransactions(ShardOptions options)
     {
         var system = ((IInternalActor)this).ActorContext.System;
-        var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization);
+        var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization, _api.Losses);
         var transactions = new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system);
         _api.DeclareDecider(new KeyDecider(transactions, new KeyContext(_store.Keys, _slices, _api, options), Apply, system.Serialization));
         _api.Declare(new Handler<FindKey>(

@@ -41,7 +41,10 @@ internal sealed partial class ShardActor : StateMachineBase
         _options = options = options with { Upgrades = options.Upgrades ?? [] };
         _api = new StateMachineApi(this);
         _api.DeclareHostedType(aggregate.GetType());
-        var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition, _api.Losses);
+        var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition, _api.Losses)
+        {
+            MayHaveEarlierReplicas = () => _api.MayHaveEarlierReplicas,
+        };
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(_definition, RoundTripInitialState(codec))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
@@ -50,7 +53,7 @@ internal sealed partial class ShardActor : StateMachineBase
             Table = new ShardTable(_api),
             Keys = new ShardKeys(new DiskKeyRows(new KeyTable(() => _api.Rows))),
             RowCodec = new RowCodec(codec, _definition, _api.OldestVersion, options.Upgrades),
-            OmitsMembers = () => _api.MayHaveEarlierReplicas,
+            OmitsMembers = codec.MayHaveEarlierReplicas,
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);

@@ -131,7 +131,7 @@ internal sealed partial class ShardDecider
     }
 
     private bool DiffersInFull(AggregateChange change, object? state) => change.FullFingerprint != default
-        && FullFingerprint.Of(state, _definition.StateType) is var own
+        && FullFingerprint.Of(state, _definition.StateType, serialization) is var own
         && own.Shape == change.FullFingerprint.Shape && own.Value != change.FullFingerprint.Value;
 
     /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>

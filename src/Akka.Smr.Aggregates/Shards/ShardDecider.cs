@@ -132,7 +132,7 @@ internal sealed partial class ShardDecider(
         {
             var bytes = change.StartState.Length + change.Events.Sum(static published => (long)published.Length);
             var budget = FullFingerprint.BudgetAt(change.Sequence, change.Events.Count, bytes);
-            change.FullFingerprint = FullFingerprint.Of(state, _definition.StateType, budget);
+            change.FullFingerprint = FullFingerprint.Of(state, _definition.StateType, serialization, budget);
         }
 
         change.Summary = FingerprintSummary.Of(state);
@@ -169,7 +169,7 @@ internal sealed partial class ShardDecider(
             for (var i = 0; i < events.Length; i++)
                 (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
-            change.StartState = record?.Sequence > 0 ? default : Initial.Bytes;
+            change.StartState = record?.Sequence > 0 ? default : Initial.BytesFor(shard);
             state = RunEventHandlers(StartOfEvents(change, record), events);
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
@@ -200,7 +200,9 @@ internal sealed partial class ShardDecider(
         if (!batch.IsStored)
             return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
 
-        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot) : record?.Sequence > 0 ? null : Initial.Bytes;
+        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot)
+            : record?.Sequence > 0 ? null
+            : Initial.BytesFor(shard);
         if (batch.Snapshot is not null)
             change.Unpublished += import.After - (record?.Sequence ?? 0);
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();

@@ -133,6 +133,9 @@ internal sealed class HistoryChecker
             || _parts.Releases.AreStoredAlike(actual.Value, expected.Value);
     }
 
-    private byte[] Bytes(object? reply) =>
-        UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Fourth);
+    private byte[] Bytes(object? reply)
+    {
+        using var comparers = ComparerScope.OmitIf(true);
+        return UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Fourth);
+    }
 }

@@ -57,7 +57,7 @@ internal sealed partial class GroupProxy : TimerActor
         _settings = settings;
         _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
-        _encoder = new RequestEncoder(settings.Name, Context);
+        _encoder = new RequestEncoder(settings, Context);
         _siteGate = new SiteGate(Context.System, settings.Owner);
         random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));

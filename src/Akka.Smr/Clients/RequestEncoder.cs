@@ -17,15 +17,18 @@ internal sealed class RequestEncoder
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly LossGuard _guard;
 
-    public RequestEncoder(string group, IActorContext proxy)
+    public RequestEncoder(GroupSettings group, IActorContext proxy)
     {
         var (log, reported) = (proxy.GetLogger(), new ConcurrentDictionary<string, bool>(StringComparer.Ordinal));
         _serialization = proxy.System.Serialization;
         _guard = new LossGuard(ComparisonRule.Request, loss =>
         {
             if (reported.TryAdd(loss.Member, true))
-                log.Warning("Group {0}: {1} The request arrives without this content. {2}", group, loss.Description, loss.Remedy);
-        });
+                log.Warning("Group {0}: {1} The request arrives without this content. {2}", group.Name, loss.Description, loss.Remedy);
+        })
+        {
+            IsTolerant = group.LossyState == LossyStateHandling.Warn,
+        };
     }
 
     /// <summary>

@@ -3,7 +3,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -66,7 +65,7 @@ internal sealed class CommandRunner(
 
             var streamed = reply as IStreamedReply;
             byte[] bytes;
-            using (new PayloadCheckScope(entry.Kind.IsStrict ? LossGuard.Outputs : null))
+            using (new PayloadCheckScope(entry.Kind.IsStrict ? definition.Losses.Replies : null))
                 bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, entry.Kind);
             if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
                 _reply = (bytes, TryEncodeInThirdFormat(reply));
@@ -144,7 +143,7 @@ internal sealed class CommandRunner(
         {
             var answer = handler.Run(query);
             definition.Rows?.ThrowIfFaulted();
-            using var check = new PayloadCheckScope(LossGuard.Outputs);
+            using var check = new PayloadCheckScope(definition.Losses.Replies);
             return answer switch
             {
                 CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),
@@ -206,6 +205,7 @@ internal sealed class CommandRunner(
         }
 
         using var scope = ReadingScopeOf(entry.Kind);
+        using var comparers = ComparerScope.IgnoreIf(!entry.Kind.IsStrict);
         var mustBeRun = entry.Kind.IsVetted || entry.Kind.Unchecked == EntryKind.TimeDue || entry.Kind.Unchecked == EntryKind.EffectAnswer;
         return mustBeRun ? _reader.ReadVetted(payload, out command) : _reader.Read(payload, isQuery: false, out command, out invalid);
     }

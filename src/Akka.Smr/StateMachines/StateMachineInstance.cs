@@ -1,3 +1,5 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -11,6 +13,7 @@ internal sealed class StateMachineInstance
 {
     // The state that the constructor created. Every group starts from it and can be reset to it.
     private readonly Checkpoint _initial;
+    private readonly Checkpoint? _initialWithoutComparers;
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly NonDeterministicFailure _failureClassifier;
 
@@ -28,6 +31,8 @@ internal sealed class StateMachineInstance
         try
         {
             _initial = Checkpoint.Take(Declared, Codec, LogIndex.Zero, long.MaxValue)!;
+            if (_initial.Parts.Any(static part => ComparerMarks.MayBeIn(part.Span)))
+                _initialWithoutComparers = TryTakeWithoutComparers();
         }
         catch (UnreadablePartException unreadable)
         {
@@ -54,13 +59,14 @@ internal sealed class StateMachineInstance
     public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _failureClassifier);
 
     /// <summary>The serialization loss of the initial state; null if there is none.</summary>
-    public StateLoss? InitialLoss => _initial.Loss;
+    public StateLoss? InitialLoss => InitialAt(LogIndex.Zero).Loss;
 
     /// <summary>
     /// Returns the initial state as a checkpoint at the given index. Release 1.0.0 starts from the deserialized form, so the logs of its
     /// groups must be applied to that.
     /// </summary>
-    public Checkpoint InitialAt(LogIndex at) => (Definition.Losses.IsChecked ? _initial : _initial.WithoutCopies()).MovedTo(at);
+    public Checkpoint InitialAt(LogIndex at) =>
+        (Definition.Losses.IsChecked ? _initial : (_initialWithoutComparers ?? _initial).WithoutCopies()).MovedTo(at);
 
     /// <summary>Resets the state machine to its initial state.</summary>
     public Checkpoint ResetToInitial(LogIndex at)
@@ -81,8 +87,9 @@ internal sealed class StateMachineInstance
         {
             ResetToInitial(LogIndex.Zero);
             Definition.Upgrade!.Prepare?.Invoke(previous.Machine);
+            using var comparers = ComparerScope.OmitIf(previous.Definition.Runner is { HasStrictEntries: false });
             foreach (var (part, bytes) in previous.Declared.TakeWithOriginals(
-                part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Fourth)))
+                part => previous.Codec.Encode(part, PayloadFormatVersion.Fourth)))
             {
                 // The comparison may fill caches of the copy that it inspects, so the import gets another.
                 var loss = previous.Codec.IsCompared ? previous.Codec.FindLoss(part, bytes) : null;
@@ -95,6 +102,20 @@ internal sealed class StateMachineInstance
         finally
         {
             Definition.Watch.Exit();
+        }
+    }
+
+    private Checkpoint? TryTakeWithoutComparers()
+    {
+        using var comparers = ComparerScope.OmitIf(true);
+        try
+        {
+            return Checkpoint.Take(Declared, Codec, LogIndex.Zero, long.MaxValue);
+        }
+        catch (UnreadablePartException)
+        {
+            // The keys have no order of their own, so no earlier version has started from this state.
+            return null;
         }
     }
 }

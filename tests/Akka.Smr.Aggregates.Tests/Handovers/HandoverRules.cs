@@ -83,6 +83,19 @@ public sealed class HandoverRules
     }
 
     [Fact]
+    public void Slice_with_a_comparer_moves_in_a_form_that_earlier_versions_refuse()
+    {
+        (_one, _two) = Shards<Decisions.StoredFormatRules.Club>();
+        _one.Apply(Raft.Log.EntryKind.AllUpgraded, []);
+        _one.Apply(_one.Decide("a", new Decisions.StoredFormatRules.Names(["ada"])));
+
+        Finish(StartHandover("a"));
+
+        Assert.Contains(_sent, static sent => sent.Request is ForkedTransfer);
+        Assert.Equal(true, _two.Ask("a", "ADA"));
+    }
+
+    [Fact]
     public void Slice_that_a_recovery_returns_to_its_intact_source_gets_a_fork()
     {
         _one.Run("a", new Deposit(5));

@@ -18,7 +18,7 @@ public sealed class HashOrderTests
     [Fact]
     public void Members_with_different_hash_orders_agree_on_replies_events_and_timers() => SimulatedWorld.Run(1, world =>
     {
-        var group = new Deployment(world);
+        var group = new Deployment(world, "akka.smr.group.lossy-state = warn");
         var seed = 0;
         foreach (var node in group.Group.Members)
             group.Group.Start(node, Props.Create<Shelf>(++seed));

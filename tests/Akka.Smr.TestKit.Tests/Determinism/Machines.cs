@@ -138,7 +138,8 @@ public sealed class ForgetsInItsSnapshot : StateMachineActor
 
 public sealed class LosesAComparer : StateMachineActor
 {
-    private Dictionary<string, int> _words = new(StringComparer.OrdinalIgnoreCase);
+    private Dictionary<string, int> _words =
+        new(EqualityComparer<string>.Create(StringComparer.OrdinalIgnoreCase.Equals, StringComparer.OrdinalIgnoreCase.GetHashCode));
 
     public LosesAComparer()
     {

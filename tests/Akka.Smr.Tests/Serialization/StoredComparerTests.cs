@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Globalization;
+using System.Runtime.Serialization;
+using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Fidelity;
@@ -8,29 +11,33 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>Tests which messages keep the comparers of their collections.</summary>
-public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
+/// <summary>Tests that payloads keep the comparers of their collections.</summary>
+public sealed class StoredComparerTests : ChangedTypesTest
 {
     private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
     private static readonly Dictionary<string, int> Prices = new(AnyCase) { ["Tea"] = 1, ["coffee"] = 2, ["Milk"] = 3 };
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Reply_keeps_the_comparer_of_each_kind_of_collection(bool isCompared)
+    [InlineData((byte)PayloadUse.Request, false)]
+    [InlineData((byte)PayloadUse.Reply, true)]
+    [InlineData((byte)PayloadUse.State, false)]
+    public void Each_kind_of_collection_keeps_its_comparer(byte use, bool isCompared)
     {
-        object[] collections =
-        [
-            Prices, Prices.AsReadOnly(), Prices.ToImmutableDictionary(AnyCase), Prices.ToImmutableSortedDictionary(AnyCase),
-            Prices.ToFrozenDictionary(AnyCase), new SortedDictionary<string, int>(Prices, AnyCase),
-            new SortedList<string, int>(Prices, AnyCase), new ConcurrentDictionary<string, int>(Prices, AnyCase),
-            Prices.Keys.ToHashSet(AnyCase), Prices.Keys.ToImmutableHashSet(AnyCase), Prices.Keys.ToImmutableSortedSet(AnyCase),
-            Prices.Keys.ToFrozenSet(AnyCase), new SortedSet<string>(Prices.Keys, AnyCase),
-        ];
+        StringComparer[] comparers = [AnyCase, new UpperCase()];
+        var collections = comparers.SelectMany(static comparer => new object[]
+        {
+            Prices.ToDictionary(comparer), Prices.ToDictionary(comparer).AsReadOnly(), Prices.ToImmutableDictionary(comparer),
+            Prices.ToImmutableSortedDictionary(comparer), Prices.ToFrozenDictionary(comparer),
+            new SortedDictionary<string, int>(Prices, comparer), new SortedList<string, int>(Prices, comparer),
+            new ConcurrentDictionary<string, int>(Prices, comparer), Prices.Keys.ToHashSet(comparer),
+            Prices.Keys.ToImmutableHashSet(comparer), Prices.Keys.ToImmutableSortedSet(comparer), Prices.Keys.ToFrozenSet(comparer),
+            new SortedSet<string>(Prices.Keys, comparer),
+        });
 
         Assert.All(collections, sent =>
         {
-            var read = UserPayload.Decode(Sys.Serialization, Encode(sent, PayloadUse.Reply, isCompared));
+            var read = Read(Encode(sent, (PayloadUse)use, isCompared));
+            Assert.Null(StateComparison.Find(sent, read));
             Assert.True(read is ICollection<string> set ? set.Contains("TEA") : ((IDictionary<string, int>)read!).ContainsKey("TEA"));
         });
     }
@@ -40,7 +47,7 @@ public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
     {
         var sent = new Menu(new string('x', 10_000), Prices, new(Prices), new(Prices.Keys, StringComparer.Ordinal));
 
-        var read = (Menu)UserPayload.Decode(Sys.Serialization, Encode(sent, PayloadUse.Request, isCompared: true, LossGuard.Published))!;
+        var read = (Menu)UserPayload.Decode(Sys.Serialization, Encode(sent, PayloadUse.Request, isCompared: true))!;
 
         Assert.Equal((true, false), (read.Loose.ContainsKey("TEA"), read.Exact.ContainsKey("TEA")));
         Assert.Same(StringComparer.Ordinal, read.Names.Comparer);
@@ -51,24 +58,101 @@ public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
     {
         Assert.Equal(FormOf(new Dictionary<string, int>(Prices)), FormOf(Prices));
         Assert.Equal(FormOf(Prices.ToImmutableDictionary()), FormOf(Prices.ToImmutableDictionary(AnyCase)));
+        Assert.Equal(FormOf(Prices.ToImmutableDictionary()), FormOf(Prices.ToImmutableDictionary(new UpperCase())));
 
         byte[] FormOf(object reply) => ComparisonForm.Of(Encode(reply, PayloadUse.Reply, isCompared: true).AsSpan()).ToArray();
     }
 
     [Fact]
-    public void Command_is_sent_without_its_comparer_and_the_loss_is_reported()
+    public void Culture_with_options_and_comparer_of_other_keys_are_kept_in_empty_collections()
     {
-        List<StateLoss> losses = [];
+        var culture = StringComparer.Create(CultureInfo.InvariantCulture, CompareOptions.IgnoreSymbols);
+        var descending = ImmutableSortedSet.Create<int>(new Descending());
 
-        var bytes = Encode(new Menu("", Prices, [], []), PayloadUse.Request, guard: new LossGuard(ComparisonRule.Request, losses.Add));
+        Assert.Equal(culture, Load<SortedSet<string>>(Save(new SortedSet<string>(culture), 4)).Comparer);
+        Assert.Equal([2, 1], Load<ImmutableSortedSet<int>>(Save(descending, 4)).Union([1, 2]).ToList());
+    }
 
-        Assert.False(((Menu)UserPayload.Decode(Sys.Serialization, bytes)!).Loose.ContainsKey("TEA"));
-        Assert.StartsWith("Menu.Loose loses its comparer", Assert.Single(losses).Description, StringComparison.Ordinal);
+    [Fact]
+    public void Value_comparer_is_kept_or_refused_and_that_of_an_untyped_dictionary_is_refused()
+    {
+        Assert.All<IEqualityComparer<string>>([AnyCase, EqualityComparer<string>.Default], keys =>
+        {
+            var sent = ImmutableDictionary.Create<string, string>(keys, new UpperCase()).Add("a", "b");
+            var read = (ImmutableDictionary<string, string>)Read(Encode(sent, PayloadUse.Reply, isCompared: true))!;
+            Assert.Equal((sent.ContainsKey("A"), true), (read.ContainsKey("A"), read.ContainsValue("B")));
+        });
+        Assert.All<object>(
+            [
+                ImmutableDictionary.Create<int, int>(null, EqualityComparer<int>.Create(static (_, _) => true)),
+                new System.Collections.Hashtable(AnyCase),
+            ],
+            lossy => Assert.Throws<LossyStateException>(() => Encode(lossy, PayloadUse.Reply)));
+    }
+
+    [Fact]
+    public void Reader_of_the_second_format_skips_the_marks()
+    {
+        var bytes = Write(new Menu("", Prices.ToDictionary(new UpperCase()), new(new UpperCase()), new(["a"], new UpperCase())), 4);
+
+        using var earlier = EarlierFormatScope.ForReading(true);
+        var read = (Menu)Read(bytes)!;
+
+        Assert.Equal((3, 0, "a", false), (read.Loose.Count, read.Exact.Count, read.Names.Single(), read.Loose.ContainsKey("TEA")));
+    }
+
+    [Fact]
+    public void Comparer_with_fields_is_refused_unless_it_is_tolerated_or_the_type_applies_it()
+    {
+        var (menu, losses) = (new Menu("", Prices, [], new(["a"], Ranking.Order)), new List<StateLoss>());
+
+        var refusal = Assert.Throws<LossyStateException>(() => Encode(menu, PayloadUse.Request));
+        Encode(menu, PayloadUse.Request, guard: new LossGuard(ComparisonRule.Request, losses.Add) { IsTolerant = true });
+        Encode(new Ranking(menu.Names), PayloadUse.Request);
+
+        Assert.StartsWith("Menu.Names loses its comparer", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("Menu.Names", Assert.Single(losses).Member);
+    }
+
+    [Fact]
+    public void Comparer_must_exist_fit_and_be_allowed()
+    {
+        var bytes = Write(new SortedSet<int>([1], new Descending()), 4);
+
+        Assert.Throws<SerializationException>(() => Read(Replace(bytes, nameof(Descending), "Missing")));
+        Assert.Throws<SerializationException>(() => Read(Replace(bytes, nameof(Descending), nameof(UpperCase))));
+        using var restriction = new AllowedTypes([], []).Enforce();
+        Assert.Throws<UnknownMemberException>(() => Read(bytes));
+        Assert.Contains(nameof(Descending), restriction.Violation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Legacy_defaults_tolerate_a_comparer_that_cannot_be_written_or_read()
+    {
+        using var legacy = ActorSystem.Create("legacy", "akka.loglevel = OFF\nakka.smr.legacy-defaults = on");
+        var unknown = Replace(Write(new SortedSet<int>([1], new Descending()), 4), nameof(Descending), "Missing");
+        using var check = new PayloadCheckScope(LossGuard.ForReplies(isTolerant: false));
+
+        Assert.Single((SortedSet<int>)UserPayload.Decode(legacy.Serialization, unknown)!);
+        Assert.NotEmpty(UserPayload.EncodeByName(legacy.Serialization, new SortedSet<string>(["a"], Ranking.Order)));
+    }
+
+    [Fact]
+    public void Private_field_of_a_reply_is_refused_if_a_lookup_needs_it_and_is_logged_otherwise()
+    {
+        var (granted, cached) = (new Rights(), new Rights());
+        granted.Grant("read");
+        cached.LengthOf("read");
+
+        var refusal = Assert.Throws<LossyStateException>(() => Encode(granted, PayloadUse.Reply));
+
+        Assert.Contains("Allows() reads it", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Rights._lengths", Assert.Single(WarningsOf(() => Encode(cached, PayloadUse.Reply))), StringComparison.Ordinal);
     }
 
     private byte[] Encode(object message, PayloadUse use, bool isCompared = false, LossGuard? guard = null)
     {
-        using var check = new PayloadCheckScope(guard ?? LossGuard.Outputs);
+        using var check = new PayloadCheckScope(guard ?? LossGuard.ForReplies(isTolerant: false));
         CanonicalOrder.IsEnabled = isCompared;
         try
         {
@@ -81,4 +165,37 @@ public sealed class StoredComparerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     public sealed record Menu(string Title, IReadOnlyDictionary<string, int> Loose, Dictionary<string, int> Exact, SortedSet<string> Names);
+
+    private sealed class Ranking(SortedSet<string> names)
+    {
+        public static IComparer<string> Order { get; } = Comparer<string>.Create(static (x, y) => x.Length - y.Length);
+
+        public SortedSet<string> Names { get; } = new(names, Order);
+    }
+
+    private sealed class Rights
+    {
+        private readonly HashSet<string> _granted = [];
+        private readonly Dictionary<string, int> _lengths = [];
+
+        public void Grant(string right) => _granted.Add(right);
+
+        public bool Allows(string right) => _granted.Contains(right);
+
+        public int LengthOf(string right) => _lengths.TryGetValue(right, out var known) ? known : _lengths[right] = right.Length;
+    }
+
+    private sealed class Descending : IComparer<int>
+    {
+        public int Compare(int x, int y) => y.CompareTo(x);
+    }
+
+    private sealed class UpperCase : StringComparer
+    {
+        public override int Compare(string? x, string? y) => AnyCase.Compare(x, y);
+
+        public override bool Equals(string? x, string? y) => AnyCase.Equals(x, y);
+
+        public override int GetHashCode(string obj) => AnyCase.GetHashCode(obj);
+    }
 }

@@ -69,7 +69,7 @@ public sealed class TextJsonTests : ChangedTypesTest
     [Fact]
     public void Message_whose_content_only_an_ignored_converter_would_store_is_refused()
     {
-        using var check = new PayloadCheckScope(LossGuard.Outputs);
+        using var check = new PayloadCheckScope(LossGuard.ForReplies(isTolerant: false));
 
         Assert.Contains("Cents._value", Assert.Throws<LossyStateException>(() => Write(Cents.Of(5), 4)).Message, StringComparison.Ordinal);
     }

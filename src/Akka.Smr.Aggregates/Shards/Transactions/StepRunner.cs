@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Shards.Transactions;
 /// <summary>Runs the steps of one aggregate, each like a single command or query. It changes nothing.</summary>
 internal sealed class StepRunner(
     ShardDecider commands, AggregateBase aggregate, ApplyContext apply, HandoverParticipant slices,
-    Akka.Serialization.Serialization serialization)
+    Akka.Serialization.Serialization serialization, LossPolicy losses)
 {
     // The commit adds the transaction's id and stamp to each event, and the positions in the feeds of the slice's earlier shards.
     private const int MaxEventBytes = EventBytes.MaxPayloadBytes - (16 * 1024);
@@ -31,12 +31,12 @@ internal sealed class StepRunner(
         new(status) { Step = step, Detail = reason.Length > 1024 ? reason[..1024] : reason };
 
     /// <summary>Returns the bytes for <see cref="StepResult.Reply"/>.</summary>
-    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, object? reply)
+    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, LossPolicy losses, object? reply)
     {
         if (reply is Task)
             throw new InvalidOperationException(
                 "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect.");
-        using var check = new PayloadCheckScope(LossGuard.Outputs);
+        using var check = new PayloadCheckScope(losses.Replies);
         return reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
     }
 
@@ -129,7 +129,7 @@ internal sealed class StepRunner(
             refusal = Conflict(outcome.Part.Id, VersionOf(before), step.Expected);
         if (refusal is not null)
             return refusal;
-        outcome.Results.Add(new StepResult(step.Index, EncodeReply(serialization, reply), VersionOf(outcome.After)));
+        outcome.Results.Add(new StepResult(step.Index, EncodeReply(serialization, losses, reply), VersionOf(outcome.After)));
         return null;
     }
 

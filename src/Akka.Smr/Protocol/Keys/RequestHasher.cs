@@ -108,6 +108,7 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
     private RequestFingerprint HashJson(object value, JsonConverter? converter) => Akka.Serialization.Serialization.WithTransport(
         serialization.System, (json: _json, value, converter), static from =>
         {
+            using var comparers = ComparerScope.OmitIf(true);
             using var text = new StringWriter(CultureInfo.InvariantCulture);
             using var writer = new PayloadWriter(text, PayloadUse.Request);
             if (from.converter is null)
@@ -119,6 +120,7 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
 
     private RequestFingerprint HashSerialized(object value)
     {
+        using var comparers = ComparerScope.OmitIf(true);
         var payload = UserPayload.EncodeByName(serialization, value, PayloadUse.Request, PayloadFormatVersion.Second);
         return RequestFingerprint.OfText(Convert.ToBase64String(payload.AsSpan(1)));
     }

@@ -3,9 +3,6 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Verifies a payload against the object from which it was written.</summary>
 internal interface IPayloadCheck
 {
-    /// <summary>True if no state machine of the group reads the payloads.</summary>
-    bool LeavesTheGroup { get; }
-
     /// <summary>Throws if the payload must not be used.</summary>
     void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload);
 }

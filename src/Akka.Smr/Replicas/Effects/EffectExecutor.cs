@@ -169,7 +169,7 @@ internal sealed class EffectExecutor : TimerActor
         byte[] command;
         try
         {
-            using var check = new PayloadCheckScope(LossGuard.Outputs);
+            using var check = new PayloadCheckScope(LossGuard.ForReplies(_settings.LossyState == LossyStateHandling.Warn));
             command = Encode(answer);
         }
         catch (Exception exception)

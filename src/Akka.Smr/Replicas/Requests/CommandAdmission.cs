@@ -307,6 +307,7 @@ internal sealed class CommandAdmission
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
+            using var comparers = ComparerScope.IgnoreIf(!_isStrict && !_requests.Decisions.IsActive);
             using var scope = EarlierFormatScope.ForReading(
                 !_isStrict && !_requests.Decisions.IsActive && (isFromClient || ExtendedContent.IsIn(body.Span)));
             return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection

@@ -1,7 +1,6 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Decisions;
 
@@ -38,7 +37,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
             if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
             {
                 definition.Rows?.ThrowIfFaulted();
-                using var check = new PayloadCheckScope(LossGuard.Outputs);
+                using var check = new PayloadCheckScope(definition.Losses.Replies);
                 var reply = UserPayload.EncodeByName(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
                 return (head with { Reply = reply, Change = draft.Change }, draft);
             }

@@ -5,6 +5,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
@@ -24,8 +25,6 @@ internal enum ItemOrder
 /// <summary>Gives untyped access to the items of a collection type. A dictionary is a set of key-value pairs.</summary>
 internal abstract class CollectionModel
 {
-    private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
     private static readonly Type[] Sets =
         [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
@@ -35,9 +34,7 @@ internal abstract class CollectionModel
         typeof(IImmutableQueue<>), typeof(IImmutableStack<>),
     ];
 
-    private readonly PropertyInfo? _comparer;
-    private readonly PropertyInfo? _wrapped;
-    private object? _defaultComparer;
+    private readonly ComparerAccess _comparer;
 
     protected CollectionModel(Type type, Type item)
     {
@@ -52,10 +49,7 @@ internal abstract class CollectionModel
             : Array.Exists(Sequences, Is) || type == typeof(BitArray) || type.Name is "FSharpList`1" or "ByteString" ? ItemOrder.Sequential
             : ItemOrder.None;
         HasCount = isMemory || Is(typeof(ICollection<>)) || Is(typeof(IReadOnlyCollection<>)) || type.IsAssignableTo(typeof(ICollection));
-        var properties = KnownTypes.Ancestry(type).Where(KnownTypes.IsLibrary).SelectMany(static level => level.GetProperties(AnyInstance))
-            .ToArray();
-        _comparer = Array.Find(properties, static each => each.Name is "KeyComparer" or "Comparer" && each.GetMethod is { IsPublic: true });
-        _wrapped = Array.Find(properties, static each => each.Name is "Dictionary" or "Set" && each.GetMethod is { IsFamily: true });
+        _comparer = ComparerAccess.Of(type);
     }
 
     public Type ItemType { get; }
@@ -102,19 +96,13 @@ internal abstract class CollectionModel
     /// <summary>Returns the collection's comparer; null if it has none, or one that behaves as the default does.</summary>
     public object? CustomComparer(object collection)
     {
-        if (_wrapped?.GetValue(collection) is { } inner)
-            return TypeModel.Of(inner.GetType()) is { Kind: TypeKind.Collection } model ? model.Collection.CustomComparer(inner) : null;
-        if (_comparer?.GetValue(collection) is not { } comparer || _comparer.PropertyType.GenericTypeArguments is not [var key])
-            return null;
-
-        // String equality is ordinal by default, and so is string order in globalization-invariant mode.
-        var isOrder = KnownTypes.DefinitionOf(_comparer.PropertyType) == typeof(IComparer<>);
-        if (StringComparer.Ordinal.Equals(comparer) && (!isOrder || Comparer<string>.Default.Compare("a", "B") > 0))
-            return null;
-        _defaultComparer ??=
-            (isOrder ? typeof(Comparer<>) : typeof(EqualityComparer<>)).MakeGenericType(key).GetProperty("Default")!.GetValue(null);
-        return comparer.Equals(_defaultComparer) ? null : comparer;
+        // String order is ordinal by default in globalization-invariant mode.
+        var comparer = _comparer.CustomComparer(collection);
+        return StringComparer.Ordinal.Equals(comparer) && Comparer<string>.Default.Compare("a", "B") > 0 ? null : comparer;
     }
+
+    /// <inheritdoc cref="ComparerAccess.SecondaryComparer" />
+    public object? SecondaryComparer(object collection) => _comparer.SecondaryComparer(collection);
 
     private static bool IsMemory(Type type) =>
         KnownTypes.DefinitionOf(type) == typeof(Memory<>) || KnownTypes.DefinitionOf(type) == typeof(ReadOnlyMemory<>);

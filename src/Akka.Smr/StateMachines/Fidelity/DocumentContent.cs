@@ -1,12 +1,15 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using Newtonsoft.Json.Linq;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Presents one level of a JSON document as a scalar, as items or as key-value pairs, and a string builder as its text. A document that
+/// Presents one level of a JSON document as a scalar, as items or as key-value pairs, and a text-like value as its text. A document that
 /// was built in memory has the same content as its parsed copy. A <see cref="FullFingerprint"/> hashes the result, so it must never change.
 /// </summary>
 internal static class DocumentContent
@@ -14,7 +17,8 @@ internal static class DocumentContent
     private static readonly TypeModel Ordered = TypeModel.Of(typeof(object[]));
     private static readonly TypeModel Unordered = TypeModel.Of(typeof(object));
 
-    public static bool AppliesTo(object value) => value is JsonElement or JsonNode or JObject or JArray or JValue or StringBuilder;
+    public static bool AppliesTo(object value) => value is JsonElement or JsonDocument or JsonNode or JObject or JArray or JValue
+        or StringBuilder or XNode or Uri or Regex or CultureInfo or TimeZoneInfo;
 
     /// <summary>Returns the content, and a declared type that tells whether its order matters.</summary>
     public static (object? Content, TypeModel Declared) Of(object document) => document switch
@@ -29,6 +33,10 @@ internal static class DocumentContent
         JObject members => (members.Properties().Select(static member => Pair(member.Name, member.Value)), Unordered),
         JArray items => Items(items.Where(static item => item.Type != JTokenType.Comment)),
         JValue leaf => (ContentOf(leaf), Unordered),
+        JsonDocument whole => Of(whole.RootElement),
+        XNode node => (node.ToString().ReplaceLineEndings("\n"), Unordered),
+        Uri uri => (uri.IsAbsoluteUri ? uri.AbsoluteUri : uri.OriginalString, Unordered),
+        TimeZoneInfo zone => (zone.Id, Unordered),
         _ => (document.ToString(), Unordered),
     };
 

@@ -134,7 +134,11 @@ internal static class Fingerprint
         public ulong Hash(object? value, TypeModel declared, int budget, int depth)
         {
             if (value is null || declared.Kind is TypeKind.Handle or TypeKind.Service)
+            {
+                IsSample |= value is not null && DocumentContent.AppliesTo(value);
                 return 0;
+            }
+
             var model = declared.For(value);
             if (model.Kind == TypeKind.Scalar)
             {
@@ -152,8 +156,9 @@ internal static class Fingerprint
 
             Include(model);
             var (plan, hash) = (model.FingerprintPlan, 0UL);
-            IsSample |= tracksShape
-                && (model.Kind == TypeKind.LibraryValue ? DocumentContent.AppliesTo(value) : plan.StoredFields is not []);
+            IsSample |= tracksShape && (model.Kind == TypeKind.Composite
+                ? plan.StoredFields is not []
+                : model.Kind == TypeKind.LibraryValue || DocumentContent.AppliesTo(value));
             foreach (var member in plan.Members)
                 hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
             return hash;

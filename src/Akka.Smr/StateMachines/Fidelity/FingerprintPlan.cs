@@ -30,8 +30,11 @@ internal sealed class FingerprintPlan
     /// <summary>The covered members, ordered by name.</summary>
     public StateMember[] Members { get; }
 
-    /// <summary>The non-public members that are stored, ordered by name. Only a <see cref="FullFingerprint"/> covers them.</summary>
-    public StateMember[] StoredFields => field ??= HasShape ? [.. _model.Content.Where(IsStoredContent)] : [];
+    /// <summary>
+    /// The non-public members that are stored, or the values in a library's wrapper such as <c>Option&lt;T&gt;</c>, ordered by name. Only a
+    /// <see cref="FullFingerprint"/> covers them.
+    /// </summary>
+    public StateMember[] StoredFields => field ??= [.. _model.Content.Where(HasShape ? IsStoredContent : IsWrapped)];
 
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
@@ -59,6 +62,9 @@ internal sealed class FingerprintPlan
     private static bool IsHashCode(StateMember member) => member.Model.Type == typeof(int)
         && (member.Name.EndsWith("Hash", StringComparison.OrdinalIgnoreCase)
             || member.Name.EndsWith("HashCode", StringComparison.OrdinalIgnoreCase));
+
+    private bool IsWrapped(StateMember member) =>
+        _model.Kind == TypeKind.Composite && Members is [] && _model.Type.GenericTypeArguments.Contains(member.Type);
 
     private Closure FindReachable()
     {

@@ -12,21 +12,25 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// checked: a client may have one that only writes, and it may omit members on purpose.
 /// </summary>
 /// <param name="rule">The differences that count.</param>
-/// <param name="onPrivateLoss">Receives a difference that no public member shows, and that may therefore be a cache.</param>
+/// <param name="onPrivateLoss">Receives a difference that no public member shows, or that is tolerated. Null logs it.</param>
 [ExtensionApi]
 internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivateLoss = null) : IPayloadCheck
 {
-    /// <summary>The guard for what handlers and effects produce. Its verdict is the same on every replica.</summary>
-    public static LossGuard Outputs { get; } = new(ComparisonRule.Output);
+    private const string HowToTolerate =
+        "To send it without this content, set lossy-state = warn. For the result of an actor's command, that changes the outcome: "
+        + "take a snapshot first, and do not send the command until all members have the setting.";
 
-    /// <summary>The same for an actor's events and effects.</summary>
-    public static LossGuard Published { get; } = new(ComparisonRule.Output) { LeavesTheGroup = true };
+    private static readonly LossGuard Strict = new(ComparisonRule.Output);
+    private static readonly LossGuard Tolerant = new(ComparisonRule.Output) { IsTolerant = true };
 
     /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
     public static LossGuard Imports { get; } = new(ComparisonRule.State, static loss => throw new LossyStateException(loss));
 
-    /// <inheritdoc />
-    public bool LeavesTheGroup { get; private init; }
+    /// <summary>True to report a loss with <see cref="StateLoss.ChangesBehavior"/>, instead of refusing it.</summary>
+    public bool IsTolerant { get; init; }
+
+    /// <summary>Returns the guard for the replies of handlers and effects.</summary>
+    public static LossGuard ForReplies(bool isTolerant) => isTolerant ? Tolerant : Strict;
 
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
@@ -50,7 +54,13 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
 
         if (!loss.IsPrivate)
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
-        onPrivateLoss?.Invoke(loss);
+        var format = UserJson.Of(serialization);
+        if (loss.ChangesBehavior && !IsTolerant && !format.HasLegacyDefaults && UserPayload.HasAllMembers(payload.Span))
+            throw new LossyStateException(loss with { Remedy = $"{loss.Remedy} {HowToTolerate}" });
+        if (onPrivateLoss is not null)
+            onPrivateLoss(loss);
+        else
+            format.UnknownMembers.WarnOnce(model.Type, loss.Member, $"{loss.Description} The reply lacks this content. {loss.Remedy}");
     }
 
     private static StateLoss WithUpgradeAdvice(StateLoss loss) => loss with

@@ -13,6 +13,7 @@ namespace Akka.Smr.StateMachines.Fidelity;
 internal sealed class LossPolicy
 {
     private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Purpose, bool IsTolerant), LossGuard> _guards = new();
     private LossyStateHandling _handling = LossyStateHandling.Block;
     private Action<string>? _report;
     private bool _isGroupChecked = true;
@@ -28,6 +29,21 @@ internal sealed class LossPolicy
     /// results may depend on it.
     /// </summary>
     public bool IsChecked => _isGroupChecked && IsSourceChecked?.Invoke() != false;
+
+    /// <summary>The guard for replies.</summary>
+    public LossGuard Replies => LossGuard.ForReplies(ToleratesInMessages);
+
+    // The replicas of a group of 1.0.0 may differ in private content, so it must not decide the result of a command there.
+    private bool ToleratesInMessages => _handling == LossyStateHandling.Warn || !IsChecked;
+
+    /// <summary>Returns the guard for timer messages, events or effects, which reports what it does not refuse.</summary>
+    public LossGuard GuardFor(string purpose) => _guards.GetOrAdd(
+        (purpose, ToleratesInMessages),
+        static (key, self) => new(ComparisonRule.Output, loss => self.ReportMessage(loss, key.Purpose)) { IsTolerant = key.IsTolerant },
+        this);
+
+    /// <summary>Reports that a message is stored in spite of a loss.</summary>
+    public void ReportMessage(StateLoss loss, string purpose) => Report(loss, $"The {purpose} is stored without this content.");
 
     /// <summary>Connects the policy to a replica.</summary>
     public void Attach(LossyStateHandling handling, bool isGroupChecked, Action<string> report) =>

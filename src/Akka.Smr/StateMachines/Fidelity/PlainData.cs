@@ -147,7 +147,7 @@ internal sealed class PlainData
     private bool CoversItems(object value, int depth)
     {
         var collection = _model.Collection;
-        if (collection.IsSet && collection.CustomComparer(value) is not null)
+        if (collection.IsSet && (collection.CustomComparer(value) ?? collection.SecondaryComparer(value)) is not null)
             return false;
 
         // Json.NET takes keys such as "$id" for metadata.

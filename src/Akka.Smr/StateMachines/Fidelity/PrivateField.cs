@@ -9,6 +9,8 @@ internal sealed class PrivateField(StateMember member)
     private const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
+    private static readonly string[] LookupCalls = ["Contains", "ContainsKey", "TryGetValue", "GetValueOrDefault", "get_Item", "get_Count"];
+
     private readonly FieldInfo _field = member.Field;
     private readonly Type _owner = member.Field.DeclaringType!;
     private object? _isRunning;
@@ -29,6 +31,11 @@ internal sealed class PrivateField(StateMember member)
 
     /// <summary>True if every method that reads the field can also fill it, and assigns no public member.</summary>
     public bool IsFilledOnUse => Fillers.Length > 0;
+
+    /// <summary>The public methods with parameters that read this read-only field and cannot fill it, ordered by name.</summary>
+    public string[] Lookups => field ??= !_field.IsInitOnly || KnownTypes.IsLibrary(_owner)
+        ? []
+        : [.. _owner.GetMethods(Declared).Where(IsLookup).Select(static method => method.Name).Order(StringComparer.Ordinal)];
 
     private IEnumerable<MethodInfo> Getters => _owner.GetMethods(Declared)
         .Where(static method => method.IsPublic && method.ReturnType != typeof(void) && method.GetParameters() is []);
@@ -67,6 +74,12 @@ internal sealed class PrivateField(StateMember member)
         methods.Where(static method => !IsGenerated(method)).Select(MethodCode.Of).OfType<List<Instruction>>();
 
     private static bool IsGenerated(MethodBase method) => method.IsDefined(typeof(CompilerGeneratedAttribute));
+
+    private bool IsLookup(MethodInfo method) => method is { IsPublic: true, Name: not nameof(Equals) } && !IsGenerated(method)
+        && method.ReturnType != typeof(void) && method.GetParameters() is not []
+        && MethodCode.Of(method) is { } code && code.Exists(one => one.Reads(_field))
+        && (member.Model.Kind == TypeKind.Scalar || (member.Model.Kind == TypeKind.Collection && !member.Type.IsArray
+            && code.TrueForAll(static one => one.Member is not MethodBase called || LookupCalls.Contains(called.Name))));
 
     private bool IsStoredBy(PropertyInfo property) =>
         property.GetMethod is { IsPublic: true } getter && !IsGenerated(getter) && !StateMember.IsMarked(property)

@@ -17,6 +17,10 @@ internal static class StateComparison
     private const int MaxEvidentDepth = 3;
     private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
 
+    private const string ComparerRemedy =
+        "A StringComparer, or a comparer class without fields, is stored once all members and all listed nodes of a standby run version "
+        + $"1.2.0. Use one of those, apply the comparer in the owner's constructor, or {BindSerializer}.";
+
     /// <summary>Returns a sentence that names the first member that differs, or null if nothing is lost.</summary>
     public static string? FirstLoss(object? original, object? readBack) => Find(original, readBack)?.Description;
 
@@ -127,7 +131,7 @@ internal static class StateComparison
         public StateLoss? LostHistory { get; private set; }
 
         // Version 1.1 stores such a row, and may apply the same entry.
-        private bool ChecksHistory => rule != ComparisonRule.Row || !EarlierFormatScope.AppliesToWriting;
+        private bool HasCurrentRules => rule != ComparisonRule.Row || !EarlierFormatScope.AppliesToWriting;
 
         private bool IsDecided => _loss is not null && (!_loss.IsPrivate || _outer is not null);
 
@@ -160,13 +164,17 @@ internal static class StateComparison
             ? !Equals(before, after)
             : before is not null && !IsEmpty(before, declared.For(before)) && (after is null || IsEmpty(after, declared.For(after)));
 
+        private static bool IsLookupLost(StateMember member, object? before, object? after) => member.Private.Lookups is not []
+            && IsReset(before, after, member.Model) && (member.Model.Kind != TypeKind.Scalar || Fingerprint.OfValue(after) == 0);
+
         /// <summary>True for private content that a converter of System.Text.Json is meant to store.</summary>
         private static bool IsLeftToConverter(StateMember member, TypeModel owner, Step path) =>
             (TextJsonAttributes.HasConverter(owner.Type) || TextJsonAttributes.HasConverter(path.Member?.Declaration))
             && ((member.Model.Kind == TypeKind.Scalar && member.Field.IsInitOnly)
                 || !Array.Exists(owner.Content, static one => one.IsPublic));
 
-        private void Report(StateLoss loss) => _loss = _loss is null || (_loss.IsPrivate && !loss.IsPrivate) ? loss : _loss;
+        private void Report(StateLoss loss) =>
+            _loss = _loss is null || (_loss.IsPrivate && (!loss.IsPrivate || loss.ChangesBehavior)) ? loss : _loss;
 
         private void Compare(object? original, object? readBack, TypeModel declared, Step path)
         {
@@ -227,12 +235,14 @@ internal static class StateComparison
                 if (AreSame(before, after, member.Model) || (!member.IsPublic && IsCache(member.Private, original, readBack)))
                     continue;
                 var step = path.To(member, model.Type);
-                if (!member.IsPublic && ChecksHistory && member.Private.IsRunning && IsReset(before, after, member.Model))
+                if (!member.IsPublic && HasCurrentRules && member.Private.IsRunning && IsReset(before, after, member.Model))
                     LostHistory ??= step.Loss("it depends on earlier values, and is read back without them");
                 if (fillsCaches && IsMessage && !member.IsPublic && IsLeftToConverter(member, model, path))
                     step = step with { IsPrivate = path.IsPrivate };
                 if (fillsCaches && IsMessage && !member.IsPublic && member.Private.ChangedView(original, readBack) is { } view)
                     Report(step.Loss($"{view} is read back with another value") with { IsPrivate = path.IsPrivate });
+                else if (IsMessage && !path.IsPrivate && step.IsPrivate && IsLookupLost(member, before, after))
+                    Report(step.Loss($"{member.Private.Lookups[0]}() reads it, and it is read back unset") with { ChangesBehavior = true });
                 else
                     Compare(before, after, member.Model, step);
             }
@@ -254,13 +264,9 @@ internal static class StateComparison
                 return;
             }
 
-            var (comparer, restored) = (left.CustomComparer(original), right.CustomComparer(readBack));
-            if (!Equals(comparer, restored) && (comparer is StringComparer || comparer?.GetType() != restored?.GetType()))
-            {
-                var remedy = $"Store normalized keys (for example in lower case), sort a list in the handler, or {BindSerializer}.";
-                Report(path.Loss("loses its comparer when it is serialized", remedy) with { IsPrivate = true });
-            }
-
+            CompareComparers(left.CustomComparer(original), right.CustomComparer(readBack), right, path);
+            if (HasCurrentRules)
+                CompareComparers(left.SecondaryComparer(original), right.SecondaryComparer(readBack), right, path);
             var isOrdered = left.Order != ItemOrder.None && !right.IsSet;
             if (!isOrdered && before.Count > 1)
                 Align(before, after, path.ToItem(-1));
@@ -269,6 +275,16 @@ internal static class StateComparison
                 if (!AreSame(before[i], after[i], left.Item))
                     Compare(before[i], after[i], left.Item, path.ToItem(isOrdered ? i : -1));
             }
+        }
+
+        private void CompareComparers(object? comparer, object? restored, CollectionModel readAs, Step path)
+        {
+            var needsEquality = comparer is StringComparer && (KnownTypes.IsLibrary(comparer.GetType()) || !HasCurrentRules);
+            if (Equals(comparer, restored) || (comparer?.GetType() == restored?.GetType() && !needsEquality))
+                return;
+            var isVisible = IsMessage && !path.IsPrivate && readAs.IsSet && restored is null;
+            var loss = path.Loss("loses its comparer when it is serialized", ComparerRemedy);
+            Report(loss with { IsPrivate = true, ChangesBehavior = isVisible });
         }
 
         /// <summary>

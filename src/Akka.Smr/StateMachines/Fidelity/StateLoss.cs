@@ -15,6 +15,9 @@ internal sealed record StateLoss(string Description, string Remedy, bool IsPriva
     /// <summary>True if a serializer that the application has bound caused the loss, which may then be intended.</summary>
     public bool IsOfBoundSerializer { get; init; }
 
+    /// <summary>True if the private content is certainly no cache: lookups, an order or a public method depend on it.</summary>
+    public bool ChangesBehavior { get; init; }
+
     /// <summary>The description, followed by the remedy.</summary>
     public string Message => $"{Description} {Remedy}";
 }

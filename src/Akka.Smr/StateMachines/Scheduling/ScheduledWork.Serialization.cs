@@ -53,12 +53,12 @@ internal sealed partial class ScheduledWork
     /// </summary>
     private byte[] Encode(object message, string purpose, bool isCommand = false)
     {
-        var bytes = Serialize(message, purpose, isCommand ? LossGuard.Outputs : LossGuard.Published);
+        var bytes = Serialize(message, purpose);
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
         {
             // Only a report: release 1.0.0 accepts the same entry, and other replicas sample other messages.
             if (Losses is not null && Sample.IsDue(message) && MessageCheck.FindLoss(_serialization!, message, bytes) is { } loss)
-                Losses.Report(loss, $"The {purpose} is stored without this content.");
+                Losses.ReportMessage(loss, purpose);
             return bytes;
         }
 
@@ -66,11 +66,11 @@ internal sealed partial class ScheduledWork
         throw Unreadable(purpose, type, error);
     }
 
-    private byte[] Serialize(object message, string purpose, LossGuard guard)
+    private byte[] Serialize(object message, string purpose)
     {
         try
         {
-            using (new PayloadCheckScope(_isStrict ? guard : null))
+            using (new PayloadCheckScope(_isStrict ? Losses?.GuardFor(purpose) ?? LossGuard.ForReplies(isTolerant: false) : null))
                 return UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
         }
         catch (LossyStateException lossy)

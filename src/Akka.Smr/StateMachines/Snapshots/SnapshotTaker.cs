@@ -20,6 +20,7 @@ internal sealed class SnapshotTaker
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
     private readonly Action<StateLoss?> _enforce;
+    private readonly bool _omitsComparers;
 
     // The checks of the parts that were serialized since the last piece was sent.
     private List<Func<StateLoss?>> _unverified = [];
@@ -28,7 +29,7 @@ internal sealed class SnapshotTaker
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
         var losses = versions.Current.Definition.Losses;
-        _codec = codec;
+        (_codec, _omitsComparers) = (codec, !runner.HasStrictEntries);
         _enforce = request.IsOptional ? losses.EnforceLossless : losses.Enforce;
         Snapshot = request.Snapshot;
         Store = request.Store;
@@ -137,6 +138,7 @@ internal sealed class SnapshotTaker
     /// </summary>
     private byte[] Encode(object? part, PayloadFormatVersion formatVersion)
     {
+        using var comparers = ComparerScope.OmitIf(_omitsComparers);
         var (codec, bytes, isDetached) = (_codec, _codec.Encode(part, formatVersion), true);
         var original = codec.IsCompared ? StateCopy.Of(part, out isDetached) : null;
         if (isDetached)

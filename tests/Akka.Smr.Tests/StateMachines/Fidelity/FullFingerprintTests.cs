@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Xml.Linq;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Tests.Serialization;
 using Newtonsoft.Json;
@@ -22,6 +23,12 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         static value => Holding(new JsonObject { ["a"] = new JsonArray(value, 3 - value), ["b"] = Guid.Empty, ["c"] = 0.1f, ["d"] = null }),
         static value => Holding(JsonElement.Parse($$"""{ "a": [{{value}}.50, true, null, 1e300] }""")),
         static value => Holding(new JObject { ["a"] = new JArray(value, 0.1m, 0.1f, Guid.Empty), ["b"] = "2020-01-01T00:00:00.10+02:00" }),
+        static value => Holding(JsonDocument.Parse($"[{value}]")),
+        static value => Holding(new Uri($"urn:order:{value}")),
+        static value => Holding(new XElement("a", new XAttribute("b", value))),
+        static value => Holding(new Version(1, value)),
+        static value => Holding(new System.Numerics.Vector2(0.1f, value)),
+        static value => Holding(new System.Runtime.CompilerServices.StrongBox<int>(value)),
     ];
 
     [Fact]
@@ -77,12 +84,30 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         var state = new Stock { Items = [.. new int[3000]] };
 
         var hashed = Enumerable.Range(1, 8).Select(static decision => 3 * decision)
-            .Where(sequence => FullFingerprint.Of(state, typeof(Stock), FullFingerprint.BudgetAt(sequence, 3, bytes: 0)) != default);
+            .Where(sequence => Of(state, FullFingerprint.BudgetAt(sequence, 3, bytes: 0)) != default);
 
         Assert.Equal([9, 18, 24], hashed);
     }
 
-    private static (uint Shape, uint Value) Of(Stock state) => FullFingerprint.Of(state, typeof(Stock));
+    [Fact]
+    public void State_of_any_size_is_hashed_eventually()
+    {
+        var state = new Stock { Items = [.. new int[4_300_000]] };
+
+        Assert.Equal(default, Of(state, FullFingerprint.BudgetAt(8192, 1, bytes: 0)));
+        Assert.NotEqual(default, Of(state, FullFingerprint.BudgetAt(16_384, 1, bytes: 0)));
+    }
+
+    [Fact]
+    public void Walk_ends_if_shared_references_multiply_the_size()
+    {
+        var doubled = Enumerable.Range(0, 60).Aggregate((object)new string('a', 1000), static (half, _) => new[] { half, half });
+
+        Assert.Equal(default, Of(new Stock { Other = doubled }));
+    }
+
+    private (uint Shape, uint Value) Of(Stock state, long budget = long.MaxValue) =>
+        FullFingerprint.Of(state, typeof(Stock), Sys.Serialization, budget);
 
     private static Stock Holding<T>(T value) => new() { Other = new Holder<T>(value) };
 

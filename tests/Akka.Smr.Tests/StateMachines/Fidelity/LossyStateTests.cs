@@ -143,6 +143,34 @@ public sealed class LossyStateTests : MachineTest
     public void Restored_group_inherits_the_origin_of_its_backup() => Assert.All(
         [true, false], isNew => Assert.Equal(isNew, GroupOrigin.IsChecked(new(GroupOrigin.Inherit(Guid.NewGuid(), GroupOf(isNew)), 1))));
 
+    [Fact]
+    public void Commands_and_snapshots_keep_comparers_only_once_entries_are_strict()
+    {
+        var replica = Start<Names>(isNew: true);
+        var command = UserPayload.EncodeByName(Sys.Serialization, new HashSet<string>(["a"], StringComparer.OrdinalIgnoreCase));
+
+        Assert.Equal(false, replica.Reply(Script.Write(EntryKind.VettedCommand.Checked, command)));
+        Assert.Contains("loses its comparer", Snapshot(replica, format: PayloadFormatVersion.Fourth)(), StringComparison.Ordinal);
+        replica.Probe.ExpectMsg<SerializationLossFound>();
+
+        Assert.Equal(true, replica.Reply(Script.Write(EntryKind.VettedCommand.Strict, command)));
+        Assert.Null(Snapshot(replica, format: PayloadFormatVersion.Fourth)());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Initial_state_has_its_comparer_unless_the_log_was_applied_without_it(bool isNew)
+    {
+        var replica = Create(Props.Create<Names>());
+        replica.Probe.IgnoreMessages(static message => message is SerializationLossFound or MachineStarted);
+        replica.Tell(new StartMachine(Settings) { Group = GroupOf(isNew) });
+        replica.Tell(new RestoreSnapshot(MetaOf(default), replica.Probe.Ref));
+        replica.Probe.ExpectMsg<EntriesApplied>();
+
+        Assert.Equal(isNew, replica.Value("A"));
+    }
+
     private static GroupId GroupOf(bool isNew) => new(GroupOrigin.Mark(Guid.NewGuid(), isNew), 0);
 
     private Replica Start<TMachine>(bool isNew)
@@ -155,11 +183,10 @@ public sealed class LossyStateTests : MachineTest
     }
 
     /// <summary>Takes a snapshot, and returns the store's verification of it.</summary>
-    private Func<string?> Snapshot(Replica replica, bool isOptional = false)
+    private Func<string?> Snapshot(Replica replica, bool isOptional = false, PayloadFormatVersion format = PayloadFormatVersion.Second)
     {
         var (at, pieces) = (Script.All[^1].Id, new List<AppendSnapshot>());
-        replica.Tell(
-            new TakeSnapshot(MetaOf(at), replica.Probe.Ref) { FormatVersion = PayloadFormatVersion.Second, IsOptional = isOptional });
+        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Probe.Ref) { FormatVersion = format, IsOptional = isOptional });
         pieces.Add(replica.Probe.ExpectMsg<AppendSnapshot>());
         while (!pieces[^1].IsLast)
         {
@@ -168,6 +195,18 @@ public sealed class LossyStateTests : MachineTest
         }
 
         return () => pieces.Select(piece => piece.ReadBack!()).FirstOrDefault(error => error is not null);
+    }
+
+    private sealed class Names : StateMachineActor
+    {
+        private HashSet<string> _names = new(["a"], StringComparer.OrdinalIgnoreCase);
+
+        public Names()
+        {
+            Command<HashSet<string>>(static names => names.Contains("A"));
+            Query<string>(name => _names.Contains(name));
+            Snapshot(() => _names, saved => _names = saved);
+        }
     }
 
     private class Cart : StateMachineActor

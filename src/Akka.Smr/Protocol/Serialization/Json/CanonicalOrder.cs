@@ -86,7 +86,7 @@ internal sealed class CanonicalOrder : IDisposable
     {
         const string Values = "\"$values\":";
         var items = Split(json);
-        var comparerMark = StoredComparers.At(items[0]) is null ? "" : items[0][..^items[0].TrimStart().Length];
+        var comparerMark = ComparerMarks.At(items[0]);
         items[0] = items[0][comparerMark.Length..];
         if (isArray && json[0] == '{')
         {

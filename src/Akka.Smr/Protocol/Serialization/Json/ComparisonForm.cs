@@ -30,7 +30,7 @@ internal static class ComparisonForm
 
             // A tab before spaces names a comparer, which a replica that has restored a lossy state may lack.
             json = json[(mark + 1)..];
-            json = length > 0 && result[length - 1] == '[' && json is [(byte)' ', ..] ? json.TrimStart((byte)' ') : AfterMember(json);
+            json = length > 0 && result[length - 1] == '[' && json is [(byte)' ', ..] ? ComparerMarks.Skip(json) : AfterMember(json);
 
             // The next member has become the first one.
             if (length > 0 && result[length - 1] == '{' && json is [(byte)',', ..])

@@ -21,6 +21,8 @@ internal sealed class CompleteContracts(
     // A contract does not reveal the constructor that Json.NET has chosen.
     private readonly ConcurrentDictionary<Type, ConstructorInfo> _constructors = new();
 
+    public required StoredComparers Comparers { get; init; }
+
     /// <summary>True for the contracts that read. The others can only write.</summary>
     public bool Reads { get; init; }
 
@@ -28,9 +30,9 @@ internal sealed class CompleteContracts(
     {
         var contract = base.CreateArrayContract(objectType);
         if (Reads)
-            StoredComparers.Read(contract);
+            Comparers.Read(contract);
         else
-            StoredComparers.Write(contract);
+            Comparers.Write(contract);
         return contract;
     }
 

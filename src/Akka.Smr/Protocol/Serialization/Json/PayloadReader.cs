@@ -6,6 +6,9 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>A JSON reader that counts the items of each array, and reports a set that has received fewer.</summary>
 internal sealed class PayloadReader : JsonTextReader
 {
+    // Hostile messages can have names of any length.
+    private const int MaxPathCharacters = 200;
+
     // Json.NET passes no context to a contract's callbacks.
     [ThreadStatic]
     private static PayloadReader? _current;
@@ -14,7 +17,7 @@ internal sealed class PayloadReader : JsonTextReader
     private readonly string _json;
 
     // The open arrays, by depth. Entries of other depths are meaningless.
-    private (int Items, IEnumerable? Set, StringComparer? Comparer)[] _arrays = new (int, IEnumerable?, StringComparer?)[8];
+    private (int Items, IEnumerable? Set, string? Mark)[] _arrays = new (int, IEnumerable?, string?)[8];
 
     public PayloadReader(string json)
         : base(new StringReader(json))
@@ -26,8 +29,17 @@ internal sealed class PayloadReader : JsonTextReader
     /// <summary>The innermost reader of the current thread that is not disposed yet.</summary>
     public static PayloadReader? Current => _current;
 
-    /// <summary>The stored comparer of the array that has just started or ended; null if it has none.</summary>
-    public StringComparer? Comparer => TokenType is JsonToken.StartArray or JsonToken.EndArray ? _arrays[Depth].Comparer : null;
+    /// <summary>The comparer's mark of the array that has just started or ended; null if it has none.</summary>
+    public string? ComparerMark => TokenType is JsonToken.StartArray or JsonToken.EndArray ? _arrays[Depth].Mark : null;
+
+    /// <summary>The reason why a stored comparer was not applied; null if all were.</summary>
+    public string? LostComparer { get; set; }
+
+    /// <summary>True if the JSON is stored state, and not a message.</summary>
+    public bool IsState { get; init; }
+
+    /// <summary>The current path, for an error message.</summary>
+    public string MemberPath => string.Concat(Path.Replace(".$values", "", StringComparison.Ordinal).Take(MaxPathCharacters));
 
     /// <summary>Names the set that receives the items of the array that has just started.</summary>
     public void Fill(IEnumerable set)
@@ -78,8 +90,12 @@ internal sealed class PayloadReader : JsonTextReader
         if (depth > 0)
             _arrays[depth - 1].Items++;
         _arrays[depth] = default;
-        if (TokenType == JsonToken.StartArray && LineNumber == 1)
-            _arrays[depth].Comparer = StoredComparers.At(_json.AsSpan(LinePosition));
+        if (TokenType != JsonToken.StartArray || LineNumber != 1 || ComparerMarks.At(_json.AsSpan(LinePosition)) is not [_, ..] mark)
+            return result;
+        if (ComparerScope.Ignores)
+            LostComparer ??= $"\"{MemberPath}\" keeps it once all members and all listed nodes of a standby run version 1.2.0.";
+        else
+            _arrays[depth].Mark = mark;
         return result;
     }
 }

@@ -17,13 +17,10 @@ internal sealed class PayloadWriter(TextWriter text, PayloadUse use) : DepthLimi
 
     public PayloadUse Use => use;
 
-    // A command's collection may become a part of the state, where a replica that restores a snapshot would not have the comparer.
-    private bool KeepsComparers => PayloadCheckScope.Current is { } check && (use == PayloadUse.Reply || check.LeavesTheGroup);
-
     public override void WriteStartArray()
     {
         base.WriteStartArray();
-        if (ComparerMark is { } mark && KeepsComparers)
+        if (ComparerMark is { } mark)
             _text.Write(mark);
         ComparerMark = null;
     }

@@ -2,93 +2,104 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Reflection;
+using System.Runtime.Serialization;
 using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>
-/// Keeps the comparer of a set or dictionary of strings, if it means the same on every node. A mark after the array's opening bracket names
-/// it: a tab, and as many spaces as its number. Earlier versions read that as white space.
-/// </summary>
-internal static class StoredComparers
+/// <summary>Makes the contracts of sets and dictionaries keep their comparers, as <see cref="ComparerMarks"/>.</summary>
+/// <param name="marks">Names and rebuilds comparers.</param>
+/// <param name="toleratesUnknown">True to read a message without a comparer that this process cannot rebuild.</param>
+internal sealed class StoredComparers(ComparerMarks marks, bool toleratesUnknown)
 {
-    private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
-    // The positions are stored.
-    private static readonly StringComparer?[] Known =
-    [
-        null, StringComparer.Ordinal, StringComparer.OrdinalIgnoreCase, StringComparer.InvariantCulture,
-        StringComparer.InvariantCultureIgnoreCase,
-    ];
-
-    /// <summary>Returns the comparer whose mark starts the text, or null.</summary>
-    public static StringComparer? At(ReadOnlySpan<char> text) =>
-        text is ['\t', .. var rest] ? Known.ElementAtOrDefault(rest.IndexOfAnyExcept(' ')) : null;
-
     /// <summary>Makes a contract pass the mark to the writer. Json.NET may then refuse to read with that contract.</summary>
-    public static void Write(JsonArrayContract contract)
+    public void Write(JsonArrayContract contract)
     {
-        if (!HasStringKeys(contract) || (ComparerProperty(contract.UnderlyingType) ?? WrappedProperty(contract.UnderlyingType)) is null)
+        if (ComparerAccess.Of(contract.UnderlyingType) is not { MayHaveComparer: true } access)
             return;
-        contract.OnSerializingCallbacks.Add(static (collection, _) => PayloadWriter.ComparerMark = MarkOf(collection));
+        contract.OnSerializingCallbacks.Add((collection, _) => PayloadWriter.ComparerMark = ComparerScope.Omits
+            ? null
+            : ComparerMarks.Join(marks.Of(access.CustomComparer(collection)), marks.Of(access.SecondaryComparer(collection))));
         contract.OnSerializedCallbacks.Add(static (_, _) => PayloadWriter.ComparerMark = null);
     }
 
-    /// <summary>Makes a contract create its collection with the marked comparer.</summary>
-    public static void Read(JsonArrayContract contract)
+    /// <summary>Makes a contract create its collection with the marked comparer. A derived class chooses its comparer itself.</summary>
+    public void Read(JsonArrayContract contract)
     {
-        if (!HasStringKeys(contract))
+        var (type, access) = (contract.CreatedType, ComparerAccess.Of(contract.CreatedType));
+        if (!access.MayHaveComparer || !type.IsGenericType || type.Namespace?.StartsWith("System.", StringComparison.Ordinal) != true)
             return;
-        var type = contract.CreatedType;
+        var arguments = type.GenericTypeArguments;
+        var expected = access.ComparerType ?? typeof(IEqualityComparer<>).MakeGenericType(arguments[0]);
         if (contract is { OverrideCreator: { } create, HasParameterizedCreator: true })
         {
-            var build = contract.CollectionItemType!.GenericTypeArguments is [_, var value]
-                ? typeof(StoredComparers).GetMethod(nameof(BuildPairs), BindingFlags.Static | BindingFlags.NonPublic)!
-                    .MakeGenericMethod(value).CreateDelegate<Func<Type, object, StringComparer, object?>>()
-                : BuildSet;
-            contract.OverrideCreator = items =>
-                (PayloadReader.Current?.Comparer is { } comparer ? build(type, items[0]!, comparer) : null) ?? create(items);
+            var build = typeof(StoredComparers)
+                .GetMethod(arguments.Length == 2 ? nameof(BuildPairs) : nameof(BuildSet), BindingFlags.Static | BindingFlags.NonPublic)!
+                .MakeGenericMethod(arguments).CreateDelegate<Func<Type, object, object, object>>();
+            Type[] accepted = access.ComparerType is null ? [expected, typeof(IComparer<>).MakeGenericType(arguments[0])] : [expected];
+            contract.OverrideCreator = items => Marked(accepted) is { } comparer ? build(type, items[0]!, comparer) : create(items);
+            if (type.GetMethod("WithComparers", [expected, typeof(IEqualityComparer<>).MakeGenericType(arguments[^1])]) is { } replace)
+                contract.OverrideCreator = WithValueComparer(contract.OverrideCreator, replace, access);
         }
-        else if (contract.DefaultCreator is { } createEmpty && type.Namespace?.StartsWith("System.", StringComparison.Ordinal) == true
-            && (type.GetConstructor([typeof(IEqualityComparer<string>)]) ?? type.GetConstructor([typeof(IComparer<string>)])) is { } with)
+        else if (contract.DefaultCreator is { } createEmpty && type.GetConstructor([expected]) is { } constructor)
         {
-            contract.DefaultCreator = () => PayloadReader.Current?.Comparer is { } comparer ? with.Invoke([comparer]) : createEmpty();
+            Type[] accepted = [expected];
+            contract.DefaultCreator = () => Marked(accepted) is { } comparer ? constructor.Invoke([comparer]) : createEmpty();
         }
     }
 
-    private static bool HasStringKeys(JsonArrayContract contract) => contract.CollectionItemType is { } item && (item == typeof(string)
-        || (item.GenericTypeArguments is [var key, _] && key == typeof(string) && item.Name == typeof(KeyValuePair<,>).Name));
-
-    private static PropertyInfo? ComparerProperty(Type type) =>
-        Array.Find(type.GetProperties(), static property => property.Name is "KeyComparer" or "Comparer");
-
-    private static PropertyInfo? WrappedProperty(Type type) =>
-        type.Name == typeof(ReadOnlyDictionary<,>).Name ? type.GetProperty("Dictionary", Instance) : null;
-
-    private static string? MarkOf(object collection)
+    private static object BuildSet<T>(Type type, object stored, object comparer)
     {
-        if (WrappedProperty(collection.GetType())?.GetValue(collection) is { } wrapped)
-            return MarkOf(wrapped);
-        var number = Array.IndexOf(Known, ComparerProperty(collection.GetType())?.GetValue(collection) as StringComparer);
-        return number > 0 ? "\t".PadRight(1 + number) : null;
+        var items = (ICollection<T>)stored;
+        IEnumerable<T> set = type == typeof(ImmutableSortedSet<T>) ? items.ToImmutableSortedSet((IComparer<T>)comparer)
+            : type == typeof(FrozenSet<T>) ? items.ToFrozenSet((IEqualityComparer<T>)comparer)
+            : items.ToImmutableHashSet((IEqualityComparer<T>)comparer);
+        LossyConversions.CheckCount(items.Count, set);
+        return set;
     }
 
-    private static object? BuildSet(Type type, object stored, StringComparer comparer)
+    private static object BuildPairs<TKey, TValue>(Type type, object stored, object comparer)
+        where TKey : notnull
     {
-        var items = (IEnumerable<string>)stored;
-        return type == typeof(ImmutableHashSet<string>) ? items.ToImmutableHashSet(comparer)
-            : type == typeof(ImmutableSortedSet<string>) ? items.ToImmutableSortedSet(comparer)
-            : type == typeof(FrozenSet<string>) ? items.ToFrozenSet(comparer)
-            : null;
+        var pairs = (ICollection<KeyValuePair<TKey, TValue>>)stored;
+        var (order, equality) = (comparer as IComparer<TKey>, comparer as IEqualityComparer<TKey>);
+        IDictionary<TKey, TValue> dictionary = type == typeof(ImmutableDictionary<TKey, TValue>) ? pairs.ToImmutableDictionary(equality)
+            : type == typeof(FrozenDictionary<TKey, TValue>) ? pairs.ToFrozenDictionary(equality)
+            : type == typeof(ImmutableSortedDictionary<TKey, TValue>) || equality is null ? pairs.ToImmutableSortedDictionary(order)
+            : pairs.ToDictionary(equality);
+        LossyConversions.CheckCount(pairs.Count, dictionary);
+        return type == typeof(ReadOnlyDictionary<TKey, TValue>) ? dictionary.AsReadOnly() : dictionary;
     }
 
-    private static object? BuildPairs<TValue>(Type type, object stored, StringComparer comparer)
+    private ObjectConstructor<object> WithValueComparer(ObjectConstructor<object> create, MethodInfo replace, ComparerAccess access)
     {
-        var pairs = (IEnumerable<KeyValuePair<string, TValue>>)stored;
-        return type == typeof(ImmutableDictionary<string, TValue>) ? pairs.ToImmutableDictionary(comparer)
-            : type == typeof(ImmutableSortedDictionary<string, TValue>) ? pairs.ToImmutableSortedDictionary(comparer)
-            : type == typeof(FrozenDictionary<string, TValue>) ? pairs.ToFrozenDictionary(comparer)
-            : type == typeof(ReadOnlyDictionary<string, TValue>) ? pairs.ToDictionary(comparer).AsReadOnly()
-            : null;
+        Type[] accepted = [replace.GetParameters()[1].ParameterType];
+        return items => create(items) is var created && Marked(accepted, isOfValues: true) is { } values
+            ? replace.Invoke(created, [access.CustomComparer(created), values])!
+            : created;
+    }
+
+    private object? Marked(Type[] accepted, bool isOfValues = false)
+    {
+        if (PayloadReader.Current is not { ComparerMark: { } both } reader)
+            return null;
+        var (ofKeys, ofValues) = ComparerMarks.Split(both);
+        if ((isOfValues ? ofValues : ofKeys) is not [_, ..] mark)
+            return null;
+        try
+        {
+            return marks.Rebuild(mark, accepted);
+        }
+        catch (Exception unknown) when (unknown is not OutOfMemoryException)
+        {
+            var problem = $"The comparer \"{ComparerMarks.NameIn(mark)}\" of \"{reader.MemberPath}\" cannot be rebuilt on this node. "
+                + $"{unknown.Message} Make its type or culture available here, and declare a renamed type with [FormerName].";
+            if (reader.IsState || AllowedTypes.IsEnforced)
+                throw new UnknownMemberException(problem);
+            if (!toleratesUnknown)
+                throw new SerializationException($"{problem} With akka.smr.legacy-defaults = on, the message is read without it.");
+            reader.LostComparer ??= problem;
+            return null;
+        }
     }
 }

@@ -18,8 +18,8 @@ internal static class StoredDefaults
         null => true,
         JValue { Value: null or false or 0L or 0.0 } => true,
         JValue { Value: string text } => Texts.Contains(text) || text.TrimEnd('0') == "0.",
-        JArray items => items.Count == 0,
-        JObject members when members["$values"] is JArray items => items.Count == 0,
+        JArray items => items.All(static item => item.Type == JTokenType.Comment),
+        JObject members when members["$values"] is JArray items => items.All(static item => item.Type == JTokenType.Comment),
 
         // Any other object has content, if only that it is not null. The first format writes a dictionary as an object.
         JObject members => members.Properties().All(member => member.Name is "$id" or "$type")

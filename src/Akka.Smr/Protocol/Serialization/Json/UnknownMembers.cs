@@ -22,7 +22,6 @@ internal sealed class UnknownMembers(ActorSystem system)
 
     // Hostile messages can have any number of members.
     private const int MaxReportedMembers = 1024;
-    private const int MaxPathCharacters = 200;
 
     private const string ConversionRemedy =
         "Restore the member's previous type. To change it, add a new member, or convert the state in the upgrade to a new version.";
@@ -72,8 +71,7 @@ internal sealed class UnknownMembers(ActorSystem system)
     {
         if ((_findings ??= new SkippedMembers()).Conversion is not null)
             return;
-        var path = PayloadReader.Current?.Path.Replace(".$values", "", StringComparison.Ordinal) ?? "";
-        _findings.Conversion = (type, path.Length <= MaxPathCharacters ? path : path[..MaxPathCharacters], loss);
+        _findings.Conversion = (type, PayloadReader.Current?.MemberPath ?? "", loss);
     }
 
     /// <summary>Records one of the <see cref="IgnoredDefaults"/>.</summary>
@@ -100,6 +98,13 @@ internal sealed class UnknownMembers(ActorSystem system)
         {
             _findings = outer;
         }
+    }
+
+    /// <summary>Logs a warning, unless one was logged for this member.</summary>
+    public void WarnOnce(Type type, string member, string warning)
+    {
+        if (_reported.Count < MaxReportedMembers && _reported.TryAdd((type, member), true))
+            Logging.GetLogger(system, typeof(UnknownMembers)).Warning("{0}", warning);
     }
 
     private void Report(SkippedMembers findings, ReadOnlySpan<byte> json)
@@ -143,8 +148,8 @@ internal sealed class UnknownMembers(ActorSystem system)
                 throw new UnknownMemberException($"The serialized member {problem}");
 
             // Without its indices, the path is the same for all items of a collection.
-            if (_reported.Count < MaxReportedMembers && _reported.TryAdd((type, string.Concat(path.Where(c => !char.IsDigit(c)))), true))
-                Logging.GetLogger(system, typeof(UnknownMembers)).Warning("Serialized data loses content, because its member {0}", problem);
+            var member = string.Concat(path.Where(c => !char.IsDigit(c)));
+            WarnOnce(type, member, $"Serialized data loses content, because its member {problem}");
         }
 
         foreach (var lost in losses)

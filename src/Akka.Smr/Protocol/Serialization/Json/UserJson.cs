@@ -80,13 +80,15 @@ internal sealed class UserJson
         _treesWithoutUnset = JsonSerializer.Create(
             Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
-        _completeTrees = JsonSerializer.Create(Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false)));
-        _completeReader = JsonSerializer.Create(
-            Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false) { Reads = true }));
-        _comparedTrees = JsonSerializer.Create(
-            Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: false, isCompared: true)));
-        _completeGraphs = Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: true));
-        _comparedGraphs = Settings(akka.Settings, new CompleteContracts(system, converters, isGraph: true, isCompared: true));
+        HasLegacyDefaults = SmrSettings.HasLegacyDefaults(system.Settings.Config);
+        var comparers = new StoredComparers(new ComparerMarks(new UserTypeNames(akka.Settings.SerializationBinder)), HasLegacyDefaults);
+        JsonSerializerSettings Complete(bool isGraph, bool isCompared = false, bool reads = false) => Settings(
+            akka.Settings, new CompleteContracts(system, converters, isGraph, isCompared) { Comparers = comparers, Reads = reads });
+        _completeTrees = JsonSerializer.Create(Complete(isGraph: false));
+        _completeReader = JsonSerializer.Create(Complete(isGraph: false, reads: true));
+        _comparedTrees = JsonSerializer.Create(Complete(isGraph: false, isCompared: true));
+        _completeGraphs = Complete(isGraph: true);
+        _comparedGraphs = Complete(isGraph: true, isCompared: true);
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
         var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
@@ -108,6 +110,9 @@ internal sealed class UserJson
 
     /// <summary>False if the user has replaced Akka's JSON serializer, for example with a subclass that has the same id.</summary>
     public bool IsAkkaSerializerRegistered { get; }
+
+    /// <summary>See <see cref="SmrSettings.LegacyDefaults"/>.</summary>
+    public bool HasLegacyDefaults { get; }
 
     /// <summary>The serializer whose contracts list the stored members of a request.</summary>
     public JsonSerializer MemberModel => _completeTrees;
@@ -199,10 +204,12 @@ internal sealed class UserJson
     {
         if (EarlierFormatScope.AppliesToReading && ExtendedContent.IsIn(json))
             throw ExtendedContent.NeedsUpgrade();
-        using var reader = new PayloadReader(TextOf(json));
+        using var reader = new PayloadReader(TextOf(json)) { IsState = json is [.., UnknownMembers.StateMark] };
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, IsReadAsComplete(json) ? _completeReader : _trees);
+        if (reader.LostComparer is { } lost && value is not null)
+            UnknownMembers.WarnOnce(value.GetType(), "$comparer", $"{value.GetType()} is read without a comparer. {lost}");
         var hasMore = reader.Read();
         if (reader.TokenType == JsonToken.Comment && ExtendedContent.IsIn(json))
             hasMore = reader.Read();
