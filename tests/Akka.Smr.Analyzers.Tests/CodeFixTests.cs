@@ -83,42 +83,15 @@ public sealed class CodeFixTests
         Assert.Equal(after.ReplaceLineEndings("\n"), await CodeFixRunner.ApplyAll(new UserProject(("Machine.cs", before)), "Machine.cs"));
     }
 
-    /// <summary>
-    /// A passivated aggregate loses the comparers in its state, and passivation happens at different times on each replica.
-    /// </summary>
     [Theory]
-    [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet<string>.Empty")]
-    [InlineData("IImmutableSet<string>", "ImmutableSortedSet.Create(\"a\")")]
-    [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet.Create<string>(StringComparer.CurrentCulture)")]
-    [InlineData("SortedDictionary<string, int>", "new SortedDictionary<string, int>()")]
-    [InlineData("ImmutableList<ImmutableSortedDictionary<string, int>>", "[ImmutableSortedDictionary<string, int>.Empty]")]
-    public async Task No_comparer_fix_is_offered_for_an_aggregate_state(string type, string value)
-    {
-        var project = Club(type, value);
-        var diagnostics = await project.Diagnostics();
-        Assert.Equal(["SMR0012", "SMR0012"], diagnostics.Select(diagnostic => diagnostic.Id));
-        Assert.All(diagnostics, diagnostic =>
-            Assert.Contains("keep a list that the handler sorts", diagnostic.GetMessage(null), StringComparison.Ordinal));
-        Assert.Equal(project.Files[0].Text, await CodeFixRunner.ApplyAll(project, "Club.cs"));
-    }
-
-    [Theory]
+    [InlineData("SortedSet<string>", "new SortedSet<string>()", "new SortedSet<string>(StringComparer.Ordinal)")]
     [InlineData("ImmutableList<string>", "[.. \"a b\".Split(' ').Order()]", "[.. \"a b\".Split(' ').Order(StringComparer.Ordinal)]")]
     [InlineData(
         "IReadOnlyList<string>",
         "ImmutableSortedSet<string>.Empty.ToList()",
         "ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).ToList()")]
-    public async Task Comparer_fix_is_offered_for_a_sort_that_the_aggregate_does_not_store(string type, string before, string after) =>
+    public async Task Comparer_fix_is_offered_in_an_aggregate(string type, string before, string after) =>
         Assert.Equal(Club(type, after).Files[0].Text, await CodeFixRunner.ApplyAll(Club(type, before), "Club.cs"));
-
-    [Fact]
-    public async Task Comparer_fix_is_offered_for_a_state_machine_in_a_project_with_an_aggregate()
-    {
-        var project = new UserProject(Club("SortedSet<string>", "null!").Files[0], Handler.Of("return new SortedSet<string>();").Files[0])
-            .Compiles();
-        Assert.Contains(
-            "new SortedSet<string>(StringComparer.Ordinal)", await CodeFixRunner.ApplyAll(project, "Machine.cs"), StringComparison.Ordinal);
-    }
 
     /// <summary>Replicated random numbers exist only in command handlers, and <c>Apply</c> exists only in the state machine.</summary>
     [Fact]

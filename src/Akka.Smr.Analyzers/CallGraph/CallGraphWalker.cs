@@ -33,7 +33,7 @@ internal sealed class CallGraphWalker
     {
         _code = code;
         _implementations = new Implementations(code);
-        _report = new Report(new AggregateStates(_implementations.Types), _fields);
+        _report = new Report(_fields);
     }
 
     /// <summary>Returns all diagnostics of a project, by file.</summary>

@@ -11,13 +11,11 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <summary>
 /// Selects the findings that are relevant in their context and turns them into diagnostics, at most one per rule and location.
 /// </summary>
-internal sealed class Report(AggregateStates states, AggregateFields fields)
+internal sealed class Report(AggregateFields fields)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     public const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
     public const string TableMachine = "Akka.Smr.StateMachines.TableStateMachine";
-    private const string NoComparerAdvice =
-        "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MaxNameLength = 40;
 
     private readonly HashSet<(SyntaxNode, Rule)> _reported = [];
@@ -33,10 +31,8 @@ internal sealed class Report(AggregateStates states, AggregateFields fields)
     {
         if (!IsRelevant(finding, step) || !_reported.Add((finding.Value.Syntax, finding.Rule)))
             return;
-        var losesComparer = finding.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine)
-            && states.IsStateCollection(finding.Value);
-        var advice = losesComparer ? NoComparerAdvice : finding.Rule.AdviceFor(step.Kind);
-        var properties = finding.Fix is { } fix && !losesComparer && IsFixApplicable(fix, step)
+        var advice = finding.Rule.AdviceFor(step.Kind);
+        var properties = finding.Fix is { } fix && IsFixApplicable(fix, step)
             ? fix.ToProperties()
             : ImmutableDictionary<string, string?>.Empty;
         _diagnostics.Add(
