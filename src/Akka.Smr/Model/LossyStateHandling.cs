@@ -15,6 +15,6 @@ public enum LossyStateHandling
     /// <summary>The state stays in memory. It is not passivated or handed over, and no snapshot is taken.</summary>
     Block = 1,
 
-    /// <summary>The state is stored anyway, and loses the content when it is read.</summary>
+    /// <summary>The state is stored anyway, and loses the content when it is read. A message may lose a comparer.</summary>
     Warn = 2,
 }

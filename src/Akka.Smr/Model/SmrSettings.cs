@@ -27,7 +27,7 @@ public sealed record SmrSettings
     /// </summary>
     public string RandomSeed { get; init; } = "";
 
-    /// <summary>If true, regions, the parsing of durations and anonymous HTTP access have the defaults of version 1.0.0.</summary>
+    /// <summary>If true, regions, the parsing of durations and the check of messages have the defaults of version 1.0.0.</summary>
     public bool LegacyDefaults { get; init; }
 
     /// <summary>If true, groups that name their state machine in HOCON start when the extension is loaded.</summary>

@@ -1,12 +1,9 @@
-using Akka.Smr.Runtime;
-
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
 /// Turns the stored comparers off on the current thread, until it is disposed. Versions before 1.2.0 skip them, so no state may get a
 /// comparer from a payload, or rely on a stored one, while such a replica may exist.
 /// </summary>
-[ExtensionApi]
 internal readonly ref struct ComparerScope
 {
     private readonly (bool, bool) _outer = (Ignores, Omits);

@@ -282,7 +282,9 @@ internal static class StateComparison
             var needsEquality = comparer is StringComparer && (KnownTypes.IsLibrary(comparer.GetType()) || !HasCurrentRules);
             if (Equals(comparer, restored) || (comparer?.GetType() == restored?.GetType() && !needsEquality))
                 return;
-            var isVisible = IsMessage && !path.IsPrivate && readAs.IsSet && restored is null;
+
+            // A sorted dictionary in a read-only wrapper is read back as an unsorted one, with the same order.
+            var isVisible = IsMessage && !path.IsPrivate && readAs.IsSet && restored is null && !StringComparer.Ordinal.Equals(comparer);
             var loss = path.Loss("loses its comparer when it is serialized", ComparerRemedy);
             Report(loss with { IsPrivate = true, ChangesBehavior = isVisible });
         }

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
@@ -11,7 +10,6 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// Maps comparers to the marks that follow an array's opening bracket, and back. A mark is a tab and a number of spaces. For a culture or a
 /// type, a comment with the name follows. Earlier versions skip all of it.
 /// </summary>
-[ExtensionApi]
 internal sealed class ComparerMarks(UserTypeNames names)
 {
     private const string OfCulture = "\t     /*";
