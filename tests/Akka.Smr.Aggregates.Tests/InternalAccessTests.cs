@@ -32,7 +32,7 @@ public class InternalAccessTests
         Assert.Contains(typeof(StateMachineApi), InternalTypesUsed());
         Assert.False(IsAllowed(typeof(MachineDefinition)));
         Assert.False(IsAllowed(typeof(Clients.GroupProxy)));
-        Assert.False(IsAllowed(typeof(Replicas.ReplicaActor)));
+        Assert.False(IsAllowed(typeof(Replicas.Lifecycle.ReplicaActor)));
     }
 
     private static bool IsAllowed(Type type) =>

@@ -22,6 +22,16 @@ public sealed class LayerTests
         ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
     };
 
+    // Subfolders from the bottom up. Each may use those before it.
+    private static readonly string[] ReplicaFolders =
+    [
+        Layering.Root, "Copies", "Recovery", "Membership", "Zones", "Upgrades", "Requests", "Effects", "Durability", "Feeds", "Tables",
+        "Erasure", "Receipts", "Leadership", "Monitoring", "HistoricalQueries", "Backups", "Standby", "Incarnations", "Lifecycle",
+    ];
+
+    private static readonly string[] StateMachineFolders =
+        [Layering.Root, "Watchdog", "Fidelity", "Decisions", "Scheduling", "Tables", "Keys", "Snapshots", "Pipeline", "Hosting"];
+
     private static readonly Layering Layering = new(typeof(SmrClient).Assembly);
 
     [Fact]
@@ -32,6 +42,26 @@ public sealed class LayerTests
     public void Clients_use_only_the_loss_check_of_the_state_machines() => Assert.All(
         Layering.Violations((layer, used) => (layer, used) != ("Clients", "StateMachines")),
         violation => Assert.Contains("Akka.Smr.StateMachines.Fidelity.", violation, StringComparison.Ordinal));
+
+    [Fact]
+    public void Folders_of_the_replicas_have_no_cycle()
+    {
+        var folders = new Layering(typeof(SmrClient).Assembly, "Replicas");
+
+        Assert.Equal(ReplicaFolders.Order(StringComparer.Ordinal), folders.Layers);
+        Assert.Empty(folders.Violations(Layering.BottomUp(ReplicaFolders)));
+    }
+
+    [Fact]
+    public void Subfolders_of_the_state_machines_have_no_cycle()
+    {
+        var folders = new Layering(typeof(SmrClient).Assembly, "StateMachines");
+        var mayUse = Layering.BottomUp(StateMachineFolders);
+
+        // The user's actor, at the root, both declares the handlers and creates the host that runs them.
+        Assert.Equal(StateMachineFolders.Order(StringComparer.Ordinal), folders.Layers);
+        Assert.Empty(folders.Violations((folder, used) => folder == Layering.Root || mayUse(folder, used)));
+    }
 
     [Fact]
     public void Every_folder_is_a_layer() => Assert.Equal(Allowed.Keys.Order(StringComparer.Ordinal), Layering.Layers);

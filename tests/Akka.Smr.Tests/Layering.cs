@@ -17,10 +17,11 @@ internal sealed partial class Layering
     private readonly Assembly _assembly;
     private readonly Dictionary<string, string> _layerByType = new(StringComparer.Ordinal);
 
-    public Layering(Assembly assembly)
+    /// <summary>Takes the folders of a project as layers, or the subfolders of one of its folders.</summary>
+    public Layering(Assembly assembly, string folder = "")
     {
         _assembly = assembly;
-        var project = Path.Combine(SourceFolder(), assembly.GetName().Name!);
+        var project = Path.Combine(SourceFolder(), assembly.GetName().Name!, folder);
         foreach (var file in Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories))
         {
             var parts = Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar);

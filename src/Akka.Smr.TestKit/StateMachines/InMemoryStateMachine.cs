@@ -9,7 +9,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
-using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.TestKit.StateMachines;

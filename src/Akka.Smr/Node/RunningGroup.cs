@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
+using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;

@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// The view that the components of a <see cref="ReplicaIncarnation"/> have of it: the Raft core, the replica's identity and role, and the
-/// operations that all of them share. It exposes no component and no child actor; those are constructor arguments.
+/// The view that a <see cref="ReplicaComponent"/> has of its incarnation: the Raft core, the replica's identity and role, and the
+/// operations that all components share. It exposes no component and no child actor; those are constructor arguments.
 /// </summary>
 internal interface IReplicaIncarnation
 {
@@ -23,7 +23,7 @@ internal interface IReplicaIncarnation
     /// <summary>Whether this member is a witness, which votes but has no state machine.</summary>
     bool IsWitness { get; }
 
-    /// <summary>The role that selects the actor's behaviour.</summary>
+    /// <summary>The role that the core has last reported.</summary>
     RoleKind Role { get; }
 
     /// <summary>Whether the incarnation has ended. The core then gets no more inputs, and no leader is reported.</summary>
@@ -46,6 +46,9 @@ internal interface IReplicaIncarnation
 
     /// <summary>Passes an input to the core and executes the resulting effects. Must not be called while effects are executed.</summary>
     void Step(in Input input);
+
+    /// <summary>Starts a <see cref="ReplicaTimer"/> for one of many items. Cancel it by its key in the host's timers.</summary>
+    void Schedule(object key, TimeSpan delay, Action callback);
 
     /// <summary>Returns a new number that correlates a request to the core with its result.</summary>
     long NextNumber();

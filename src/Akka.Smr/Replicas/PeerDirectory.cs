@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas;
 /// source may be outdated when nodes return at other addresses, so a member that has been silent for an election timeout is sent messages
 /// at all its known addresses. A wrong address is harmless: every message names the group, member and storage id, and no other replica
 /// accepts it. Addresses are tracked per storage id, not per name, so a node that returns after its name was given to new storage does not
-/// attract the group's messages. A copy of a member has the same storage id, so <see cref="Copies.MovedPeers"/> first admits a new address.
+/// attract the group's messages. A copy of a member has the same storage id, so <see cref="MovedPeers"/> first admits a new address.
 /// </summary>
 internal sealed class PeerDirectory
 {

@@ -5,8 +5,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Replicas.Copies;
-using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
@@ -92,7 +90,7 @@ internal sealed class ReplicaContext
     /// <summary>The source of <see cref="Clock"/>, for use on other threads.</summary>
     public ITimeProvider ClockSource => _scheduler;
 
-    /// <summary>The actor's context, for creating children, changing behaviours and reading the current sender.</summary>
+    /// <summary>The actor's context, for creating children and reading the current sender.</summary>
     public IUntypedActorContext Context { get; }
 
     public GroupSettings Settings { get; }
@@ -146,7 +144,7 @@ internal sealed class ReplicaContext
     public LeaderPreference LeaderPreference { get; set; } = LeaderPreference.None;
 
     /// <summary>The acceptance of changed results that is not in effect yet; null if there is none.</summary>
-    public Receipts.Acceptance? Acceptance { get; set; }
+    public Acceptance? Acceptance { get; set; }
 
     /// <summary>True if the incarnation is ending only so that the next one replays the log, whatever its fault.</summary>
     public bool RestartsOnRequest { get; set; }

@@ -4,7 +4,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas;

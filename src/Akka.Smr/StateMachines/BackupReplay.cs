@@ -6,6 +6,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Hosting;
 
 namespace Akka.Smr.StateMachines;
 
@@ -46,7 +47,7 @@ internal sealed class BackupReplay(Props machine, string file, Func<StateMachine
         {
             var backup = Backup.Load(BackupFile.Open(ValueText.ExpandHome(file), shard));
             var start = new StartMachine(new GroupSettings { Name = Path.GetFileName(file) }) { Group = backup.Header.Snapshot.Group };
-            requester.Tell(new MachineHost(CreateVersions(), start, Context, NoLogger.Instance).Check(backup, decodeStates));
+            requester.Tell(new MachineHost(CreateVersions(), start, Context, NoLogger.Instance).Replay.Check(backup, decodeStates));
         }
         catch (Exception thrown)
         {

@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.StateMachines;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
-using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Hosting;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines;

@@ -1,8 +1,8 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
 

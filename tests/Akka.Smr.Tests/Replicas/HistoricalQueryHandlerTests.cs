@@ -2,7 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
-using Akka.Smr.Replicas.HistoricalQueries;
+using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Tests.Serialization;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;

@@ -1,5 +1,5 @@
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Durability;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

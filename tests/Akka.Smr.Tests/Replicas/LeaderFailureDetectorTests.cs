@@ -3,7 +3,7 @@ using Akka.Remote;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
@@ -62,7 +62,7 @@ public sealed class LeaderFailureDetectorTests : PeeredTest
     {
         var replica = StartFollower();
 
-        replica.Tell(new ReplicaSignals.HintDue(N2.Member.Id, LostAt: isHeard ? TimeSpan.Zero : TimeSpan.MaxValue, IsLast: true));
+        replica.Tell(new LeaderFailureDetector.HintDue(N2.Member.Id, LostAt: isHeard ? TimeSpan.Zero : TimeSpan.MaxValue, IsLast: true));
 
         Assert.Equal(!isHeard, WouldVoteForAnother());
     }

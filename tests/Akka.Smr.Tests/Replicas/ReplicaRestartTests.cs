@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Tests.Support;
 using Xunit;
 
@@ -93,7 +93,7 @@ public sealed class ReplicaRestartTests() : ReplicaTest(Unserialized)
         writes.ExpectMsg<JournalReached>();
 
         // Causes an exception, as a bug would.
-        replica.Tell(new ReplicaSignals.PendingAddition(null!, null!, ActorRefs.Nobody, default));
+        replica.Tell(new MemberChanges.PendingAddition(null!, null!, ActorRefs.Nobody, default));
 
         Assert.Equal(ReplyKind.Unknown, ReplyTo(admitted).Kind);
         ReleaseWrites();

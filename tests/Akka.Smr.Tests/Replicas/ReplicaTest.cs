@@ -6,7 +6,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;

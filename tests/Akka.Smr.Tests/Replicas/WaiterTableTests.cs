@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Replicas;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

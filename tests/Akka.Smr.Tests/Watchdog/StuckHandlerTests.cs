@@ -4,7 +4,7 @@ using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime;
 using Akka.Smr.Tests.Replicas;
 using Xunit;

@@ -1,6 +1,5 @@
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Backups;
 
@@ -21,7 +20,7 @@ internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmis
         var pause = new Pause(caller, _host.Random.NextLong() | 1, incarnation.Core.Term);
         _pauses.Add(pause);
         admission.IsPaused = true;
-        _host.Timers.StartSingleTimer(pause, pause, limit);
+        incarnation.Schedule(pause, limit, () => End(caller));
         return pause.Number;
     }
 
@@ -41,6 +40,6 @@ internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmis
 
     private Pause? Of(long caller) => _pauses.Find(pause => pause.Caller == caller);
 
-    /// <summary>One caller's pause. It is also the message of the timer that ends the pause.</summary>
-    public sealed record Pause(long Caller, long Number, Term Term) : ILocalMessage;
+    /// <summary>One caller's pause.</summary>
+    private sealed record Pause(long Caller, long Number, Term Term);
 }

@@ -3,7 +3,9 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Runtime;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Backups;
@@ -60,7 +62,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         return pin;
     }
 
-    public void Renew(BackupPin pin) => _host.Timers.StartSingleTimer(pin, new Expired(pin), _host.Settings.Backup.PinTimeout);
+    public void Renew(BackupPin pin) => incarnation.Schedule(pin, _host.Settings.Backup.PinTimeout, () => Remove(pin));
 
     public void Remove(BackupPin pin)
     {
@@ -87,7 +89,4 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         if (changed.Chunks.Count > 0)
             feed.Pin(_pins.Min(static pin => pin.Chunks is [var first, ..] ? first.Number : (long?)null) ?? long.MaxValue);
     }
-
-    /// <summary>The caller of a backup has been silent for <c>backup.pin-timeout</c>.</summary>
-    public sealed record Expired(BackupPin Pin) : ILocalMessage;
 }

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Effects;
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Effects;

@@ -22,7 +22,11 @@ internal sealed record StoreChunks(SnapshotMeta Snapshot) : ILocalMessage;
 /// </summary>
 /// <param name="Snapshot">The snapshot of the <see cref="StoreChunks"/> request.</param>
 /// <param name="Failure">The reason why they are not stored; null on success.</param>
-internal sealed record ChunksStored(SnapshotMeta Snapshot, string? Failure) : ILocalMessage;
+internal sealed record ChunksStored(SnapshotMeta Snapshot, string? Failure) : ILocalMessage
+{
+    /// <summary>True if the request was for a checkpoint of tables. The length of a snapshot is never zero.</summary>
+    public bool IsForCheckpoint => Snapshot.Length == 0;
+}
 
 /// <summary>
 /// From <see cref="FeedActor"/>: requests the other replicas, which may have chunks that are missing here. The reply is

@@ -4,16 +4,20 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Monitoring;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
 /// <summary>Runs historical queries one at a time, because each needs memory for a second state and takes as long as a recovery.</summary>
 internal sealed class HistoricalQueryHandler(
     IReplicaIncarnation incarnation, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries,
-    ReplicaTables tables)
+    ReplicaTables tables, StuckHandlerMonitor stuckHandlers) : ReplicaComponent
 {
     private const string NoHistory =
         "The group keeps its state on disk, which holds only the current state, so StateAt is not supported. Keep the history that you "
@@ -23,7 +27,23 @@ internal sealed class HistoricalQueryHandler(
     private IActorRef? _copy;
     private Waiter _requester;
 
-    public void OnQuery(PastQuery request)
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<PastQuery>(OnQuery);
+        routes.From<HistoricalQueryAnswered>(IsFrom, OnAnswered);
+        routes.From<HandlerStuck>(IsFrom, stuckHandlers.OnHistoricalStuck);
+        routes.From<HandlerReturned>(IsFrom, _ => stuckHandlers.OnHistoricalEnded());
+    }
+
+    /// <summary>Refuses the running query when the incarnation ends.</summary>
+    public override void Stop()
+    {
+        if (_copy is not null)
+            _host.Replies.Refuse(_requester, RefusalReason.Halted);
+        _copy = null;
+    }
+
+    private void OnQuery(PastQuery request)
     {
         var requester = new Waiter(_host.Sender, request.Request.Id);
         if (incarnation.IsWitness)
@@ -40,11 +60,12 @@ internal sealed class HistoricalQueryHandler(
     }
 
     /// <summary>Returns true if the sender is the temporary state machine of the running query.</summary>
-    public bool IsFrom(IActorRef sender) => sender.Equals(_copy);
+    private bool IsFrom(IActorRef sender) => sender.Equals(_copy);
 
     /// <summary>Handles the result or failure of the temporary state machine.</summary>
-    public void OnAnswered(HistoricalQueryAnswered answer)
+    private void OnAnswered(HistoricalQueryAnswered answer)
     {
+        stuckHandlers.OnHistoricalEnded();
         _copy = null;
         if (answer.Outcome is { } outcome)
             _host.Replies.Add(_requester, outcome);
@@ -53,14 +74,6 @@ internal sealed class HistoricalQueryHandler(
                 _requester.Proxy, new Reply(
                     _requester.Request, ReplyKind.PastUnreadable, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(answer.Fault)));
         incarnation.SendAnswers();
-    }
-
-    /// <summary>Refuses the running query when the incarnation ends.</summary>
-    public void RefuseAll()
-    {
-        if (_copy is not null)
-            _host.Replies.Refuse(_requester, RefusalReason.Halted);
-        _copy = null;
     }
 
     /// <summary>Returns the last index that belongs to the requested state; null if this replica does not know it yet.</summary>

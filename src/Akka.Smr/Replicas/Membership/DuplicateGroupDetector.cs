@@ -94,10 +94,13 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
 
     private void ScheduleProbe()
     {
-        var signal = ReplicaSignals.ProbeForDuplicateGroups.Instance;
+        var signal = new ProbeDue();
         if (_schedule.NextDue is { } due)
             host.Timers.StartSingleTimer(signal, signal, due - host.Clock);
         else
             host.Timers.Cancel(signal);
     }
+
+    /// <summary>The message of the timer for <see cref="ProbeDueNodes"/>.</summary>
+    public sealed record ProbeDue : ILocalMessage;
 }

@@ -6,7 +6,6 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -18,9 +17,10 @@ namespace Akka.Smr.Replicas.Membership;
 /// accidentally undo another change.
 /// </summary>
 internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminRequests adminRequests, MembershipStatus membership)
+    : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly SortedDictionary<string, ReplicaSignals.PendingAddition> _adding = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, PendingAddition> _adding = new(StringComparer.Ordinal);
 
     // The request id of the leader's own change, which updates the addresses of moved members or sets the session limits.
     private long _correction;
@@ -28,7 +28,56 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     /// <summary>True if the change in progress is the leader's own, which finishes soon.</summary>
     public bool IsCorrecting => adminRequests.IsAwaited(_correction);
 
-    public void Start(ChangeMembership change)
+    private ReplicaTimer AddressTimer => field ??= new(incarnation, CorrectAddresses);
+
+    private ReplicaTimer SessionsTimer => field ??= new(incarnation, AgreeOnSessions);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.OnLeader<ChangeMembership>(Start);
+        routes.OnLeader<ChangeLease>(Start);
+        routes.OnLeader<ChangeSessions>(Start);
+        routes.On<PendingAddition>(RequestIdentity, when: _ => incarnation.Role == RoleKind.Leader);
+        routes.On<BootstrapHello>(OnHello, when: hello => hello.GroupName == _host.Settings.Name && incarnation.Role == RoleKind.Leader);
+    }
+
+    public override void OnLeaderReady()
+    {
+        CorrectAddressesLater();
+        AgreeOnSessionsLater();
+    }
+
+    public override void Stop() => FailPendingAdditions("The replica has stopped.", tryAgain: false);
+
+    /// <summary>On the leader, replaces all members for a switch-over. The caller repeats the request until it sees the result.</summary>
+    public void MoveTo(Raft.Membership.Configuration target)
+    {
+        var members = target.Members.ToArray();
+        if (incarnation.Core is { Role: RoleKind.Leader, Configuration.Intended: var intended }
+            && !intended.Members.Select(static member => member.Identity).ToHashSet().SetEquals(members.Select(static one => one.Identity)))
+            RequestChange(intended with { Members = members }, ActorRefs.Nobody);
+    }
+
+    /// <summary>Fails all additions whose member has not reported its identity yet. No change has been made for them.</summary>
+    public void FailPendingAdditions(string why, bool tryAgain)
+    {
+        foreach (var adding in _adding.Values)
+            adding.ReplyTo.Tell(new AdministrationDone(false, false, why, incarnation.Leader?.Leader) { IsRetryable = tryAgain }, _host.Me);
+        _adding.Clear();
+    }
+
+    /// <summary>
+    /// Schedules a configuration change that records the new addresses of moved members, for replicas that join later and have only the
+    /// log. The delay combines several simultaneous moves into one change.
+    /// </summary>
+    public void CorrectAddressesLater()
+    {
+        if (!AddressTimer.IsActive && incarnation.Core.Role == RoleKind.Leader
+            && _host.Peers.MembersIfMoved(incarnation.Self) is not null)
+            AddressTimer.Start(10 * _host.Settings.Raft.HeartbeatInterval);
+    }
+
+    private void Start(ChangeMembership change)
     {
         if (change.Step is MembershipStep.Promote or MembershipStep.Remove or MembershipStep.ChangePriority)
         {
@@ -54,14 +103,14 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             return;
         }
 
-        var adding = new ReplicaSignals.PendingAddition(change, address, _host.Sender, _host.Clock + (_host.Settings.RequestTimeout / 2));
+        var adding = new PendingAddition(change, address, _host.Sender, _host.Clock + (_host.Settings.RequestTimeout / 2));
         if (_adding.TryAdd(change.Name, adding))
             RequestIdentity(adding);
         else
             Refuse(_host.Sender, $"{change.Name} is being added already. Wait until it is a member.");
     }
 
-    public void Start(ChangeLease change)
+    private void Start(ChangeLease change)
     {
         if (change.Terms is { } terms && GroupSettingsValidator.ValidationError(terms, _host.Settings.Raft) is { } error)
             Refuse(_host.Sender, $"The lease change was refused: {error}.");
@@ -69,7 +118,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             RequestChange(configuration.Intended with { Lease = change.Terms }, _host.Sender);
     }
 
-    public void Start(ChangeSessions change)
+    private void Start(ChangeSessions change)
     {
         if (incarnation.Core.Configuration is not { } configuration)
             return;
@@ -79,19 +128,10 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             RequestChange(configuration.Intended with { Sessions = change.Limits }, _host.Sender);
     }
 
-    /// <summary>On the leader, replaces all members for a switch-over. The caller repeats the request until it sees the result.</summary>
-    public void MoveTo(Raft.Membership.Configuration target)
-    {
-        var members = target.Members.ToArray();
-        if (incarnation.Core is { Role: RoleKind.Leader, Configuration.Intended: var intended }
-            && !intended.Members.Select(static member => member.Identity).ToHashSet().SetEquals(members.Select(static one => one.Identity)))
-            RequestChange(intended with { Members = members }, ActorRefs.Nobody);
-    }
-
     /// <summary>
     /// Asks a new member for its identity until it replies, because its node may still be starting and the request can be lost.
     /// </summary>
-    public void RequestIdentity(ReplicaSignals.PendingAddition adding)
+    private void RequestIdentity(PendingAddition adding)
     {
         var name = adding.Change.Name;
         if (!ReferenceEquals(_adding.GetValueOrDefault(name), adding))
@@ -111,9 +151,10 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             adding, adding, left < _host.Settings.IntroductionInterval ? left : _host.Settings.IntroductionInterval);
     }
 
-    /// <summary>Handles a hello, which may come from a member that is being added.</summary>
-    public void OnHello(BootstrapHello hello)
+    /// <summary>Handles a hello to the leader, which may come from a member that is being added.</summary>
+    private void OnHello(BootstrapHello hello)
     {
+        membership.OnHello(hello);
         var name = MemberNames.NameOf(hello.Self);
 
         // An empty replica of an earlier epoch follows the successor that it has just been told of. It is asked again.
@@ -131,27 +172,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             Refuse(adding.ReplyTo, ForeignStorageError(name, hello.Group, own));
     }
 
-    /// <summary>Fails all additions whose member has not reported its identity yet. No change has been made for them.</summary>
-    public void FailPendingAdditions(string why, bool tryAgain)
-    {
-        foreach (var adding in _adding.Values)
-            adding.ReplyTo.Tell(new AdministrationDone(false, false, why, incarnation.Leader?.Leader) { IsRetryable = tryAgain }, _host.Me);
-        _adding.Clear();
-    }
-
-    /// <summary>
-    /// Schedules a configuration change that records the new addresses of moved members, for replicas that join later and have only the
-    /// log. The delay combines several simultaneous moves into one change.
-    /// </summary>
-    public void CorrectAddressesLater()
-    {
-        var correct = ReplicaSignals.CorrectAddresses.Instance;
-        if (!_host.Timers.IsTimerActive(correct) && incarnation.Core.Role == RoleKind.Leader
-            && _host.Peers.MembersIfMoved(incarnation.Self) is not null)
-            _host.Timers.StartSingleTimer(correct, correct, 10 * _host.Settings.Raft.HeartbeatInterval);
-    }
-
-    public void CorrectAddresses()
+    private void CorrectAddresses()
     {
         if (incarnation.Core is not { Role: RoleKind.Leader, Configuration: { } configuration } core
             || _host.Peers.MembersIfMoved(incarnation.Self) is not { } members)
@@ -175,14 +196,13 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     /// Schedules an attempt to replicate the session limits. In a group bootstrapped by an earlier version, each member uses the limits
     /// from its own settings until all members can read the leader's limits from the log.
     /// </summary>
-    public void AgreeOnSessionsLater()
+    private void AgreeOnSessionsLater()
     {
-        var agree = ReplicaSignals.AgreeOnSessions.Instance;
         if (incarnation.Core is { Role: RoleKind.Leader, Configuration.Sessions: null })
-            _host.Timers.StartSingleTimer(agree, agree, 10 * _host.Settings.Raft.HeartbeatInterval);
+            SessionsTimer.Start(10 * _host.Settings.Raft.HeartbeatInterval);
     }
 
-    public void AgreeOnSessions()
+    private void AgreeOnSessions()
     {
         if (incarnation.Core is { Role: RoleKind.Leader, Configuration: { Sessions: null, IsJoint: false } configuration } core
             && membership.ConfiguredAt <= core.CommitIndex && core.CommonVersion >= EntryCodec.SessionLimitsVersion)
@@ -244,7 +264,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
 
     private long RequestChange(MembershipIntent intent, IActorRef requester, bool force = false)
     {
-        var number = adminRequests.Register(requester);
+        var number = adminRequests.Track(requester);
         incarnation.Step(Input.ChangeRequested(number, intent, force));
         return number;
     }
@@ -289,4 +309,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     private static string ForeignStorageError(string name, GroupId theirs, GroupId own) =>
         $"The storage of {name} belongs to another group of this name, {theirs}, but this group is {own}. "
         + $"Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
+
+    /// <summary>A member that is being added, and the message of the timer that asks again for its identity.</summary>
+    public sealed record PendingAddition(ChangeMembership Change, Address Address, IActorRef ReplyTo, TimeSpan Deadline) : ILocalMessage;
 }

@@ -20,7 +20,7 @@ internal sealed class MembershipStatus(
     IReplicaIncarnation incarnation,
     StartupResult startup,
     DuplicateGroupDetector duplicateGroups,
-    LeaderFailureDetector leaderFailureDetector)
+    LeaderFailureDetector leaderFailureDetector) : ReplicaComponent
 {
     private const string UnknownStorageMessage =
         "The group exists and has no member with this storage id. Add the member, or add it again if its storage was lost. "
@@ -43,6 +43,16 @@ internal sealed class MembershipStatus(
         incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration)
             && configuration.Find(incarnation.Self) is { IsVoter: false };
 
+    private ReplicaTimer ContactTimer => field ??= new(incarnation, CheckLeaderContact);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        var name = _host.Settings.Name;
+        routes.On<BootstrapHello>(OnHello, when: hello => hello.GroupName == name && incarnation.Role != RoleKind.Leader);
+        routes.On<GetIdentity>(_ => _host.Sender.Tell(CreateHello(), _host.Me), when: request => request.GroupName == name);
+        routes.On<GroupExists>(OnGroupExists, when: exists => exists.GroupName == name && exists.Group == incarnation.Core.Group);
+    }
+
     public void OnConfigurationChanged(Raft.Membership.Configuration configuration, LogIndex since)
     {
         _host.Peers.ApplyConfigured(configuration);
@@ -61,10 +71,8 @@ internal sealed class MembershipStatus(
     /// Checks this replica's membership after recovery. The stored configuration may be the last that it ever receives, so it is treated as
     /// committed.
     /// </summary>
-    public void CheckAfterRecovery()
+    public override void OnStarted()
     {
-        if (incarnation.HasEnded)
-            return;
         _needsCheck = false;
         if (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited)
             return;
@@ -133,23 +141,6 @@ internal sealed class MembershipStatus(
         _host.Sender.Tell(new GroupExists(_host.Settings.Name, group, LogIndex.Zero) { IsMember = isMember }, _host.Me);
     }
 
-    /// <summary>Creates this replica's hello.</summary>
-    public BootstrapHello CreateHello() =>
-        new(_host.Settings.Name, _host.MemberEntryOf(incarnation.Self) with { Kind = incarnation.Core.Kind }, MayBootstrap: false,
-            incarnation.Core.Group);
-
-    /// <summary>
-    /// A learner never requests votes. If it has no contact with a leader, it sends a hello instead, and members reply if it has been
-    /// removed.
-    /// </summary>
-    public void CheckLeaderContact()
-    {
-        if (IsLearner && !incarnation.Core.IsAsleep
-            && _host.Clock - leaderFailureDetector.LastMessageAt >= _host.Settings.Raft.ElectionTimeoutMax)
-            SendHellos();
-        ScheduleLeaderContactCheck();
-    }
-
     /// <summary>Sends a hello to all other members, which wakes a quiesced group.</summary>
     public void SendHellos()
     {
@@ -167,12 +158,38 @@ internal sealed class MembershipStatus(
             NotifyIfRemoved(envelope.From);
     }
 
+    /// <summary>Only at the primary is it a fault not to be a member.</summary>
+    public void OnSiteRoleChanged()
+    {
+        if (_host.Health.Fault == ReplicaFault.NotAMember && !_host.Site.TakesCommands)
+            _host.Health.Recover();
+        _needsCheck = true;
+        Check();
+    }
+
+    /// <summary>Creates this replica's hello.</summary>
+    private BootstrapHello CreateHello() =>
+        new(_host.Settings.Name, _host.MemberEntryOf(incarnation.Self) with { Kind = incarnation.Core.Kind }, MayBootstrap: false,
+            incarnation.Core.Group);
+
+    /// <summary>
+    /// A learner never requests votes. If it has no contact with a leader, it sends a hello instead, and members reply if it has been
+    /// removed.
+    /// </summary>
+    private void CheckLeaderContact()
+    {
+        if (IsLearner && !incarnation.Core.IsAsleep
+            && _host.Clock - leaderFailureDetector.LastMessageAt >= _host.Settings.Raft.ElectionTimeoutMax)
+            SendHellos();
+        ScheduleLeaderContactCheck();
+    }
+
     /// <summary>
     /// Handles a member's report of a configuration that excludes this replica. The report is ignored unless it is newer than the local
     /// configuration, because a later configuration may include this replica again. Its history is compared in any case, because a
     /// configuration of another history may have any index.
     /// </summary>
-    public void OnGroupExists(GroupExists exists)
+    private void OnGroupExists(GroupExists exists)
     {
         if ((exists.RemovedAt <= ConfiguredAt && exists.Committed == default) || exists.Group != incarnation.Core.Group
             || incarnation.Core.Configuration is not { } configuration)
@@ -191,15 +208,6 @@ internal sealed class MembershipStatus(
         _removedAt = exists.RemovedAt;
         if (_host.Health.Fault == ReplicaFault.None)
             Report(RemovedMessage);
-    }
-
-    /// <summary>Only at the primary is it a fault not to be a member.</summary>
-    public void OnSiteRoleChanged()
-    {
-        if (_host.Health.Fault == ReplicaFault.NotAMember && !_host.Site.TakesCommands)
-            _host.Health.Recover();
-        _needsCheck = true;
-        Check();
     }
 
     private void Report(string detail)
@@ -251,9 +259,8 @@ internal sealed class MembershipStatus(
 
     private void ScheduleLeaderContactCheck()
     {
-        var signal = ReplicaSignals.CheckLeaderContact.Instance;
-        if (IsLearner && !_host.Timers.IsTimerActive(signal))
-            _host.Timers.StartSingleTimer(signal, signal, _host.Settings.Raft.ElectionTimeoutMax);
+        if (IsLearner && !ContactTimer.IsActive)
+            ContactTimer.Start(_host.Settings.Raft.ElectionTimeoutMax);
     }
 
     /// <summary>Notifies a replica if the committed configuration excludes it, and returns true in that case.</summary>

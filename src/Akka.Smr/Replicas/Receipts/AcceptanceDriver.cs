@@ -4,22 +4,16 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;
-
-/// <summary>An operator's request to accept this member's changed results. It outlives the incarnation that received it.</summary>
-/// <param name="Id">Identifies the acceptance in the log.</param>
-/// <param name="Requester">The recipient of the reply.</param>
-internal sealed record Acceptance(long Id, IActorRef Requester);
 
 /// <summary>
 /// Makes the results of this diverged member those of the group. A new incarnation replays the log without comparing, becomes the leader
 /// and logs the acceptance. It serves nothing until then. All other members then install its snapshot. They cannot simply replay too,
 /// because their own snapshots contain the earlier results of different entries.
 /// </summary>
-internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptWriter writer)
+internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptWriter writer) : ReplicaComponent
 {
     // The number of election timeouts for which the member tries to become the leader.
     private const int MaxAttempts = 10;
@@ -31,48 +25,11 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
     // Once the acceptance is applied: its requester, and the index that a snapshot must reach before the reply.
     private (IActorRef Requester, LogIndex Index)? _unsaved;
 
-    /// <summary>Handles <see cref="AcceptResults"/>.</summary>
-    public void Accept(IActorRef requester)
-    {
-        var name = _host.Settings.NodeName;
-        var refusal = _host.Acceptance is not null ? $"The results of member {name} are already being accepted."
-            : !incarnation.Core.IsDiverged ? $"Member {name} has not diverged. Choose a member whose status reports the fault Diverged."
-            : incarnation.Core.Configuration?.Find(incarnation.Self) is not { IsVoter: true }
-                ? $"Member {name} cannot become the leader. Choose a diverged voter."
-            : null;
-        if (refusal is not null)
-        {
-            requester.Tell(new AdministrationDone(false, false, refusal, null), _host.Me);
-            return;
-        }
+    private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
-        _host.Acceptance = new Acceptance((long)_host.Random.NextULong(), requester);
-        Restart("An operator has accepted this member's changed results. It replays its log and then becomes the leader.");
-    }
+    public override void Register(ComponentRoutes routes) => routes.On<AcceptResults>(_ => Accept(_host.Sender));
 
-    /// <summary>Called when the incarnation starts, and then periodically until the acceptance is complete.</summary>
-    public void Check()
-    {
-        if (_host.Acceptance is null && _unsaved is null)
-            return;
-        _host.Timers.StartSingleTimer(CheckAcceptance.Instance, CheckAcceptance.Instance, _host.Settings.Raft.ElectionTimeoutMax);
-        if (_unsaved is var (_, index))
-        {
-            if (incarnation.Core.SnapshotId.Index < index)
-                incarnation.Step(Input.SnapshotWanted());
-            else
-                Finish(new AdministrationDone(true, false, "", null));
-        }
-        else if (incarnation.Role == RoleKind.Leader)
-        {
-            LogOnce();
-        }
-        else if (incarnation.Core.CommitIndex.Value - incarnation.Core.AppliedIndex.Value < _host.Settings.Raft.MaxApplyingEntries)
-        {
-            // A long replay does not count against the attempts.
-            SeekLeadership();
-        }
-    }
+    public override void OnStarted() => Check();
 
     /// <summary>Handles the state machine's progress.</summary>
     public void OnApplied(EntriesApplied applied)
@@ -110,8 +67,51 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
     }
 
     /// <summary>Called when the incarnation ends.</summary>
-    public void Stop() => Finish(new AdministrationDone(
+    public override void Stop() => Finish(new AdministrationDone(
         false, true, "The replica has stopped before it could save the accepted state. Repeat the call if it reports Diverged.", null));
+
+    /// <summary>Handles <see cref="AcceptResults"/>.</summary>
+    private void Accept(IActorRef requester)
+    {
+        var name = _host.Settings.NodeName;
+        var refusal = _host.Acceptance is not null ? $"The results of member {name} are already being accepted."
+            : !incarnation.Core.IsDiverged ? $"Member {name} has not diverged. Choose a member whose status reports the fault Diverged."
+            : incarnation.Core.Configuration?.Find(incarnation.Self) is not { IsVoter: true }
+                ? $"Member {name} cannot become the leader. Choose a diverged voter."
+            : null;
+        if (refusal is not null)
+        {
+            requester.Tell(new AdministrationDone(false, false, refusal, null), _host.Me);
+            return;
+        }
+
+        _host.Acceptance = new Acceptance((long)_host.Random.NextULong(), requester);
+        Restart("An operator has accepted this member's changed results. It replays its log and then becomes the leader.");
+    }
+
+    /// <summary>Called when the incarnation starts, and then periodically until the acceptance is complete.</summary>
+    private void Check()
+    {
+        if (_host.Acceptance is null && _unsaved is null)
+            return;
+        CheckTimer.Start(_host.Settings.Raft.ElectionTimeoutMax);
+        if (_unsaved is var (_, index))
+        {
+            if (incarnation.Core.SnapshotId.Index < index)
+                incarnation.Step(Input.SnapshotWanted());
+            else
+                Finish(new AdministrationDone(true, false, "", null));
+        }
+        else if (incarnation.Role == RoleKind.Leader)
+        {
+            LogOnce();
+        }
+        else if (incarnation.Core.CommitIndex.Value - incarnation.Core.AppliedIndex.Value < _host.Settings.Raft.MaxApplyingEntries)
+        {
+            // A long replay does not count against the attempts.
+            SeekLeadership();
+        }
+    }
 
     private void LogOnce()
     {
@@ -154,10 +154,4 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
         _unsaved?.Requester.Tell(answer, _host.Me);
         _unsaved = null;
     }
-}
-
-/// <summary>To a replica, from itself: see <see cref="AcceptanceDriver.Check"/>.</summary>
-internal sealed record CheckAcceptance : ILocalMessage
-{
-    public static CheckAcceptance Instance { get; } = new();
 }

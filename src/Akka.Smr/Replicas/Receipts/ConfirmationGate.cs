@@ -1,6 +1,10 @@
+using Akka.Actor;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.Tables;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 
@@ -10,7 +14,9 @@ namespace Akka.Smr.Replicas.Receipts;
 /// Holds back snapshots and backups until receipts have confirmed the results in them. A snapshot's data is already stored by then, but it
 /// replaces nothing until the journal refers to it.
 /// </summary>
-internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaFeed feed, ReplicaSnapshots snapshots, ReplicaTables tables)
+internal sealed class ConfirmationGate(
+    IReplicaIncarnation incarnation, IActorRef store, ReplicaFeed feed, ReplicaSnapshots snapshots, ReplicaTables tables)
+    : ReplicaComponent
 {
     private const int MaxWaiters = 256;
 
@@ -21,6 +27,9 @@ internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaF
 
     /// <summary>True if a stored snapshot or a checkpoint of tables is waiting for a receipt.</summary>
     public bool HoldsSnapshot => _snapshot is not null || tables.HoldsCheckpoint;
+
+    public override void Register(ComponentRoutes routes) =>
+        routes.From<SnapshotStored>(store, stored => OnSnapshotStored(stored.Snapshot));
 
     /// <summary>Handles the state machine's progress.</summary>
     public void OnApplied(EntriesApplied applied)
@@ -47,19 +56,6 @@ internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaF
         }
     }
 
-    /// <summary>Handles a snapshot that the store has completed.</summary>
-    public void OnSnapshotStored(SnapshotMeta snapshot)
-    {
-        if (snapshot.Id.Index <= _confirmed)
-        {
-            feed.SnapshotStored(snapshot);
-            return;
-        }
-
-        _snapshot = snapshot;
-        incarnation.Step(Input.SnapshotAwaitsEntries());
-    }
-
     /// <summary>
     /// Calls back with an index up to which the log contains the receipts for all entries up to the given one, or with null if this replica
     /// cannot tell.
@@ -81,6 +77,19 @@ internal sealed class ConfirmationGate(IReplicaIncarnation incarnation, ReplicaF
         foreach (var (_, then) in _waiters)
             then(null);
         _waiters.Clear();
+    }
+
+    /// <summary>Handles a snapshot that the store has completed.</summary>
+    private void OnSnapshotStored(SnapshotMeta snapshot)
+    {
+        if (snapshot.Id.Index <= _confirmed)
+        {
+            feed.SnapshotStored(snapshot);
+            return;
+        }
+
+        _snapshot = snapshot;
+        incarnation.Step(Input.SnapshotAwaitsEntries());
     }
 
     private void DropSnapshot(string reason)

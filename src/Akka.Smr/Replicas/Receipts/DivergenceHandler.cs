@@ -7,7 +7,6 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;
@@ -17,7 +16,7 @@ namespace Akka.Smr.Replicas.Receipts;
 /// the leader's. See <see cref="AcceptanceDriver"/> for the other remedy.
 /// </summary>
 internal sealed class DivergenceHandler(
-    IReplicaIncarnation incarnation, CommandHandler requests, ConfirmationGate gate, MembershipStatus membership)
+    IReplicaIncarnation incarnation, CommandHandler requests, ConfirmationGate gate, MembershipStatus membership) : ReplicaComponent
 {
     private const string Remedy =
         "The code has changed without a new state machine version, or is not deterministic. Nothing was overwritten. Restart this node "
@@ -28,6 +27,10 @@ internal sealed class DivergenceHandler(
     private readonly List<IActorRef> _requesters = [];
     private LogIndex _scanned;
     private bool _isDiverged;
+
+    private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
+
+    public override void Register(ComponentRoutes routes) => routes.On<ReplaceState>(_ => Replace(_host.Sender));
 
     /// <summary>Handles the state machine's report of a contradicted result.</summary>
     public void OnMismatch(MachineFailed failed)
@@ -50,55 +53,10 @@ internal sealed class DivergenceHandler(
         if (!_isDiverged || !applied.IsRestored)
             return;
         _isDiverged = false;
-        _host.Timers.Cancel(CheckDivergence.Instance);
+        CheckTimer.Cancel();
         _host.Health.EndDivergence();
         _host.Log.Info("Group {0}: the leader's snapshot at {1} has replaced the diverged state.", _host.Settings.Name, applied.UpTo);
         Answer(new AdministrationDone(true, false, "", null));
-    }
-
-    /// <summary>Handles <see cref="ReplaceState"/>.</summary>
-    public void Replace(IActorRef requester)
-    {
-        if (_host.Acceptance is not null)
-        {
-            requester.Tell(new AdministrationDone(false, false, "This member's changed results are being accepted.", null), _host.Me);
-        }
-        else if (!_isDiverged)
-        {
-            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
-        }
-        else if (incarnation.Leader is null && !incarnation.IsCopy)
-        {
-            const string Why = "The group has no leader whose state could be taken. Restart the members with the previous code, or call "
-                + "AcceptChangedResults.";
-            requester.Tell(new AdministrationDone(false, false, Why, null) { IsRetryable = true }, _host.Me);
-        }
-        else
-        {
-            _requesters.Add(requester);
-            incarnation.Step(Input.ReplacementWanted());
-        }
-    }
-
-    /// <summary>Runs periodically while the state is diverged.</summary>
-    public void Check()
-    {
-        if (!_isDiverged)
-            return;
-        _host.Timers.StartSingleTimer(CheckDivergence.Instance, CheckDivergence.Instance, _host.Settings.Raft.ElectionTimeoutMax);
-
-        // A member that does not campaign has no other way to wake a quiesced leader.
-        if (incarnation.Leader is null && !incarnation.IsCopy)
-            membership.SendHellos();
-
-        // The operator's acceptance of another member's results covers this member too.
-        var entries = incarnation.Core.Read(_scanned.Next, incarnation.Core.CommitIndex, int.MaxValue);
-        _scanned = incarnation.Core.CommitIndex;
-        foreach (var entry in entries.Span)
-        {
-            if (Receipt.In(entry) is { Kind: ReceiptKind.Acceptance })
-                incarnation.Step(Input.ReplacementWanted());
-        }
     }
 
     /// <summary>Refuses the current message if it needs the state. Returns false for any other message.</summary>
@@ -134,11 +92,56 @@ internal sealed class DivergenceHandler(
     }
 
     /// <summary>Called when the incarnation ends. The next one finds the divergence again if it still exists.</summary>
-    public void Stop()
+    public override void Stop()
     {
         if (_host.Acceptance is null)
             _host.Health.ForgetDivergence();
         Answer(new AdministrationDone(false, true, "The replica has stopped. Check its status.", null));
+    }
+
+    /// <summary>Handles <see cref="ReplaceState"/>.</summary>
+    private void Replace(IActorRef requester)
+    {
+        if (_host.Acceptance is not null)
+        {
+            requester.Tell(new AdministrationDone(false, false, "This member's changed results are being accepted.", null), _host.Me);
+        }
+        else if (!_isDiverged)
+        {
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        }
+        else if (incarnation.Leader is null && !incarnation.IsCopy)
+        {
+            const string Why = "The group has no leader whose state could be taken. Restart the members with the previous code, or call "
+                + "AcceptChangedResults.";
+            requester.Tell(new AdministrationDone(false, false, Why, null) { IsRetryable = true }, _host.Me);
+        }
+        else
+        {
+            _requesters.Add(requester);
+            incarnation.Step(Input.ReplacementWanted());
+        }
+    }
+
+    /// <summary>Runs periodically while the state is diverged.</summary>
+    private void Check()
+    {
+        if (!_isDiverged)
+            return;
+        CheckTimer.Start(_host.Settings.Raft.ElectionTimeoutMax);
+
+        // A member that does not campaign has no other way to wake a quiesced leader.
+        if (incarnation.Leader is null && !incarnation.IsCopy)
+            membership.SendHellos();
+
+        // The operator's acceptance of another member's results covers this member too.
+        var entries = incarnation.Core.Read(_scanned.Next, incarnation.Core.CommitIndex, int.MaxValue);
+        _scanned = incarnation.Core.CommitIndex;
+        foreach (var entry in entries.Span)
+        {
+            if (Receipt.In(entry) is { Kind: ReceiptKind.Acceptance })
+                incarnation.Step(Input.ReplacementWanted());
+        }
     }
 
     private void Answer(AdministrationDone answer)
@@ -147,10 +150,4 @@ internal sealed class DivergenceHandler(
             requester.Tell(answer, _host.Me);
         _requesters.Clear();
     }
-}
-
-/// <summary>To a replica, from itself: see <see cref="DivergenceHandler.Check"/>.</summary>
-internal sealed record CheckDivergence : ILocalMessage
-{
-    public static CheckDivergence Instance { get; } = new();
 }

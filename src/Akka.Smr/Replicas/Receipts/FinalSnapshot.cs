@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 
@@ -9,7 +10,7 @@ namespace Akka.Smr.Replicas.Receipts;
 
 /// <summary>Takes the snapshot of an orderly stop, so that the next version of the code need not replay any command.</summary>
 internal sealed class FinalSnapshot(
-    IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ConfirmationGate gate, QueryHandler queries)
+    IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ConfirmationGate gate, QueryHandler queries) : ReplicaComponent
 {
     // The other members may have stopped first. This limits the wait for their entries, and then the wait for a receipt, in intervals.
     private const int MaxChecks = 5;
@@ -21,8 +22,18 @@ internal sealed class FinalSnapshot(
     private bool _isAsking;
     private int _checks;
 
+    private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<TakeFinalSnapshot>(_ => Take(_host.Sender));
+        routes.On<CaughtUpToStop>(OnCaughtUp);
+    }
+
+    public override void Stop() => _requester?.Tell(new AdministrationDone(false, false, "The replica has stopped.", null), _host.Me);
+
     /// <summary>Handles <see cref="TakeFinalSnapshot"/>.</summary>
-    public void Take(IActorRef requester)
+    private void Take(IActorRef requester)
     {
         (_requester, _checks) = (requester, 0);
         if (incarnation.IsWitness || _host.Health.Divergence is not null || incarnation.Core.IsAsleep)
@@ -33,15 +44,15 @@ internal sealed class FinalSnapshot(
     }
 
     /// <summary>Handles the end of an attempt to catch up. It fails while leadership is being transferred.</summary>
-    public void OnCaughtUp(CaughtUpToStop result)
+    private void OnCaughtUp(CaughtUpToStop result)
     {
         _isAsking = false;
         if (result.Index is not null || IsLogApplied)
             Begin(result.Index ?? incarnation.Core.AppliedIndex);
     }
 
-    /// <summary>Handles <see cref="CheckFinalSnapshot"/>.</summary>
-    public void Check()
+    /// <summary>Runs periodically until the requester has its reply.</summary>
+    private void Check()
     {
         if (_requester is null)
         {
@@ -59,9 +70,6 @@ internal sealed class FinalSnapshot(
 
         ScheduleCheck();
     }
-
-    /// <summary>Called when the incarnation ends.</summary>
-    public void Stop() => _requester?.Tell(new AdministrationDone(false, false, "The replica has stopped.", null), _host.Me);
 
     private bool IsLogApplied => incarnation.Core.AppliedIndex == incarnation.Core.LastEntry.Index;
 
@@ -89,7 +97,7 @@ internal sealed class FinalSnapshot(
     private void ScheduleCheck()
     {
         if (_requester is not null || snapshots.HasRequesters)
-            _host.Timers.StartSingleTimer(CheckFinalSnapshot.Instance, CheckFinalSnapshot.Instance, ReceiptWriter.Interval);
+            CheckTimer.Start(ReceiptWriter.Interval);
     }
 
     private bool HasCommandsToReplay()
@@ -104,12 +112,6 @@ internal sealed class FinalSnapshot(
 
         return false;
     }
-}
-
-/// <summary>To a replica, from itself: see <see cref="FinalSnapshot.Check"/>.</summary>
-internal sealed record CheckFinalSnapshot : ILocalMessage
-{
-    public static CheckFinalSnapshot Instance { get; } = new();
 }
 
 /// <summary>To a replica, from itself: it has all committed entries up to this index, or null if no leader could tell.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;
@@ -11,7 +10,7 @@ namespace Akka.Smr.Replicas.Receipts;
 /// Logs receipts while this replica is the leader. Every replica keeps the hashes of its unconfirmed results, because it may become the
 /// leader. A receipt needs no receipt, so an idle group writes nothing.
 /// </summary>
-internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
+internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaComponent
 {
     /// <summary>The minimum time between two receipts.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -44,8 +43,11 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
     // Changed results must not be recorded before their acceptance.
     private int Unlogged => _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
 
-    /// <summary>Called when this leader has applied all earlier receipts, or has lost its leadership.</summary>
-    public void SetReady(bool isReady) => (_isReady, _loggedUpTo) = (isReady, 0);
+    private ReplicaTimer DueTimer => field ??= new(incarnation, OnDue);
+
+    public override void OnLeaderReady() => (_isReady, _loggedUpTo) = (true, 0);
+
+    public override void OnLeadershipLost() => (_isReady, _loggedUpTo) = (false, 0);
 
     /// <summary>Records the results of applied entries.</summary>
     public void Record(EntriesApplied applied)
@@ -100,14 +102,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
         if (!_isReady || Unlogged == 0 || incarnation.HasEnded)
             return;
         _isScheduled = true;
-        _host.Timers.StartSingleTimer(ReceiptDue.Instance, ReceiptDue.Instance, _nextAt - _host.Clock);
-    }
-
-    /// <summary>Handles <see cref="ReceiptDue"/>.</summary>
-    public void OnDue()
-    {
-        _isScheduled = false;
-        LogWhenDue();
+        DueTimer.Start(_nextAt - _host.Clock);
     }
 
     /// <summary>Logs the outstanding receipt regardless of the interval, as before a leadership transfer.</summary>
@@ -135,15 +130,15 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation)
         return incarnation.Core.LastEntry != before;
     }
 
+    private void OnDue()
+    {
+        _isScheduled = false;
+        LogWhenDue();
+    }
+
     private void Switch(ReceiptKind kind)
     {
         if (TryLog(Receipt.Encode(kind)))
             _switchedIn = incarnation.Core.Term;
     }
-}
-
-/// <summary>To a replica, from itself: the interval since the last receipt has passed.</summary>
-internal sealed record ReceiptDue : ILocalMessage
-{
-    public static ReceiptDue Instance { get; } = new();
 }

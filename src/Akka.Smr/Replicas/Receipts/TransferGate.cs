@@ -1,6 +1,5 @@
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Receipts;
 
@@ -8,10 +7,14 @@ namespace Akka.Smr.Replicas.Receipts;
 /// Delays a requested leadership transfer until the commands in the log are applied and their receipt is logged. The core accepts no entry
 /// during a transfer, so the successor would otherwise record its own results, possibly with changed code, for acknowledged commands.
 /// </summary>
-internal sealed class TransferGate(IReplicaIncarnation incarnation, ReceiptWriter writer, CommandAdmission admission)
+internal sealed class TransferGate(IReplicaIncarnation incarnation, ReceiptWriter writer, CommandAdmission admission) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Action> _transfers = [];
+
+    private ReplicaTimer PatienceTimer => field ??= new(incarnation, Open);
+
+    public override void Stop() => Open();
 
     /// <summary>Holds back new commands, and starts the transfer when the log is applied or after one election timeout.</summary>
     public void WhenRecorded(Action transfer)
@@ -19,7 +22,7 @@ internal sealed class TransferGate(IReplicaIncarnation incarnation, ReceiptWrite
         _transfers.Add(transfer);
         admission.IsHeld = true;
         if (_transfers.Count == 1)
-            _host.Timers.StartSingleTimer(TransferDue.Instance, TransferDue.Instance, _host.Settings.Raft.ElectionTimeoutMin);
+            PatienceTimer.Start(_host.Settings.Raft.ElectionTimeoutMin);
         Check();
     }
 
@@ -33,13 +36,13 @@ internal sealed class TransferGate(IReplicaIncarnation incarnation, ReceiptWrite
     }
 
     /// <summary>Starts the waiting transfers now. If this replica no longer leads, their requesters get the usual refusal.</summary>
-    public void Open()
+    private void Open()
     {
         if (_transfers.Count == 0)
             return;
         var transfers = _transfers.ToArray();
         _transfers.Clear();
-        _host.Timers.Cancel(TransferDue.Instance);
+        PatienceTimer.Cancel();
         writer.LogNow();
         foreach (var transfer in transfers)
             transfer();
@@ -47,10 +50,4 @@ internal sealed class TransferGate(IReplicaIncarnation incarnation, ReceiptWrite
         if (!incarnation.HasEnded)
             admission.ProposeAgain();
     }
-}
-
-/// <summary>To a replica, from itself: a leadership transfer has waited long enough for its receipt.</summary>
-internal sealed record TransferDue : ILocalMessage
-{
-    public static TransferDue Instance { get; } = new();
 }

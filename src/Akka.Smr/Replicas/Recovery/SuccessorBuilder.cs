@@ -105,8 +105,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
-        _store = Context.Watch(Context.ActorOnSameDispatcher(SnapshotsActor.Props(settings, order.Group, self), ReplicaActor.StoreName));
-        _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ReplicaActor.MachineName));
+        _store = Context.Watch(Context.ActorOnSameDispatcher(SnapshotsActor.Props(settings, order.Group, self), ChildNames.Store));
+        _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ChildNames.Machine));
         _machine.Tell(new StartMachine(settings) { Group = source.Group });
 
         foreach (var step in source.Backup is { } backup ? CopyToStore(backup, events) : [])

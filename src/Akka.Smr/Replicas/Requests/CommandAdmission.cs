@@ -8,6 +8,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
@@ -395,6 +396,6 @@ internal sealed class CommandAdmission
         if (_host.Clock < _retryAt)
             return;
         _retryAt = _host.Clock + ReplyTimeout;
-        _host.Timers.StartSingleTimer(this, ReplicaSignals.Flush.Instance, ReplyTimeout);
+        _requests.FlushAfter(ReplyTimeout);
     }
 }

@@ -1,11 +1,14 @@
 using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
+using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -13,7 +16,7 @@ namespace Akka.Smr.Replicas.Requests;
 /// Handles the commands of one incarnation, from the proxies through the core and the state machine to the replies. Queries go to
 /// <see cref="Queries"/>. Each request gets exactly one reply.
 /// </summary>
-internal sealed class CommandHandler
+internal sealed class CommandHandler : ReplicaComponent
 {
     private readonly IReplicaIncarnation _incarnation;
     private readonly IActorRef _machine;
@@ -33,6 +36,7 @@ internal sealed class CommandHandler
         Admission = new CommandAdmission(incarnation, this, versions);
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
         Switch = new DecisionSwitch(incarnation, this, Decisions);
+        versions.HoldMayHaveEnded += Admission.ProposeAgain;
     }
 
     /// <summary>The admission check through which commands reach the core.</summary>
@@ -45,6 +49,20 @@ internal sealed class CommandHandler
     public DecisionSwitch Switch { get; }
 
     private ulong Origin => _incarnation.Forks.OriginOf(_incarnation.Core.Group);
+
+    private ReplicaTimer FlushTimer => field ??= new(_incarnation, Flush);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<CheckCommandSupport>(Admission.OnCheckRequest);
+        routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
+        routes.On<DisassociatedEvent>(
+            lost => Admission.MarkOutdated(_host.Peers.MemberAt(lost.RemoteAddress)), when: _ => _incarnation.Role == RoleKind.Leader);
+        routes.On<ScheduledWorkBlocked>(
+            blocked => _host.Health.BlockedWork = blocked.Reason, when: _ => _host.Sender.Equals(_machine) && Decisions.IsActive);
+    }
+
+    public override void Stop() => FailPending();
 
     public void OnBatch(CommandBatch batch)
     {
@@ -83,22 +101,11 @@ internal sealed class CommandHandler
         if (_isFlushing)
             return;
         _isFlushing = true;
-        _host.Me.Tell(ReplicaSignals.Flush.Instance, _host.Me);
+        FlushTimer.Post();
     }
 
-    public void Flush()
-    {
-        _isFlushing = false;
-
-        // An asynchronous handler may have seen a shard that is already past its cut, so its decision waits for the pause too.
-        if (!Admission.IsPaused)
-            Decisions.Propose();
-        Admission.Propose();
-        if (_incarnation.Core.IsAsleep)
-            Decisions.KeepAwake();
-        Queries.Flush();
-        _incarnation.SendAnswers();
-    }
+    /// <summary>Schedules a flush for commands that wait for an answer, which may never come.</summary>
+    public void FlushAfter(TimeSpan delay) => FlushTimer.Start(delay);
 
     /// <summary>Sends committed entries to the state machine.</summary>
     public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
@@ -213,6 +220,20 @@ internal sealed class CommandHandler
         }
 
         Queries.RefuseAll();
+    }
+
+    private void Flush()
+    {
+        _isFlushing = false;
+
+        // An asynchronous handler may have seen a shard that is already past its cut, so its decision waits for the pause too.
+        if (!Admission.IsPaused)
+            Decisions.Propose();
+        Admission.Propose();
+        if (_incarnation.Core.IsAsleep)
+            Decisions.KeepAwake();
+        Queries.Flush();
+        _incarnation.SendAnswers();
     }
 
     private Activity? SpanOf(CommandBatch batch, long request) =>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.Replicas.Requests;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -15,6 +16,7 @@ namespace Akka.Smr.Replicas.Requests;
 /// Once all replicas are known to run 1.2.0, it also logs <see cref="EntryKind.AllUpgraded"/>, so that a later leader need not hear them.
 /// </remarks>
 internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHandler requests, DecisionProposer proposer)
+    : ReplicaComponent
 {
     private const int MaxDoublings = 8;
 
@@ -42,7 +44,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
             || (_host.WantsDecisions && _host.Clock < _readySince + (2 * ElectionTimeout) && !HasOlderMember));
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
-    public string? Warning =>
+    private string? Warning =>
         !CanDecide ? null
         : !IsOn ? "Command handlers must not change: this shard replicates commands, and runs their handlers again at every restart. "
             + "Switch the region with RegionClient.ReplicateDecisions."
@@ -59,6 +61,12 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         member => member.Identity != incarnation.Self
             && incarnation.Core.VersionReadBy(member.Identity) is > 0 and < EntryCodec.DecisionVersion);
 
+    private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
+
+    public override void Register(ComponentRoutes routes) => routes.On<DecisionsWanted>(_ => Check());
+
+    public override GroupStatus AddStatus(GroupStatus status) => status with { ReplicatesDecisions = IsOn, HandlerChangeWarning = Warning };
+
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
     public void OnApplied(in DecisionProgress progress, bool isUpgraded)
     {
@@ -68,14 +76,14 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
             CheckLater(TimeSpan.Zero);
     }
 
-    public void OnLeaderReady()
+    public override void OnLeaderReady()
     {
         (_isReady, _readySince) = (true, _host.Clock);
         if (CanDecide)
             CheckLater(TimeSpan.Zero);
     }
 
-    public void OnLeadershipLost()
+    public override void OnLeadershipLost()
     {
         (_isReady, _isProposed, _isUpgradeProposed) = (false, false, false);
         proposer.Stop();
@@ -96,7 +104,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
     }
 
     /// <summary>Takes the next step of the switch, if there is one.</summary>
-    public void Check()
+    private void Check()
     {
         RecordUpgrade();
         if (AwaitsUpgrade)
@@ -154,10 +162,9 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     private void CheckLater(TimeSpan delay)
     {
-        var check = ReplicaSignals.CheckDecisionSwitch.Instance;
         if (delay == TimeSpan.Zero)
-            _host.Me.Tell(check, _host.Me);
+            CheckTimer.Post();
         else
-            _host.Timers.StartSingleTimer(check, check, delay);
+            CheckTimer.Start(delay);
     }
 }

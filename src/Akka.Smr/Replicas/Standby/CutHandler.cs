@@ -8,7 +8,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Standby;
 
 /// <summary>The leader's part in a <see cref="SiteCut"/>. It pauses as for a region's backup, but pins no data.</summary>
-internal sealed class CutHandler(IReplicaIncarnation incarnation, BackupPauses pauses, QueryHandler queries)
+internal sealed class CutHandler(IReplicaIncarnation incarnation, BackupPauses pauses, QueryHandler queries) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
 
@@ -16,7 +16,9 @@ internal sealed class CutHandler(IReplicaIncarnation incarnation, BackupPauses p
     private bool IsReady =>
         incarnation.Role == RoleKind.Leader && incarnation.Core.IdAt(incarnation.Core.CommitIndex)?.Term == incarnation.Core.Term;
 
-    public void OnRequest(CutRequest request)
+    public override void Register(ComponentRoutes routes) => routes.On<CutRequest>(OnRequest);
+
+    private void OnRequest(CutRequest request)
     {
         var (requester, done) = (_host.Sender, new CutReply(request.Id, request.Step, _host.Settings.Name, IsDone: true));
         var mayCut = request.Token == 0 || pauses.IsInForce(request.Id, request.Token);

@@ -4,8 +4,8 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Standby;
@@ -16,6 +16,7 @@ namespace Akka.Smr.Replicas.Standby;
 /// </summary>
 internal sealed class FetchServer(
     IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, QueryHandler queries)
+    : ReplicaComponent
 {
     private const int MaxRequesters = 128;
 
@@ -26,7 +27,27 @@ internal sealed class FetchServer(
 
     private LogIndex Committed => follower.IsCopy ? incarnation.Core.CopiedIndex : incarnation.Core.CommitIndex;
 
-    public void OnRequest(FetchEntries request)
+    private ReplicaTimer RetentionTimer => field ??= new(incarnation, Retain);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<FetchEntries>(OnRequest);
+        snapshots.TransferEnded += OnSnapshotSent;
+    }
+
+    /// <summary>Answers the held requests for which there are entries now. Called after each step of the core.</summary>
+    public void Check()
+    {
+        if (_held == 0)
+            return;
+        foreach (var requester in _requesters)
+        {
+            if (requester.IsHeld && Committed > requester.Request.After.Index)
+                Answer(requester);
+        }
+    }
+
+    private void OnRequest(FetchEntries request)
     {
         var isAvailable = !incarnation.IsWitness && _host.IsFollowed
             && (request.IsSibling ? follower.IsCopy : incarnation.Leader is not null && incarnation.OwnGroup != default);
@@ -45,30 +66,8 @@ internal sealed class FetchServer(
         Retain();
     }
 
-    /// <summary>Answers the held requests for which there are entries now. Called after each step of the core.</summary>
-    public void Check()
-    {
-        if (_held == 0)
-            return;
-        foreach (var requester in _requesters)
-        {
-            if (requester.IsHeld && Committed > requester.Request.After.Index)
-                Answer(requester);
-        }
-    }
-
-    /// <summary>Handles a timer's message. Returns false for any other message.</summary>
-    public bool Receive(object message)
-    {
-        if (message is Requester { IsHeld: true } requester)
-            Answer(requester);
-        else if (message is RetentionDue)
-            Retain();
-        return message is Requester or RetentionDue;
-    }
-
     /// <summary>Lets a failed transfer start again. A complete one is remembered while the requester copies its tables.</summary>
-    public void OnSnapshotSent(SnapshotSent sent)
+    private void OnSnapshotSent(SnapshotSent sent)
     {
         if (!sent.Succeeded && _requesters.Find(one => one.Request.From.Member == sent.To && one.Sending == sent.Transfer) is { } failed)
             failed.Sending = null;
@@ -101,7 +100,8 @@ internal sealed class FetchServer(
         else
         {
             (requester.IsHeld, _held) = (true, _held + 1);
-            _host.Timers.StartSingleTimer(requester, requester, _host.SiteSettings.HeartbeatInterval);
+            requester.HoldTimer ??= new(incarnation, () => Answer(requester));
+            requester.HoldTimer.Start(_host.SiteSettings.HeartbeatInterval);
         }
     }
 
@@ -181,8 +181,8 @@ internal sealed class FetchServer(
         _requesters.RemoveAll(requester => !requester.IsHeld && _host.Clock - requester.ArrivedAt >= keepFor);
         var retained = _requesters.Select(static requester => requester.Sending?.Id.Index ?? requester.Request.After.Index)
             .Where(index => index >= core.LogBase.Index).Select(static index => (LogIndex?)index).Min();
-        if (_requesters.Count > 0 && !_host.Timers.IsTimerActive(RetentionDue.Instance))
-            _host.Timers.StartSingleTimer(RetentionDue.Instance, RetentionDue.Instance, keepFor / 4);
+        if (_requesters.Count > 0 && !RetentionTimer.IsActive)
+            RetentionTimer.Start(keepFor / 4);
         if (retained == _retained)
             return;
         _retained = retained;
@@ -194,7 +194,7 @@ internal sealed class FetchServer(
         if (!requester.IsHeld)
             return;
         (requester.IsHeld, _held) = (false, _held - 1);
-        _host.Timers.Cancel(requester);
+        requester.HoldTimer?.Cancel();
     }
 
     private FetchedEntries Describe(Requester requester, FetchAnswer kind) => Describe(requester.Request.Id, kind, requester.ArrivedAt);
@@ -216,10 +216,8 @@ internal sealed class FetchServer(
             MessageCompressor.Of(_host.Context.System).TellCompressed(requester.ReplyTo, answer, _host.Me);
     }
 
-    /// <summary>
-    /// A standby replica and its last request. It is also the message of the timer that ends the holding of that request.
-    /// </summary>
-    private sealed class Requester : ILocalMessage
+    /// <summary>A standby replica and its last request.</summary>
+    private sealed class Requester
     {
         public required FetchEntries Request { get; set; }
 
@@ -229,12 +227,10 @@ internal sealed class FetchServer(
 
         public bool IsHeld { get; set; }
 
+        /// <summary>Runs while the request is held.</summary>
+        public ReplicaTimer? HoldTimer { get; set; }
+
         /// <summary>The snapshot that it is being sent, or was sent last.</summary>
         public TransferId? Sending { get; set; }
-    }
-
-    private sealed record RetentionDue : ILocalMessage
-    {
-        public static RetentionDue Instance { get; } = new();
     }
 }

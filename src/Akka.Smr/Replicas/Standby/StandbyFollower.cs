@@ -7,6 +7,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Standby;
@@ -20,7 +21,7 @@ internal sealed record FollowSuccessor(GroupId Successor) : ILocalMessage;
 /// </summary>
 /// <param name="incarnation">The replica.</param>
 /// <param name="stateAt">Returns the index of the state if tables are ahead of the log, or null while a snapshot is being loaded.</param>
-internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogIndex?> stateAt)
+internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogIndex?> stateAt) : ReplicaComponent
 {
     // Entries that are fetched together compress better, and cost the source less.
     private static readonly TimeSpan MinFetchInterval = TimeSpan.FromMilliseconds(25);
@@ -62,6 +63,15 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     // A promotion decides on the logs as they are, so they stop changing.
     private bool MustFetch => IsCopy && _host.Site.Role != SiteRole.Promoting;
 
+    private ReplicaTimer TickTimer => field ??= new(incarnation, () => RunAndReport(OnTick));
+
+    private ReplicaTimer FetchTimer => field ??= new(incarnation, () => RunAndReport(Fetch));
+
+    public override void Register(ComponentRoutes routes) =>
+        routes.On<FetchedEntries>(answer => RunAndReport(() => OnAnswer(answer)), when: _ => _isFetching && MustFetch);
+
+    public override void OnStarted() => OnSiteChanged();
+
     /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
     public void OnSiteChanged()
     {
@@ -77,28 +87,6 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         Report();
     }
 
-    /// <summary>Handles an answer or a timer's message. Returns false for any other message.</summary>
-    public bool Receive(object message)
-    {
-        switch (message)
-        {
-            case FetchedEntries answer when _isFetching && MustFetch:
-                OnAnswer(answer);
-                break;
-            case Tick:
-                OnTick();
-                break;
-            case FetchDue:
-                Fetch();
-                break;
-            default:
-                return message is FetchedEntries;
-        }
-
-        Report();
-        return true;
-    }
-
     /// <summary>Publishes this replica's progress, if its site could be promoted. Called after each step of the core.</summary>
     public void Report()
     {
@@ -108,6 +96,12 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         var progress = Progress();
         _host.ReportToSite(progress);
         _host.Metrics.Standby = IsCopy ? new StandbyLag(progress.LagEntries, progress.CurrentAt ?? _startedAt, _host.ClockSource) : null;
+    }
+
+    private void RunAndReport(Action step)
+    {
+        step();
+        Report();
     }
 
     private ReplicaProgress Progress()
@@ -142,7 +136,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     {
         if (!_isFetching)
             return;
-        _host.Timers.StartSingleTimer(Tick.Instance, Tick.Instance, _host.SiteSettings.HeartbeatInterval / 2);
+        TickTimer.Start(_host.SiteSettings.HeartbeatInterval / 2);
         if (_request is not null && _host.Clock - _heardAt >= _host.SiteSettings.Timeout)
         {
             // The link may be too slow for a whole window, and the source would queue another behind it.
@@ -159,7 +153,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     {
         if (!_isFetching || !MustFetch || _request is not null || _sources.Source is not { } source)
             return;
-        _host.Timers.Cancel(FetchDue.Instance);
+        FetchTimer.Cancel();
         var id = incarnation.NextNumber() + _host.Clock.Ticks;
         (_request, _heardAt) = ((id, _host.Clock), _host.Clock);
         var after = _offersWholeLog ? Core.LastEntry : Core.IdAt(Core.CopiedIndex)!.Value;
@@ -210,7 +204,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             return;
         _request = null;
         if (isUrgent)
-            _host.Timers.StartSingleTimer(FetchDue.Instance, FetchDue.Instance, sentAt + MinFetchInterval - _host.Clock);
+            FetchTimer.Start(sentAt + MinFetchInterval - _host.Clock);
     }
 
     /// <summary>Passes an answer to the core. Returns false if the next request can wait for the next tick.</summary>
@@ -317,15 +311,5 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         if (_conflict is null)
             _host.Announce(LogLevel.ErrorLevel, $"the standby {_host.Settings.NodeName} has stopped following.", conflict);
         _conflict = conflict;
-    }
-
-    private sealed record Tick : ILocalMessage
-    {
-        public static Tick Instance { get; } = new();
-    }
-
-    private sealed record FetchDue : ILocalMessage
-    {
-        public static FetchDue Instance { get; } = new();
     }
 }

@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas.Zones;
 /// leadership to a member in the zone that has been fit for <c>leader-zone-delay</c>. Elections ignore zones, so a failed zone does not
 /// delay them, and safety does not depend on this class.
 /// </summary>
-internal sealed class LeaderZoneDriver
+internal sealed class LeaderZoneDriver : ReplicaComponent
 {
     private const int MaxDoublings = 5;
 
@@ -49,9 +49,6 @@ internal sealed class LeaderZoneDriver
         _candidates = new ZoneCandidates(_settings.LeaderZone, maxSilence: (SlowRounds + 2) * Interval);
     }
 
-    /// <summary>See <see cref="GroupStatus.LeaderZoneWarning"/>.</summary>
-    public string? Warning => IsActive ? _warning : null;
-
     private RaftReplica Core => _incarnation.Core;
 
     private bool IsActive => _settings.LeaderZone.Length > 0 && _incarnation is { Role: RoleKind.Leader, HasEnded: false };
@@ -59,6 +56,16 @@ internal sealed class LeaderZoneDriver
     private bool IsInZone => _settings.Zone == _settings.LeaderZone;
 
     private TimeSpan Interval => _settings.Raft.ElectionTimeoutMin / 2;
+
+    private ReplicaTimer RoundTimer => field ??= new(_incarnation, RunRound);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<GroupDescription>(OnDescribed, when: description => description.Group == _settings.Name);
+        routes.On<LeaderPreference>(OnPreference);
+    }
+
+    public override GroupStatus AddStatus(GroupStatus status) => status with { LeaderZoneWarning = IsActive ? _warning : null };
 
     /// <summary>Returns this replica's report; null if it has no zone settings.</summary>
     /// <param name="hasState">True if the state machine runs and can answer queries.</param>
@@ -85,56 +92,8 @@ internal sealed class LeaderZoneDriver
         if (!IsActive)
             return;
         _mayHaveNews = true;
-        if (_term != Core.Term.Value || !_host.Timers.IsTimerActive(ZoneRoundDue.Instance))
+        if (_term != Core.Term.Value || !RoundTimer.IsActive)
             RunRound();
-    }
-
-    /// <summary>Applies a region's preference. A changed one is acted on even while the group is quiesced.</summary>
-    public void OnPreference(LeaderPreference preference)
-    {
-        var before = _host.LeaderPreference;
-        _host.LeaderPreference = preference;
-        if (before.Preferred != preference.Preferred || !before.Excluded.SequenceEqual(preference.Excluded))
-            OnCoreActive();
-    }
-
-    /// <summary>Asks the members for new reports.</summary>
-    public void RunRound()
-    {
-        if (!IsActive)
-            return;
-        BeginTermIfNew();
-        var (now, voters) = (_host.Clock, OtherDataVoters());
-        UpdateWarning(voters);
-        var wanted = voters.FindAll(member => IsWanted(member) && (_mayHaveNews || _candidates.IsPresent(member.Identity, now)));
-        _mayHaveNews = false;
-
-        // A member that returns requests votes, which wakes the group and so restarts the rounds.
-        if (Core.IsAsleep && wanted.Count == 0)
-            return;
-        _commitAtRound = (_commitAtRound.Current, Core.CommitIndex.Value);
-        foreach (var member in Core.IsAsleep ? wanted : voters.Where(member => Core.IsLive(member.Identity)))
-            _host.Peers.Tell(member.Identity, new DescribeGroup(_settings.Name), _host.Me);
-        var isInProspect = wanted.Exists(member => _candidates.FitFor(member.Identity, now) is not null) && !(now < _pausedUntil);
-        _host.Timers.StartSingleTimer(ZoneRoundDue.Instance, ZoneRoundDue.Instance, Interval * (isInProspect ? 1 : SlowRounds));
-    }
-
-    /// <summary>Handles a member's answer. A transfer starts only here, so its target has reported just before.</summary>
-    public void OnDescribed(GroupDescription description)
-    {
-        var from = description.Zone?.Member ?? _host.Peers.MemberAt(_host.Sender.Path.Address);
-        if (!IsActive || _term != Core.Term.Value || description.Fault is not null || Core.Configuration?.Find(from) is not { } member)
-            return;
-        var now = _host.Clock;
-        _candidates.Record(from, description.Zone, _term, _commitAtRound.Previous, now);
-        if (description.Zone is { TransferredTerm: > 0 } report && report.TransferredTerm == _term - 1)
-            _pausedUntil ??= now + _settings.LeaderZonePause;
-        var voters = OtherDataVoters();
-        UpdateWarning(voters);
-        if (voters.Contains(member) && IsDue(member, voters, now))
-            TransferTo(member, now);
-        else if (!_host.Timers.IsTimerActive(ZoneRoundDue.Instance))
-            RunRound(); // A late answer shows that a member is back, even if it has not woken the group.
     }
 
     /// <summary>Records an operator's request, so that the next leader does not undo it at once.</summary>
@@ -160,6 +119,54 @@ internal sealed class LeaderZoneDriver
             .Where(member => !IsExcluded(member) && Core.IsLive(member.Identity)
                 && _candidates.FitFor(member.Identity, _host.Clock) >= _settings.LeaderZoneDelay)
             .OrderByDescending(RankOf).Select(MemberNames.NameOf).FirstOrDefault() ?? "";
+    }
+
+    /// <summary>Applies a region's preference. A changed one is acted on even while the group is quiesced.</summary>
+    private void OnPreference(LeaderPreference preference)
+    {
+        var before = _host.LeaderPreference;
+        _host.LeaderPreference = preference;
+        if (before.Preferred != preference.Preferred || !before.Excluded.SequenceEqual(preference.Excluded))
+            OnCoreActive();
+    }
+
+    /// <summary>Asks the members for new reports.</summary>
+    private void RunRound()
+    {
+        if (!IsActive)
+            return;
+        BeginTermIfNew();
+        var (now, voters) = (_host.Clock, OtherDataVoters());
+        UpdateWarning(voters);
+        var wanted = voters.FindAll(member => IsWanted(member) && (_mayHaveNews || _candidates.IsPresent(member.Identity, now)));
+        _mayHaveNews = false;
+
+        // A member that returns requests votes, which wakes the group and so restarts the rounds.
+        if (Core.IsAsleep && wanted.Count == 0)
+            return;
+        _commitAtRound = (_commitAtRound.Current, Core.CommitIndex.Value);
+        foreach (var member in Core.IsAsleep ? wanted : voters.Where(member => Core.IsLive(member.Identity)))
+            _host.Peers.Tell(member.Identity, new DescribeGroup(_settings.Name), _host.Me);
+        var isInProspect = wanted.Exists(member => _candidates.FitFor(member.Identity, now) is not null) && !(now < _pausedUntil);
+        RoundTimer.Start(Interval * (isInProspect ? 1 : SlowRounds));
+    }
+
+    /// <summary>Handles a member's answer. A transfer starts only here, so its target has reported just before.</summary>
+    private void OnDescribed(GroupDescription description)
+    {
+        var from = description.Zone?.Member ?? _host.Peers.MemberAt(_host.Sender.Path.Address);
+        if (!IsActive || _term != Core.Term.Value || description.Fault is not null || Core.Configuration?.Find(from) is not { } member)
+            return;
+        var now = _host.Clock;
+        _candidates.Record(from, description.Zone, _term, _commitAtRound.Previous, now);
+        if (description.Zone is { TransferredTerm: > 0 } report && report.TransferredTerm == _term - 1)
+            _pausedUntil ??= now + _settings.LeaderZonePause;
+        var voters = OtherDataVoters();
+        UpdateWarning(voters);
+        if (voters.Contains(member) && IsDue(member, voters, now))
+            TransferTo(member, now);
+        else if (!RoundTimer.IsActive)
+            RunRound(); // A late answer shows that a member is back, even if it has not woken the group.
     }
 
     private void BeginTermIfNew()
@@ -236,10 +243,4 @@ internal sealed class LeaderZoneDriver
             _host.Announce(LogLevel.WarningLevel, cause, details);
         _warning = $"{cause} {details}";
     }
-}
-
-/// <summary>To a replica, from itself: see <see cref="LeaderZoneDriver.RunRound"/>.</summary>
-internal sealed record ZoneRoundDue : ILocalMessage
-{
-    public static ZoneRoundDue Instance { get; } = new();
 }

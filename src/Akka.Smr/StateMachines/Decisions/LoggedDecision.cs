@@ -1,7 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines.Decisions;
 

@@ -68,6 +68,26 @@ internal sealed class SnapshotRestorer(
         return true;
     }
 
+    /// <summary>Like <see cref="Apply(SnapshotRead)"/>, but an exception names the snapshot and the remedy.</summary>
+    public bool ApplyOrExplain(SnapshotRead read)
+    {
+        try
+        {
+            return Apply(read);
+        }
+        catch (UnreadablePartException unreadable)
+        {
+            throw new InvalidDataException(
+                $"The {Snapshot} can't be restored: {unreadable.Message} {UnreadablePartException.RemedyForStoredState}",
+                unreadable);
+        }
+        catch (Exception thrown) when (thrown is not UnknownVersionException)
+        {
+            // The state is now partly old and partly new, and therefore unusable.
+            throw new InvalidDataException($"The {Snapshot} can't be restored: {thrown.Message}", thrown);
+        }
+    }
+
     private void Apply(ReadOnlyMemory<byte> frame)
     {
         switch (_frame++)

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

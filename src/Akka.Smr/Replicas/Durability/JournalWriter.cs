@@ -1,0 +1,130 @@
+using Akka.Actor;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Raft.Storage;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Replicas.Durability;
+
+/// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
+internal sealed class JournalWriter(
+    IReplicaIncarnation incarnation, IActorRef journal, IRecordWriter recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
+    : ReplicaComponent
+{
+    // The stored commit index lags by no more than the high-water mark does.
+    private static readonly TimeSpan CommitRecordDelay = TimeSpan.FromSeconds(1);
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly JournalStallDetector _stallDetector = new(
+        incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
+    private SnapshotMeta? _snapshot;
+    private long _bytes;
+    private TimeSpan _startedAt;
+
+    public static long SizeOf(ReadOnlySpan<Entry> entries)
+    {
+        var bytes = 0L;
+        foreach (var entry in entries)
+            bytes += entry.Size;
+        return bytes;
+    }
+
+    /// <summary>
+    /// The cause of the journal's failure. It is set while the failure is reported to the core, which does not know the cause.
+    /// </summary>
+    public string? Failure { get; private set; }
+
+    private ReplicaTimer CommitTimer => field ??= new(incarnation, () => incarnation.Step(Input.CommitRecordWanted()));
+
+    private ReplicaTimer StallTimer => field ??= new(incarnation, CheckForStall);
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.From<JournalGrown>(journal, _ => incarnation.Step(Input.SnapshotWanted()));
+        routes.From<JournalFailed>(journal, failed => OnJournalFailed(failed.Detail));
+        routes.From<JournalCorrupt>(journal, corrupt => incarnation.End(ReplicaFault.StorageDamaged, corrupt.Detail));
+    }
+
+    public void Write(StorageRecord record)
+    {
+        _snapshot = record.Snapshot;
+        _bytes = SizeOf(record.Entries.Span);
+        _startedAt = _host.PreciseClock;
+        _stallDetector.Started(record.Number, _host.Clock);
+        recorder.Write(new WriteRecord(incarnation.Core.Group, record) { MayBeClone = _host.MayBeClone });
+        ScheduleStallCheck();
+    }
+
+    public void OnWritten(long number)
+    {
+        if (number != _stallDetector.InFlight)
+            return;
+        recorder.OnWritten();
+        _host.Metrics.RecordWritten(_bytes, _host.PreciseClock - _startedAt);
+        if (_stallDetector.Finished())
+        {
+            _host.Health.Recover();
+            incarnation.Step(Input.StorageResumed());
+        }
+
+        if (_snapshot is { } snapshot)
+        {
+            _snapshot = null;
+            snapshots.OnDurable(snapshot);
+        }
+
+        ownerCheck.RegisterOnce();
+        incarnation.Step(Input.Persisted(number));
+    }
+
+    /// <summary>Ensures that the journal soon marks the applied entries as committed, so that a restarted replica keeps them.</summary>
+    public void RecordCommitLater()
+    {
+        if (!incarnation.HasEnded && !CommitTimer.IsActive)
+            CommitTimer.Start(CommitRecordDelay);
+    }
+
+    /// <summary>Checks whether the write in flight is taking too long.</summary>
+    private void CheckForStall()
+    {
+        switch (_stallDetector.Check(_host.Clock))
+        {
+            case JournalStallDetector.CheckResult.Stalled:
+                _host.Health.Report(
+                    ReplicaFault.DiskFault,
+                    $"The journal has not answered for {_host.Settings.JournalStallTimeout.TotalMilliseconds:0} ms.");
+                incarnation.Step(Input.StorageStalled());
+                break;
+            case JournalStallDetector.CheckResult.TimedOut:
+                incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
+                return;
+            case JournalStallDetector.CheckResult.Healthy:
+                break;
+            default:
+                throw new InvalidOperationException("The journal stall detector returned an unknown result.");
+        }
+
+        if (_stallDetector.InFlight != 0)
+            ScheduleStallCheck();
+    }
+
+    /// <summary>
+    /// Handles the journal's failure. If a write is in flight, the core is notified first, so that it can answer pending requests. A
+    /// failure between writes needs no input to the core.
+    /// </summary>
+    private void OnJournalFailed(string detail)
+    {
+        Failure = detail;
+        if (_stallDetector.InFlight != 0)
+            incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
+        incarnation.End(ReplicaFault.DiskFault, detail);
+        Failure = null;
+    }
+
+    private void ScheduleStallCheck()
+    {
+        if (!StallTimer.IsActive)
+            StallTimer.Start(_stallDetector.Interval);
+    }
+}

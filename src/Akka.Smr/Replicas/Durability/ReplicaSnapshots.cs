@@ -1,0 +1,217 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Replicas.Durability;
+
+/// <summary>
+/// Coordinates the snapshots of one incarnation between the state machine, the store and peers. Snapshot data bypasses the core.
+/// </summary>
+internal sealed class ReplicaSnapshots(
+    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, Storage.Journal.IRecordWriter recorder,
+    MembershipStatus membership,
+    QueryHandler queries) : ReplicaComponent
+{
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<(IActorRef Requester, LogIndex Index)> _requesters = [];
+
+    // The snapshot that the journal refers to.
+    private SnapshotMeta? _durable = latest;
+    private EntryId _taking;
+    private TimeSpan _takingSince;
+
+    // The snapshot that a peer has last offered, and that peer's name.
+    private (EntryId Id, string? From) _offered;
+
+    /// <summary>Raised when a transfer to a peer has ended, before the core learns of it.</summary>
+    public event Action<SnapshotSent>? TransferEnded;
+
+    /// <summary>The latest durable snapshot; the group's initial snapshot if there is no other.</summary>
+    public SnapshotMeta? Latest => _durable;
+
+    /// <summary>The snapshots from which historical states can be rebuilt.</summary>
+    public KeptSnapshots Kept { get; } = new(incarnation.Host.Settings, latest);
+
+    /// <summary>The snapshots that running backups read. They are not deleted.</summary>
+    public List<SnapshotMeta> Pinned { get; } = [];
+
+    /// <summary>True if a request for a snapshot has not been answered yet.</summary>
+    public bool HasRequesters => _requesters.Count > 0;
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.On<DemandSnapshot>(_ => OnSnapshotRequested(), when: static request => request.PurgeUpTo is null);
+        routes.On<SnapshotChunk>(chunk => Forward(chunk, chunk.Group, chunk.From, chunk.To));
+        routes.On<SnapshotChunkReceived>(received => Forward(received, received.Group, received.From, received.To));
+        routes.From<SnapshotNotStored>(store, OnNotStored);
+        routes.From<SnapshotSent>(store, OnSent);
+    }
+
+    public override void Stop() => ReplyToRequesters(new AdministrationDone(false, false, "The replica has stopped.", null));
+
+    /// <summary>Executes a snapshot effect of the core.</summary>
+    public void Execute(in Effect effect)
+    {
+        switch (effect.Kind)
+        {
+            case EffectKind.TakeSnapshot:
+                (_taking, _takingSince) = (effect.Snapshot.Id, _host.PreciseClock);
+                store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
+                machine.Tell(
+                    new TakeSnapshot(effect.Snapshot, store)
+                    {
+                        FormatVersion = _host.Replies.StateFormat,
+                        IsOptional = effect.IsOptional,
+                    },
+                    _host.Me);
+                break;
+            case EffectKind.InstallSnapshot:
+                Install(effect.Snapshot);
+                break;
+            case EffectKind.SendSnapshot:
+                if (_host.Peers.ReplicaOf(effect.To) is { } peer)
+                    store.Tell(
+                        new SendSnapshotTo(effect.To, peer, effect.Snapshot) { PeerName = _host.Peers.NameOf(effect.To.Member) }, _host.Me);
+                else
+                    _host.Me.Tell(new SnapshotSent(effect.To.Member, effect.Snapshot.Transfer, false), store);
+                break;
+            case EffectKind.CancelSnapshot:
+                store.Tell(new CancelSnapshotTo(effect.To, effect.Transfer), _host.Me);
+                break;
+            case EffectKind.StageSnapshot:
+                _offered = (effect.Snapshot.Id, _host.Peers.NameOf(effect.To.Member));
+                store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
+                break;
+            case EffectKind.Compact:
+                recorder.Trim(effect.Index);
+                DeleteOlder();
+                break;
+            default:
+                throw new InvalidOperationException($"The replica cannot execute the effect {effect.Kind}.");
+        }
+    }
+
+    /// <summary>Deletes the snapshots that a newer one has made unnecessary.</summary>
+    public void DeleteOlder()
+    {
+        Kept.DropBefore(incarnation.Core.LogBase.Index);
+        if (_durable is { Length: > 0 } kept)
+            store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Concat(Pinned).Select(SnapshotName.Of)] }, _host.Me);
+    }
+
+    /// <summary>Takes a snapshot, and replies once a durable one covers this index.</summary>
+    public void TakeFor(IActorRef requester, LogIndex index, bool isOptional)
+    {
+        if (index <= incarnation.Core.SnapshotId.Index)
+        {
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+            return;
+        }
+
+        _requesters.Add((requester, index));
+        incarnation.Step(isOptional ? Input.OptionalSnapshotWanted() : Input.SnapshotWanted());
+    }
+
+    public void OnNotStored(SnapshotNotStored failed)
+    {
+        // Ignore the failure of a snapshot that a newer, installed snapshot has superseded.
+        if (failed.Id != _taking)
+            return;
+        _taking = default;
+        if (failed.Reason != _host.Health.SnapshotFault)
+            _host.Log.Warning(
+                "Group {0}: could not take a snapshot at {1}, so the log keeps growing: {2}",
+                _host.Settings.Name,
+                failed.Id,
+                failed.Reason);
+        _host.Health.SnapshotFault = failed.Reason;
+        _host.Publish(new SmrSnapshotFailed(_host.Settings.Name, failed.Id.Index.Value, failed.Reason));
+        ReplyToRequesters(new AdministrationDone(false, false, failed.Reason, null));
+        incarnation.Step(Input.SnapshotNotTaken());
+    }
+
+    /// <summary>Records that the journal now refers to this snapshot, which may be the group's initial one.</summary>
+    public void OnDurable(SnapshotMeta snapshot)
+    {
+        _durable = snapshot;
+        Kept.Add(snapshot);
+        membership.OnBootstrapDurable();
+        if (snapshot.Length == 0)
+            return;
+        _host.Health.SnapshotFault = null;
+        if (snapshot.Id == _taking)
+        {
+            _taking = default;
+            _host.Metrics.SnapshotTaken(snapshot.Length, _host.PreciseClock - _takingSince);
+            _host.Publish(new SmrSnapshotTaken(_host.Settings.Name, snapshot.Id.Index.Value, snapshot.Length));
+        }
+        else if (snapshot.Id.Index > _taking.Index)
+        {
+            // The snapshot in progress is superseded, so its failure no longer matters.
+            _taking = default;
+        }
+
+        foreach (var (requester, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
+            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        _requesters.RemoveAll(waiting => waiting.Index <= snapshot.Id.Index);
+    }
+
+    public void ReplyToRequesters(AdministrationDone answer)
+    {
+        foreach (var (requester, _) in _requesters)
+            requester.Tell(answer, _host.Me);
+        _requesters.Clear();
+    }
+
+    /// <summary>Forwards a peer's snapshot piece or acknowledgement to the store.</summary>
+    private void Forward(ISmrMessage message, GroupId group, Identity from, Identity to)
+    {
+        if (group != incarnation.Core.Group || to != incarnation.Self)
+        {
+            _host.Metrics.Drop("foreign-snapshot");
+            return;
+        }
+
+        if (incarnation.AdmitSender(from))
+            store.Tell(new FromPeer(_host.Sender, message), _host.Me);
+    }
+
+    /// <summary>Handles an operator's request to take a snapshot now.</summary>
+    private void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex, isOptional: false);
+
+    /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>
+    private void OnSent(SnapshotSent sent)
+    {
+        TransferEnded?.Invoke(sent);
+
+        // Report the corruption first, or the same bytes would be offered again.
+        if (sent.IsDamaged)
+            incarnation.Step(Input.SnapshotDamaged(sent.Transfer));
+        incarnation.Step(Input.SnapshotSendEnded(sent.To, sent.Transfer, sent.Succeeded));
+    }
+
+    private void Install(SnapshotMeta snapshot)
+    {
+        machine.Tell(new RestoreSnapshot(snapshot, store), _host.Me);
+        queries.OnEntriesDispatched(snapshot.Id.Index);
+        if (_offered.From is null || _offered.Id != snapshot.Id)
+            return;
+        _host.Metrics.SnapshotInstalled();
+        _host.Announce(
+            LogLevel.InfoLevel,
+            $"member {_host.Settings.NodeName} installs a snapshot from {_offered.From}.",
+            $"It covers the entries up to {snapshot.Id.Index.Value}, and has {snapshot.Length} bytes.");
+        _offered = default;
+    }
+}

@@ -1,0 +1,166 @@
+using Akka.Actor;
+using Akka.Smr.Raft;
+using Akka.Smr.Replicas.Backups;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Effects;
+using Akka.Smr.Replicas.Erasure;
+using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.HistoricalQueries;
+using Akka.Smr.Replicas.Leadership;
+using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Monitoring;
+using Akka.Smr.Replicas.Receipts;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Replicas.Standby;
+using Akka.Smr.Replicas.Tables;
+using Akka.Smr.Replicas.Upgrades;
+using Akka.Smr.Replicas.Zones;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Replicas.Incarnations;
+
+/// <summary>
+/// Creates the children and the components of one incarnation. A new feature is one more item in <see cref="All"/>. A component needs a
+/// property only if the core's effects or the path of a command lead to it.
+/// </summary>
+internal sealed class ReplicaComponents
+{
+    public ReplicaComponents(
+        ReplicaIncarnation incarnation, StartupResult startup, long number, Props stateMachine, WaiterTable waiters,
+        DuplicateGroupDetector duplicateGroups)
+    {
+        var (host, actor) = (incarnation.Host, incarnation.Host.Context);
+        Journal = startup.Journal;
+        var store = actor.Watch(
+            actor.ActorOnSameDispatcher(SnapshotsActor.Props(host.Settings, startup.Group, startup.Self), $"{ChildNames.Store}-{number}"));
+        if (!incarnation.IsWitness)
+        {
+            Machine = actor.Watch(actor.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ChildNames.Machine}-{number}"));
+            var start = new StartMachine(host.Settings) { Group = incarnation.Core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
+            Machine.Tell(start with { PendingAcceptance = host.Acceptance?.Id }, host.Me);
+        }
+
+        Versions = new VersionNegotiator(incarnation, Machine);
+        Requests = new CommandHandler(incarnation, Machine, waiters, Versions);
+        LeaderFailureDetector = new LeaderFailureDetector(incarnation);
+        Membership = new MembershipStatus(incarnation, startup, duplicateGroups, LeaderFailureDetector);
+        Log = new ReplicaLog(incarnation, Membership);
+        var recorder = startup.StartWriting(host.Me);
+        Snapshots = new ReplicaSnapshots(incarnation, startup.State.Snapshot, store, Machine, recorder, Membership, Requests.Queries);
+        Writer = new JournalWriter(incarnation, Journal, recorder, Snapshots, startup.OwnerCheck);
+        AdminRequests = new AdminRequests(incarnation);
+        MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership);
+        Quiescence = new QuiescenceHandler(incarnation);
+        var stuckHandlers = new StuckHandlerMonitor(incarnation, Machine, Requests.Switch);
+        ScheduledWork = new ScheduledWorkDriver(incarnation, Machine, Requests.Switch, Versions);
+        host.Health.MissingEvents = 0;
+        Restoring = new RestoreDriver(incarnation, Machine);
+        Feed = new ReplicaFeed(incarnation, $"{ChildNames.Feed}-{number}", Requests, Snapshots);
+        Tables = new ReplicaTables(incarnation, $"{ChildNames.Tables}-{number}", Machine, store, Feed);
+        ReceiptWriter = new ReceiptWriter(incarnation);
+        ReceiptScanner = new ReceiptScanner(incarnation, Machine);
+        Confirmations = new ConfirmationGate(incarnation, store, Feed, Snapshots, Tables);
+        Divergence = new DivergenceHandler(incarnation, Requests, Confirmations, Membership);
+        Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
+        Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
+        var successors = new SuccessorSurvey(incarnation);
+        Handover = new HandoverCorrection(incarnation, successors);
+        LeaderZone = new LeaderZoneDriver(
+            incarnation,
+            mayTransfer: () => !Requests.Decisions.IsUnresponsive,
+            transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
+        var pauses = new BackupPauses(incarnation, Requests.Admission);
+        Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
+        Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries);
+        Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);
+        MachineReports = new MachineReports(incarnation, this);
+
+        All =
+        [
+            ReceiptWriter, Handover, Membership, Snapshots, MemberChanges,
+
+            // Stopping the survey passes its transfers to the gate, and stopping the gate passes them to the admin requests.
+            AdminRequests, Transfers, successors,
+            new FinalSnapshot(incarnation, Snapshots, Confirmations, Requests.Queries),
+            Accepting, Divergence,
+            new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, stuckHandlers),
+            Requests, Requests.Queries.Progress, Requests.Switch, ScheduledWork, Versions, Restoring, Feed, Quiescence, Follower,
+            Fetches, Writer, Tables, Confirmations, LeaderFailureDetector, LeaderZone, Describer, MachineReports, stuckHandlers,
+            new DigestExchange(incarnation, Machine),
+            new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
+            new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
+            new BackupHandler(incarnation, store, Snapshots, Requests, Feed, Confirmations, Tables, pauses),
+            new CutHandler(incarnation, pauses, Requests.Queries),
+            new StatusResponder(incarnation, AddStatus),
+        ];
+        Routes = new ComponentRoutes(incarnation);
+        foreach (var component in All)
+            component.Register(Routes);
+    }
+
+    /// <summary>All components, in the order in which they are notified. They stop in the reverse order.</summary>
+    public IReadOnlyList<ReplicaComponent> All { get; }
+
+    public ComponentRoutes Routes { get; }
+
+    public IActorRef Journal { get; }
+
+    /// <summary>The state machine's actor. It is <c>ActorRefs.Nobody</c> on a witness, whose core never uses it.</summary>
+    public IActorRef Machine { get; } = ActorRefs.Nobody;
+
+    public VersionNegotiator Versions { get; }
+
+    public CommandHandler Requests { get; }
+
+    public LeaderFailureDetector LeaderFailureDetector { get; }
+
+    public MembershipStatus Membership { get; }
+
+    public ReplicaLog Log { get; }
+
+    public ReplicaSnapshots Snapshots { get; }
+
+    public JournalWriter Writer { get; }
+
+    public AdminRequests AdminRequests { get; }
+
+    public MemberChanges MemberChanges { get; }
+
+    public QuiescenceHandler Quiescence { get; }
+
+    public ScheduledWorkDriver ScheduledWork { get; }
+
+    public RestoreDriver Restoring { get; }
+
+    public ReplicaFeed Feed { get; }
+
+    public ReplicaTables Tables { get; }
+
+    public ReceiptWriter ReceiptWriter { get; }
+
+    public ReceiptScanner ReceiptScanner { get; }
+
+    public ConfirmationGate Confirmations { get; }
+
+    public DivergenceHandler Divergence { get; }
+
+    public AcceptanceDriver Accepting { get; }
+
+    public TransferGate Transfers { get; }
+
+    public HandoverCorrection Handover { get; }
+
+    public LeaderZoneDriver LeaderZone { get; }
+
+    public StandbyFollower Follower { get; }
+
+    public FetchServer Fetches { get; }
+
+    public GroupDescriber Describer { get; }
+
+    public MachineReports MachineReports { get; }
+
+    private GroupStatus AddStatus(GroupStatus status) => All.Aggregate(status, static (sum, component) => component.AddStatus(sum));
+}

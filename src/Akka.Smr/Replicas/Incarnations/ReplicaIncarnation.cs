@@ -1,0 +1,289 @@
+using Akka.Actor;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Messages;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Membership;
+using Envelope = Akka.Smr.Raft.Messages.Envelope;
+
+namespace Akka.Smr.Replicas.Incarnations;
+
+/// <summary>
+/// One incarnation of a replica, from recovery until a fault. It owns the Raft core and the <see cref="ReplicaComponents"/>. It passes
+/// inputs to the core and executes the effects that the core returns. It makes no protocol decisions.
+/// </summary>
+internal sealed class ReplicaIncarnation : IReplicaIncarnation
+{
+    private readonly Action<ReplicaFault, string, bool> _end;
+    private readonly WaiterTable _waiters = new();
+    private readonly ReplicaComponents _components;
+    private readonly ReplicaTimer _deadline;
+    private Identity _lastLeader;
+    private (HaltReason Reason, string Detail)? _halted;
+
+    /// <param name="host">The state that outlives the incarnation.</param>
+    /// <param name="startup">The result of recovery or bootstrap.</param>
+    /// <param name="core">The Raft core, created from that result and not started yet.</param>
+    /// <param name="number">The incarnation number, used in the names of its children.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
+    /// <param name="duplicateGroups">The detector of other groups with the same name.</param>
+    /// <param name="end">Called once, with the fault that ends the incarnation and whether the next one would fail in the same way.</param>
+    public ReplicaIncarnation(
+        ReplicaContext host, StartupResult startup, RaftReplica core, long number, Props stateMachine,
+        DuplicateGroupDetector duplicateGroups, Action<ReplicaFault, string, bool> end)
+    {
+        (Host, Core, Self, _end) = (host, core, startup.Self, end);
+        _deadline = new ReplicaTimer(this, OnDeadline);
+        _components = new ReplicaComponents(this, startup, number, stateMachine, _waiters, duplicateGroups);
+        Inbox = new ReplicaInbox(this, _components, duplicateGroups);
+    }
+
+    public ReplicaInbox Inbox { get; }
+
+    public ReplicaContext Host { get; }
+
+    public RaftReplica Core { get; }
+
+    public Identity Self { get; }
+
+    public bool IsWitness => Core.Kind == MemberKind.Witness;
+
+    public RoleKind Role { get; private set; }
+
+    public bool HasEnded { get; private set; }
+
+    public LeaderKnown? Leader => HasEnded || Core.Leader == Identity.None ? null
+        : Core.Leader == Self ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, Host.Address, Host.Settings.NodeName)
+        : (Host.Peers.ObservedAddressOf(Core.Leader)?.ToString() ?? Host.Peers.AddressOf(Core.Leader)) is { } address
+            ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Peers.NameOf(Core.Leader.Member))
+        : null;
+
+    public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
+
+    public ForkHistory Forks { get; set; } = ForkHistory.None;
+
+    public bool IsCopy => _components.Follower.IsCopy;
+
+    public IActorRef? CopySource => _components.Follower.Source;
+
+    /// <summary>The lowest index as of which this replica can provide the state.</summary>
+    public LogIndex Floor => LogIndex.Max(Core.CommitIndex, _components.Tables.StateAt ?? default);
+
+    public void Start()
+    {
+        _components.Snapshots.DeleteOlder();
+        _components.Versions.Start();
+        _components.Quiescence.Start();
+        Role = RoleKind.Follower;
+        Step(Input.StartedWithOthers());
+        foreach (var component in _components.All.TakeWhile(_ => !HasEnded))
+            component.OnStarted();
+    }
+
+    public void Step(in Input input)
+    {
+        if (input.Kind == InputKind.Proposed)
+            _components.ReceiptWriter.StartBefore(input.Proposals.Span);
+        if (HasEnded)
+            return;
+        foreach (ref readonly var effect in Core.Step(input, Host.Now))
+            Execute(effect);
+        _components.Membership.Check();
+        _components.Quiescence.ReportChanges();
+        SendAnswers();
+        UpdateMetrics();
+        _components.Fetches.Check();
+        _components.Follower.Report();
+        if (_halted is not { } halted)
+            return;
+        _halted = null;
+        var (fault, detail) = HaltFaults.Of(halted.Reason, halted.Detail, _components.Writer.Failure);
+        End(fault, detail);
+    }
+
+    public void End(ReplicaFault fault, string detail, bool isPermanent = false)
+    {
+        if (!HasEnded)
+            _end(fault, detail, isPermanent);
+    }
+
+    /// <summary>Ends the incarnation and answers all pending requests. No further input reaches the core.</summary>
+    public void Shutdown()
+    {
+        HasEnded = true;
+        foreach (var component in _components.All.Reverse())
+            component.Stop();
+        SendAnswers();
+    }
+
+    /// <summary>Adapts to the site's cut and role.</summary>
+    public void OnSiteChanged(bool hasRoleChanged)
+    {
+        if (hasRoleChanged)
+        {
+            Host.Metrics.Standby = null;
+            _components.Membership.OnSiteRoleChanged();
+            _components.ScheduledWork.OnSiteRoleChanged();
+            _components.Requests.Admission.ProposeAgain();
+            _components.Describer.NotifyLocalProxy();
+        }
+
+        _components.Follower.OnSiteChanged();
+        UpdateMetrics();
+    }
+
+    /// <summary>Makes the leader move its group to the members of a switch-over.</summary>
+    public void MoveTo(Raft.Membership.Configuration target) => _components.MemberChanges.MoveTo(target);
+
+    public void Schedule(object key, TimeSpan delay, Action callback) =>
+        Host.Timers.StartSingleTimer(key, new ReplicaTimer(this, callback), delay);
+
+    public long NextNumber() => _waiters.NextNumber();
+
+    public void SendAnswers()
+    {
+        if (!Host.Replies.IsEmpty)
+            Host.Replies.Send(Leader, Role == RoleKind.Leader);
+    }
+
+    public bool AdmitSender(Identity member)
+    {
+        // The core drops a message that names this replica as its sender.
+        if (member == Self)
+            return true;
+        var isAdmitted = Host.MovedPeers.Admit(member, member == Core.Leader);
+        if (isAdmitted && Host.Peers.RecordObservedAddress(member, Host.Sender))
+            _components.MemberChanges.CorrectAddressesLater();
+        return isAdmitted;
+    }
+
+    /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>
+    private void Execute(in Effect effect)
+    {
+        switch (effect.Kind)
+        {
+            case EffectKind.Send:
+                Send(effect.Envelope);
+                break;
+            case EffectKind.Persist:
+                _components.Writer.Write(effect.Record);
+                break;
+            case EffectKind.Apply:
+                _components.ReceiptScanner.ScanFrom(effect.Entries.Span[0].Index);
+                _components.Requests.Apply(effect.Entries, effect.Waiters);
+                break;
+            case EffectKind.Admitted or EffectKind.Refused or EffectKind.Lost or EffectKind.ReadReady or EffectKind.ReadFailed:
+                _components.Requests.Execute(effect);
+                break;
+            case EffectKind.ChangeDone or EffectKind.TransferDone:
+                _components.AdminRequests.Answer(effect, _components.MemberChanges.IsCorrecting);
+                break;
+            case EffectKind.SetTimer:
+                SetDeadline(effect.Deadline);
+                break;
+            case EffectKind.RoleChanged:
+                OnRoleChanged(effect);
+                break;
+            case EffectKind.ConfigurationInForce:
+                _components.Membership.OnConfigurationChanged(effect.Configuration, effect.Index);
+                break;
+            case EffectKind.LeaderReady:
+                foreach (var component in _components.All)
+                    component.OnLeaderReady();
+                break;
+            case EffectKind.LeadershipLost:
+                foreach (var component in _components.All)
+                    component.OnLeadershipLost();
+                break;
+            case EffectKind.Halt:
+                _halted = (effect.HaltReason, effect.Detail);
+                break;
+            default:
+                _components.Snapshots.Execute(effect);
+                break;
+        }
+    }
+
+    private void Send(Envelope envelope)
+    {
+        if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
+            Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
+        if (!_components.Quiescence.TrySendCoalesced(envelope))
+            Host.Peers.Tell(envelope.To, envelope, Host.Me);
+    }
+
+    private void SetDeadline(TimeSpan deadline)
+    {
+        if (deadline == TimeSpan.MaxValue)
+            _deadline.Cancel();
+        else
+            _deadline.Start(deadline - Host.Clock);
+    }
+
+    private void OnDeadline()
+    {
+        _components.Requests.Decisions.KeepAwake();
+        Step(Input.TimerFired());
+        _components.Log.CheckFollowers();
+        _components.LeaderZone.OnCoreActive();
+        _components.Handover.Check();
+    }
+
+    private void OnRoleChanged(in Effect effect)
+    {
+        if (Role == RoleKind.Leader && effect.Role != RoleKind.Leader)
+            _components.MemberChanges.FailPendingAdditions(
+                "Leadership was lost before the change began, so the change was not made.", tryAgain: true);
+        if (effect.Role != Role)
+        {
+            Role = effect.Role;
+            if (effect.Role == RoleKind.Leader)
+                _components.Versions.OnBecameLeader();
+            _components.Requests.Admission.Reset();
+        }
+
+        if (effect.Role == RoleKind.Candidate)
+            Host.Metrics.ElectionStarted();
+        if (effect.Leader != Identity.None && effect.Leader != _lastLeader)
+        {
+            _lastLeader = effect.Leader;
+            Host.Metrics.LeaderChanged();
+        }
+
+        if (effect.Leader != Identity.None)
+        {
+            // Send this step's refusals first, so that the refused proxies also get the notification.
+            SendAnswers();
+            Host.Replies.AnnounceLeader(Leader);
+            _components.AdminRequests.OnSuccessorKnown();
+        }
+
+        Host.Publish(
+            new SmrRoleChanged(Host.Settings.Name, effect.Role.ToString(), effect.Term.Value, Host.Peers.NameOf(effect.Leader.Member)));
+    }
+
+    private void UpdateMetrics()
+    {
+        if (HasEnded)
+            return;
+        Host.Metrics.Role = Core.Role switch
+        {
+            RoleKind.Follower => ReplicaRole.Follower,
+            RoleKind.PreCandidate => ReplicaRole.PreCandidate,
+            RoleKind.Candidate => ReplicaRole.Candidate,
+            RoleKind.Leader => ReplicaRole.Leader,
+            _ => ReplicaRole.None,
+        };
+        Host.Metrics.Term = Core.Term.Value;
+        Host.Metrics.CommitIndex = Core.CommitIndex.Value;
+        Host.Metrics.AppliedIndex = Core.AppliedIndex.Value;
+        Host.Metrics.LastLogIndex = Core.LastEntry.Index.Value;
+        Host.Metrics.LogBytes = Core.LogBytes;
+        Host.Metrics.HasLeader = Core.Leader != Identity.None;
+        _components.Log.Check();
+    }
+}

@@ -1,0 +1,87 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
+using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Receipts;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Replicas.Zones;
+
+namespace Akka.Smr.Replicas.Leadership;
+
+/// <summary>Handles requests to transfer leadership: from an operator, from a region, and from a node that is leaving.</summary>
+internal sealed class LeadershipTransfers(
+    IReplicaIncarnation incarnation, AdminRequests adminRequests, SuccessorSurvey successors, LeaderZoneDriver zone, TransferGate gate,
+    DecisionProposer decisions) : ReplicaComponent
+{
+    private readonly ReplicaContext _host = incarnation.Host;
+
+    public override void Register(ComponentRoutes routes)
+    {
+        routes.OnLeader<TransferLeadership>(OnRequest);
+        routes.On<PrepareToLeave>(_ => OnLeaving());
+    }
+
+    private void OnRequest(TransferLeadership request)
+    {
+        // The next leader would get the retries of a stuck command before its failure is logged.
+        if (decisions.IsUnresponsive)
+            _host.Sender.Tell(new AdministrationDone(false, false, "A command handler is running.", null) { IsRetryable = true }, _host.Me);
+        else
+            Transfer(request, _host.Sender);
+    }
+
+    private void OnLeaving()
+    {
+        _host.IsLeaving = true;
+        if (incarnation.Role == RoleKind.Leader)
+            TransferBeforeShutdown(_host.Sender);
+        else
+            _host.Sender.Tell(ReadyToLeave.Instance, _host.Me);
+    }
+
+    /// <summary>
+    /// Transfers leadership to a member that has applied its log. Without one, a region's request is refused, because the region repeats
+    /// it. An operator's proxy repeats a request for a member that is replaying. Without a name, the operator gets the best member.
+    /// </summary>
+    private void Transfer(TransferLeadership transfer, IActorRef requester)
+    {
+        var isNamed = transfer.To.Length > 0;
+        if (!transfer.IsAutomatic)
+            zone.OnOperatorsTransfer(transfer.To);
+
+        // A replica asks for leadership in order to accept changed results, and applies nothing before that.
+        if (isNamed && !transfer.IsAutomatic && requester.Path.Elements.SequenceEqual(_host.Me.Path.Elements))
+        {
+            Start(transfer.To);
+            return;
+        }
+
+        if (isNamed && !transfer.IsAutomatic)
+        {
+            successors.CheckReplaying(transfer.To, isReplaying =>
+            {
+                if (isReplaying)
+                    adminRequests.RefuseUnfitSuccessor(transfer, requester);
+                else
+                    Start(transfer.To);
+            });
+            return;
+        }
+
+        successors.Find(isNamed ? transfer.To : zone.ChooseSuccessor(), isOnlyChoice: isNamed, fit =>
+        {
+            if (fit is not null || !transfer.IsAutomatic)
+                Start(fit ?? "");
+            else
+                adminRequests.RefuseUnfitSuccessor(transfer, requester);
+        });
+
+        void Start(string to) => gate.WhenRecorded(() => adminRequests.Transfer(to, requester));
+    }
+
+    /// <summary>A leaving node cannot wait. If no member is fit, the core's choice is still better than an election.</summary>
+    private void TransferBeforeShutdown(IActorRef requester) => successors.Find(
+        zone.ChooseSuccessor(),
+        isOnlyChoice: false,
+        fit => gate.WhenRecorded(() => adminRequests.TransferBeforeShutdown(requester, fit ?? "")));
+}

@@ -1,0 +1,107 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas.Leadership;
+
+/// <summary>
+/// Finds a member that has applied its log, before the leader transfers leadership. The core knows only what a member has stored, and a
+/// leader that is still replaying answers no command. The members are asked for their status, which every version reports.
+/// </summary>
+internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : ReplicaComponent
+{
+    // The members have this many heartbeat intervals to answer.
+    private const int Patience = 5;
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<Search> _searches = [];
+
+    public override void Register(ComponentRoutes routes) =>
+        routes.On<StatusReport>(report => OnStatus(report.Status), when: report => report.Status.Group == _host.Settings.Name);
+
+    /// <summary>Finds a fit member, and reports its name, or null if there is none.</summary>
+    /// <param name="preferred">The name of the member to choose if it is fit; empty for no preference.</param>
+    /// <param name="isOnlyChoice">True if no other member will do.</param>
+    /// <param name="onFound">Called exactly once, at the latest when the incarnation ends.</param>
+    public void Find(string preferred, bool isOnlyChoice, Action<string?> onFound)
+    {
+        var core = incarnation.Core;
+        List<Member> candidates =
+        [
+            .. from member in core.Configuration?.Members.ToArray() ?? []
+               let isPreferred = MemberNames.NameOf(member) == preferred
+               where member is { IsIncomingVoter: true, IsWitness: false } && member.Identity != core.Self
+                   && (isPreferred || !isOnlyChoice) && (core.IsAsleep || core.IsLive(member.Identity))
+               orderby isPreferred descending, core.MatchOf(member.Identity).Value descending, member.Priority descending
+               select member,
+        ];
+        Start(candidates, search => onFound(search.Candidates.Find(search.Fit.Contains)));
+    }
+
+    /// <summary>Reports true if the named voter answers that it has not applied its log. The core judges everything else.</summary>
+    public void CheckReplaying(string name, Action<bool> onChecked) => Start(
+        [
+            .. (incarnation.Core.Configuration?.Members.ToArray() ?? []).Where(member => member is { IsVoter: true, IsWitness: false }
+                && member.Identity != incarnation.Core.Self && MemberNames.NameOf(member) == name),
+        ],
+        search => onChecked(search.Replaying.Contains(name)));
+
+    /// <summary>Called when the incarnation ends.</summary>
+    public override void Stop()
+    {
+        foreach (var search in _searches.ToArray())
+            End(search);
+    }
+
+    /// <summary>Records an answer. A search ends when its best remaining candidate is fit, or when none remains.</summary>
+    private void OnStatus(GroupStatus status)
+    {
+        var lags = status.IsReplaying
+            || LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
+        var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value;
+        foreach (var search in _searches.ToArray())
+        {
+            if (lags && status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)
+                search.Replaying.Add(status.Node);
+            if (isFit)
+                search.Fit.Add(status.Node);
+            else
+                search.Candidates.Remove(status.Node);
+            if (search.Candidates.Count == 0 || search.Fit.Contains(search.Candidates[0]))
+                End(search);
+        }
+    }
+
+    /// <summary>Ends a search with the answers that it has.</summary>
+    private void End(Search search)
+    {
+        if (!_searches.Remove(search))
+            return;
+        _host.Timers.Cancel(search);
+        search.OnEnded(search);
+    }
+
+    private void Start(List<Member> candidates, Action<Search> onEnded)
+    {
+        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded);
+        _searches.Add(search);
+        incarnation.Schedule(search, Patience * _host.Settings.Raft.HeartbeatInterval, () => End(search));
+        foreach (var member in candidates)
+            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
+        if (candidates.Count == 0)
+            End(search);
+    }
+
+    /// <summary>One search, with its candidates from best to worst.</summary>
+    private sealed class Search(List<string> candidates, Action<Search> onEnded)
+    {
+        public List<string> Candidates => candidates;
+
+        public HashSet<string> Fit { get; } = new(StringComparer.Ordinal);
+
+        public HashSet<string> Replaying { get; } = new(StringComparer.Ordinal);
+
+        public Action<Search> OnEnded => onEnded;
+    }
+}

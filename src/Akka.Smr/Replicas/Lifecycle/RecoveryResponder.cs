@@ -1,0 +1,205 @@
+using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Messages;
+using Akka.Smr.Replicas.Recovery;
+using Akka.Smr.Replicas.Standby;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas.Lifecycle;
+
+/// <summary>
+/// The replica's part in a recovery. A replica that must be fenced, superseded or moved to a successor ends its incarnation, reads its
+/// journal again, and stores the change as a <see cref="DormantReplica"/>. So what it reports while fenced is exactly what it has stored.
+/// </summary>
+internal sealed class RecoveryResponder(ReplicaLifecycle replica)
+{
+    // The change that is stored as soon as the journal has been read.
+    private StorageChange? _change;
+
+    /// <summary>The successor that has addressed this replica as a member.</summary>
+    public GroupId InvitedBy { get; private set; }
+
+    private ReplicaContext Host => replica.Host;
+
+    private bool IsStopped => replica.Phase.Stage == RoleNames.Stopped;
+
+    public void Register(MessageRoutes routes)
+    {
+        routes.On<RecoveryRequest>(request => OnRecoveryRequest(request, IsStopped), when: request => IsOurs(request.GroupName));
+        routes.On<Envelope>(envelope => OnEnvelope(envelope, IsStopped));
+        routes.On<GroupExists>(exists => OnGroupSeen(exists.Group, IsStopped), when: exists => IsOurs(exists.GroupName));
+        routes.On<GetIdentity>(_ => AnswerIfFenced(), when: request => IsOurs(request.GroupName));
+        routes.On<FollowSuccessor>(
+            follow => Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false),
+            when: _ => Host.Site.Role == SiteRole.Standby);
+    }
+
+    /// <summary>Drops a pending change that does not apply to the journal. Returns true if no core may run on that journal.</summary>
+    public bool ForbidsCore(StartupResult startup)
+    {
+        if (_change?.AppliesTo(startup.Group, startup.Fence) != true)
+            _change = null;
+        return _change is not null || startup is not { Fence.IsSet: false, Restore: null };
+    }
+
+    public void ForgetChange() => _change = null;
+
+    /// <summary>Starts the work for which the replica has become dormant.</summary>
+    public void OnDormant(DormantReplica dormant, FoundingOrder? restore)
+    {
+        if (restore is not null)
+            dormant.Build(restore);
+        else if (_change is { } change)
+            dormant.Write(change);
+        else
+            RejoinIfDormant();
+    }
+
+    public void OnRecordWritten(bool hasMoved)
+    {
+        if (hasMoved)
+            replica.Restart(TimeSpan.Zero);
+        else if (replica.Dormant is { Report: var report } dormant && _change is { } change
+            && change.AppliesTo(report.Group, report.Fence))
+            dormant.Write(change);
+        else
+            RejoinIfDormant();
+    }
+
+    /// <summary>Stops permanently if the group is a successor. A replica without data instead waits to be added.</summary>
+    public void OnGroupSeen(GroupId group, bool isStopped = false)
+    {
+        if (Describe(isStopped) is var own && group.Succeeds(own.Group))
+        {
+            var keepsData = own.HasData && !IsCopyLeftByPromotion(own);
+            Require(new StorageChange(keepsData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
+        }
+    }
+
+    /// <summary>
+    /// A replica that has stopped for a successor runs no core, and so would never ask the primary. It joins that successor once the
+    /// operator has given up its log.
+    /// </summary>
+    public void RejoinIfDormant()
+    {
+        var discardEpoch = Host.Site.Record.DiscardEpochOf(Host.SiteSettings.Name);
+        if (replica.Dormant is { Report: { Fence.IsSet: true } log } && discardEpoch > log.Group.Epoch
+            && (Host.Site.Role == SiteRole.Standby || (Host.Site.Role == SiteRole.Primary && log.Fence.IsSuperseded)))
+        {
+            // The successor of an unfinished promotion may never have been founded.
+            var epoch = log.Fence.IsSuperseded ? log.Fence.Epoch : Host.Site.NextCut?.Find(Host.Settings.Name)?.Group.Epoch ?? 0;
+            if (epoch <= discardEpoch)
+                Require(new StorageChange(StorageChangeKind.Join, log.Group with { Epoch = epoch }), isStopped: false);
+        }
+    }
+
+    /// <summary>Describes the replica's log. That of an ended incarnation counts only if the caller regards it as stopped.</summary>
+    public SurvivorReport Describe(bool isStopped)
+    {
+        if (replica.Incarnation is { } incarnation)
+            return SurvivorReports.Of(incarnation.Core, Host) with
+            {
+                Gap = incarnation.Forks.LastGap,
+                CommitIndex = incarnation.Floor.Value,
+            };
+        if (replica.Dormant is { } dormant)
+            return dormant.Report;
+        if (replica.Phase is ReplicaPhase.Starting { Startup: { IsBootstrapping: true } startup })
+            return new SurvivorReport(Host.MemberEntryOf(startup.Self), SurvivorStage.Bootstrapping);
+        if (!isStopped || replica.Phase is ReplicaPhase.BackingOff { IsDelayOver: false })
+            return new SurvivorReport(Host.MemberEntryOf(new Identity(Host.Member, default)), SurvivorStage.Starting);
+        return replica.LastLog is { } log
+            && Host.Health.Fault is not (ReplicaFault.None or ReplicaFault.StorageDamaged or ReplicaFault.Quarantined)
+            ? log with { Stage = SurvivorStage.Stopped }
+            : new SurvivorReport(Host.MemberEntryOf(new Identity(Host.Member, default)), SurvivorStage.Unusable);
+    }
+
+    private bool IsOurs(string group) => group == Host.Settings.Name;
+
+    private void AnswerIfFenced()
+    {
+        if (replica.Dormant is { Report: { Fence.IsSet: true } report })
+            Host.Sender.Tell(new BootstrapHello(Host.Settings.Name, report.Self, MayBootstrap: false, report.Group), Host.Me);
+    }
+
+    private void OnRecoveryRequest(RecoveryRequest request, bool isStopped)
+    {
+        if (request.Step == RecoveryStep.Fence && !Host.Site.TakesCommands && Host.Site.Role != SiteRole.Promoting)
+        {
+            const string Why = "Its site is not the primary. A standby is recovered as a whole, with SiteClient.Promote.";
+            Host.Sender.Tell(Describe(isStopped) with { Fault = Why }, Host.Me);
+            return;
+        }
+
+        if (request is { Step: RecoveryStep.Fence, Round: not 0 })
+            Require(new StorageChange(StorageChangeKind.Fence, request.Successor, request.Round), isStopped);
+        else if (request.Step == RecoveryStep.Supersede)
+            OnGroupSeen(request.Successor, isStopped);
+        else if (request.Step == RecoveryStep.Found)
+            replica.Dormant?.Found(request);
+        else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && Host.Site.Record is { IsComplete: false } moving
+            && moving.Term == (long)request.Round)
+            replica.Incarnation?.MoveTo(target);
+
+        // A deactivated replica does not run on this node, and so does not answer.
+        var report = Describe(isStopped) with { ReadsForks = true };
+        if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
+            return;
+        Host.Sender.Tell(report with { Fault = report.Fault ?? Host.Health.Detail, MissingEvents = Host.Health.MissingEvents }, Host.Me);
+    }
+
+    /// <summary>
+    /// Handles a Raft message that no core of its group is there to receive. Only a recovery puts the storage of an earlier epoch into a
+    /// successor's configuration, so a message to this storage shows that it is a member.
+    /// </summary>
+    private void OnEnvelope(Envelope envelope, bool isStopped)
+    {
+        var own = Describe(isStopped);
+        if (own is { Stage: SurvivorStage.Bootstrapping } && envelope.To == own.Self.Identity && envelope.Group.Epoch > 0)
+        {
+            // The sender may not be in this node's list of members. It answers with the id of its group.
+            Host.Sender.Tell(new BootstrapHello(Host.Settings.Name, own.Self, MayBootstrap: false, default), Host.Me);
+        }
+        else if (envelope.Group.Succeeds(own.Group) && envelope.To == own.Self.Identity)
+        {
+            InvitedBy = envelope.Group;
+            Require(new StorageChange(StorageChangeKind.Join, envelope.Group), isStopped);
+        }
+        else if ((own.Fence.IsSuperseded ? own.Group with { Epoch = own.Fence.Epoch } : own.Group) is var newest
+            && newest.Succeeds(envelope.Group))
+        {
+            Host.Sender.Tell(new GroupExists(Host.Settings.Name, newest, LogIndex.Zero), Host.Me);
+        }
+        else
+        {
+            OnGroupSeen(envelope.Group, isStopped);
+        }
+    }
+
+    private void Require(StorageChange change, bool isStopped)
+    {
+        var own = Describe(isStopped);
+        if (!change.Overrides(_change) || own.Stage == SurvivorStage.Unusable
+            || (own.Group != default && !change.AppliesTo(own.Group, own.Fence)))
+            return;
+        _change = change;
+
+        // The delay lets a write that the incarnation has started reach the journal before it is read.
+        if (replica.Incarnation is not null || replica.Dormant is { IsBuilding: true } || own.Stage == SurvivorStage.Stopped)
+            replica.Restart(own.HasData ? Host.Settings.JournalRestartInterval : Host.Settings.IntroductionInterval);
+        else if (replica.Dormant is { IsWriting: false } dormant)
+            dormant.Write(change);
+    }
+
+    /// <summary>
+    /// True for a standby replica that was down while its site was promoted. Its entries after the cut were given up with that promotion.
+    /// </summary>
+    private bool IsCopyLeftByPromotion(SurvivorReport own) =>
+        Host.Site is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion } && own.Configuration is { } configuration
+        && !configuration.Members.ToArray().Any(member => member.Identity == own.Self.Identity
+            || Host.SiteSettings.Nodes.Any(node => node.Address == MemberNames.AddressOf(member)));
+}

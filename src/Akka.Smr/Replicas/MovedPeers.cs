@@ -1,0 +1,182 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>
+/// Decides whether this replica follows a member to a new address. Messages from the new address are dropped while the old one is asked
+/// for its identity. If the member answers there, the sender is a copy. If it is silent for an election timeout, the member has moved.
+/// </summary>
+/// <remarks>
+/// A process that was refused, or that the group has left for another, has missed votes and acknowledgements. It is never followed, even
+/// if the other one stops. A process is recognized by the uid of its replica actor.
+/// </remarks>
+internal sealed class MovedPeers(ReplicaContext host)
+{
+    private const int MaxRemembered = 64;
+
+    private readonly List<Claim> _claims = [];
+    private readonly List<(Identity Member, Address Address, long Process)> _refused = [];
+    private GroupId _group;
+    private LogIndex _configuredAt;
+
+    /// <summary>Records the group and the index of its active configuration.</summary>
+    public void OnConfigurationChanged(GroupId group, LogIndex since) => (_group, _configuredAt) = (group, since);
+
+    /// <summary>Returns true if the sender of the current message may act as this member.</summary>
+    /// <param name="member">The identity that the message names.</param>
+    /// <param name="isLeader">True for the known leader. The outdated addresses that it replicates to a new member do not count.</param>
+    public bool Admit(Identity member, bool isLeader)
+    {
+        var (address, current) = (host.Sender.Path.Address, host.Peers.CurrentAddressOf(member));
+        if (address.Host is not null && current is not null && !current.Equals(address)
+            && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))))
+            return AdmitFromNewAddress(member, address, current);
+        foreach (var claim in _claims)
+        {
+            if (claim.Member == member)
+                claim.Unanswered = 0;
+        }
+
+        host.Copies.Forget(address);
+        return true;
+    }
+
+    /// <summary>Handles a hello, and returns true if its sender was asked for one.</summary>
+    public bool OnHello(BootstrapHello hello)
+    {
+        var from = host.Sender.Path.Address;
+        var claims = _claims.FindAll(claim => from.Equals(host.Peers.CurrentAddressOf(claim.Member)));
+        foreach (var claim in claims)
+        {
+            if (hello.IsFrom(claim.Member))
+                Refuse(claim, from);
+            else
+                claim.Unanswered = hello.MayBeFrom(claim.Member) ? 0 : Math.Max(claim.Unanswered, AddressProbes.Count);
+        }
+
+        return claims.Count > 0;
+    }
+
+    /// <summary>Handles the report of a replica that has stopped as a copy. This replica may have taken it for the member.</summary>
+    public void OnCopyReported(Identity member, string originalAt)
+    {
+        if (host.Peers.CurrentAddressOf(member) is null)
+            return;
+        _refused.RemoveAll(refused => refused.Member == member && refused.Address.ToString() == originalAt);
+        host.Copies.Record(member, host.Sender.Path.Address, originalAt);
+    }
+
+    /// <summary>Asks the old addresses again. A member that is silent there is asked at its new one, and that answer is admitted.</summary>
+    public void Probe()
+    {
+        _claims.RemoveAll(claim =>
+            ++claim.Unanswered > 2 * AddressProbes.Count || claim.Address.Equals(host.Peers.CurrentAddressOf(claim.Member)));
+        foreach (var claim in _claims)
+        {
+            Ask(host.Peers.CurrentAddressOf(claim.Member)!);
+            if (claim.Unanswered >= AddressProbes.Count)
+                Ask(claim.Address);
+        }
+
+        ScheduleProbe();
+    }
+
+    private bool AdmitFromNewAddress(Identity member, Address address, Address current)
+    {
+        // A coalesced heartbeat or a snapshot chunk does not show its process.
+        var process = PeerDirectory.ProcessOf(host.Sender);
+        var refused = address.Equals(host.Peers.ConfiguredAddressOf(member))
+            ? -1
+            : _refused.FindIndex(one => one.Member == member && one.Address.Equals(address));
+        if (refused >= 0 && _refused[refused].Process == process)
+        {
+            Notify(member, host.Sender, current);
+            return false;
+        }
+
+        var claim = _claims.Find(one => one.Member == member && one.Address.Equals(address));
+        if (claim is null && _claims.Count < MaxRemembered)
+        {
+            _claims.Add(claim = new Claim(member, host.Sender));
+            Ask(current);
+
+            // The sender then looks for a stored refusal, and stops before it could be followed.
+            Ask(address);
+        }
+
+        if (claim is not null && process != 0)
+            claim.Sender = host.Sender;
+        if (claim is not { Unanswered: >= AddressProbes.Count } || (refused >= 0 && process == 0))
+        {
+            ScheduleProbe();
+            return false;
+        }
+
+        _claims.RemoveAll(one => one.Member == member);
+        Remember(member, current, host.Peers.ProcessOf(member));
+        host.Copies.Forget(address);
+        return true;
+    }
+
+    private void Refuse(Claim claim, Address current)
+    {
+        _claims.Remove(claim);
+        Remember(claim.Member, claim.Address, PeerDirectory.ProcessOf(claim.Sender));
+        Notify(claim.Member, claim.Sender, current);
+    }
+
+    private void Remember(Identity member, Address address, long process)
+    {
+        if (process == 0)
+            return;
+        _refused.RemoveAll(one => one.Member == member && one.Address.Equals(address));
+        if (_refused.Count >= MaxRemembered)
+            _refused.RemoveAt(0);
+        _refused.Add((member, address, process));
+    }
+
+    // The notice is addressed to the process that has sent the message, so it cannot stop a later one at that address.
+    private void Notify(Identity member, IActorRef copy, Address current)
+    {
+        host.Copies.Record(member, copy.Path.Address, current.ToString());
+        var notice = new GroupExists(host.Settings.Name, _group, LogIndex.Zero)
+        {
+            MemberAt = current.ToString(),
+            RecordedAt = current.Equals(host.Peers.ConfiguredAddressOf(member)) ? _configuredAt : LogIndex.Zero,
+        };
+        if (PeerDirectory.ProcessOf(copy) != 0)
+            copy.Tell(notice, host.Me);
+    }
+
+    private void Ask(Address address) =>
+        host.Peers.RefAt(address).Tell(new GetIdentity(host.Settings.Name) { IsAddressCheck = true }, host.Me);
+
+    private void ScheduleProbe()
+    {
+        if (_claims.Count > 0 && !host.Timers.IsTimerActive(ProbeDue.Instance))
+            host.Timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(host.Settings));
+    }
+
+    /// <summary>The next round of probes is due.</summary>
+    internal sealed record ProbeDue : ILocalMessage
+    {
+        public static ProbeDue Instance { get; } = new();
+    }
+
+    /// <summary>A sender that names a member which this replica knows at another address.</summary>
+    private sealed class Claim(Identity member, IActorRef sender)
+    {
+        public Identity Member => member;
+
+        public IActorRef Sender { get; set; } = sender;
+
+        public Address Address => Sender.Path.Address;
+
+        /// <summary>The rounds of probes since the member was last heard at its old address.</summary>
+        public int Unanswered { get; set; }
+    }
+}

@@ -1,0 +1,39 @@
+namespace Akka.Smr.Replicas;
+
+/// <summary>
+/// One feature of a running replica. It registers its own messages, owns its <see cref="ReplicaTimer"/>s, and lives as long as one
+/// incarnation. All its code runs in the replica's actor. It gets the components that it uses as constructor arguments.
+/// </summary>
+/// <remarks>
+/// Changes of leadership are reported while the core's effects are executed. Use <see cref="ReplicaTimer.Post"/> to step the core later.
+/// </remarks>
+internal abstract class ReplicaComponent
+{
+    /// <summary>Registers the messages that this component handles. Called once, before the core starts.</summary>
+    public virtual void Register(ComponentRoutes routes)
+    {
+    }
+
+    /// <summary>Called when the core has started, unless that has ended the incarnation.</summary>
+    public virtual void OnStarted()
+    {
+    }
+
+    /// <summary>Called when this replica leads, and has applied the entries of earlier terms.</summary>
+    public virtual void OnLeaderReady()
+    {
+    }
+
+    /// <summary>Called when this replica has lost its leadership.</summary>
+    public virtual void OnLeadershipLost()
+    {
+    }
+
+    /// <summary>Adds this component's part to the replica's status.</summary>
+    public virtual GroupStatus AddStatus(GroupStatus status) => status;
+
+    /// <summary>Answers all pending requests, because the incarnation has ended. Its timers are already cancelled.</summary>
+    public virtual void Stop()
+    {
+    }
+}

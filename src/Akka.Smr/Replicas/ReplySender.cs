@@ -1,0 +1,156 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Transport.Batching;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>Sends a replica's messages to proxies: batched replies to their requests, and notifications of the leader.</summary>
+internal sealed class ReplySender(ReplicaContext host)
+{
+    private readonly ReplyBatcher _replies = new(host.Settings.MaxBatchBytes, MessageBatcher.Of(host.Context.System));
+    private readonly LeaderSubscribers _proxies = new(MessageBatcher.Of(host.Context.System));
+    private readonly SiteLease? _lease = SiteContext.Of(host.Context.System).LeaseFor(host.Settings.Owner);
+    private bool _hasWithheld;
+
+    /// <summary>The format version in which proxies may serialize user messages.</summary>
+    public PayloadFormatVersion FormatVersion { get; private set; } = PayloadFormatVersion.First;
+
+    /// <summary>The format of snapshots. Every reader of the second format reads the fourth.</summary>
+    public PayloadFormatVersion StateFormat => FormatVersion == PayloadFormatVersion.First ? FormatVersion : PayloadFormatVersion.Fourth;
+
+    /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
+    public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
+
+    /// <summary>Sets the <see cref="ReplyBatch.Origin"/> of the following batches.</summary>
+    public void SetOrigin(ulong origin) => _replies.Origin = origin;
+
+    public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
+
+    /// <summary>
+    /// Adds the reply for a request that has run. Remoting silently drops an oversized frame, so an oversized reply is replaced by an
+    /// error.
+    /// </summary>
+    public void Add(Waiter waiter, in Outcome outcome, bool isPremature = false)
+    {
+        var (kind, payload) = (outcome.Kind, outcome.Payload);
+        if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.Failed)
+        {
+            // The command had no effect and must not be reported as executed, so truncate its failure text instead.
+            payload = payload[..host.Settings.MaxCommandBytes];
+        }
+        else if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.KeyRecord)
+        {
+            payload = KeyReply.Shorten(payload, host.Settings.MaxCommandBytes);
+        }
+        else if (payload.Length > host.Settings.MaxCommandBytes)
+        {
+            kind = ReplyKind.ReplyTooLarge;
+            payload = Encoding.UTF8.GetBytes(
+                $"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see "
+                + $"max-command-bytes.");
+        }
+
+        Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsUnsupportedByMember = isPremature });
+    }
+
+    /// <summary>Notifies a proxy that its command waits for an asynchronous handler, and that the reply follows later.</summary>
+    public void Defer(Waiter waiter) => _replies.Defer(waiter.Proxy, waiter.Request);
+
+    /// <summary>Refuses a request that was certainly not executed.</summary>
+    public void Refuse(Waiter waiter, RefusalReason reason)
+    {
+        if (reason is RefusalReason.NotLeader or RefusalReason.Transferring or RefusalReason.StorageStalled or RefusalReason.Halted)
+            _proxies.Add(waiter.Proxy);
+        Answer(waiter, new Reply(waiter.Request, ReplyKind.Refused, EntryId.Zero, reason, default));
+    }
+
+    /// <summary>Refuses all of the sender's requests, because this replica is not taking part in the group.</summary>
+    public void RefuseAll(IReadOnlyList<Request> requests)
+    {
+        var reason = host.Health.Fault == ReplicaFault.None ? RefusalReason.NotLeader : RefusalReason.Halted;
+        foreach (var request in requests)
+            Refuse(new Waiter(host.Sender, request.Id), reason);
+        Send(leader: null);
+    }
+
+    /// <summary>Reports an unknown outcome for a command that was in the log of a deposed leader.</summary>
+    public void ReportLost(Waiter waiter, EntryId at)
+    {
+        _proxies.Add(waiter.Proxy);
+        ReportUnknown(waiter, at);
+    }
+
+    /// <summary>Reports that this replica does not know the command's outcome.</summary>
+    public void ReportUnknown(Waiter waiter, EntryId at) =>
+        Answer(waiter, new Reply(waiter.Request, ReplyKind.Unknown, at, RefusalReason.None, default));
+
+    private void Answer(Waiter waiter, in Reply reply)
+    {
+        SmrTracing.EndReplication(waiter.Span, reply);
+        _replies.Add(waiter.Proxy, reply);
+    }
+
+    /// <summary>Sends all collected replies. After most steps of the core there are none.</summary>
+    /// <param name="leader">The leader, if it is known.</param>
+    /// <param name="isLeader">
+    /// True if this replica is the leader. Its snapshot failure then affects the whole group and is reported.
+    /// </param>
+    public void Send(LeaderKnown? leader, bool isLeader = false)
+    {
+        var fault = host.Health.Detail ?? (_hasWithheld ? SiteLease.Missing : isLeader ? host.Health.SnapshotFault : null);
+        _hasWithheld = false;
+        _replies.SendAll(host.Me, leader?.Leader, leader?.LeaderName, host.Settings.Raft.HeartbeatInterval, fault, FormatVersion);
+    }
+
+    public bool IsEmpty => _replies.IsEmpty;
+
+    /// <summary>Subscribes this node's proxy to leader changes, and sends it the current leader if there is one.</summary>
+    public void SubscribeLocalProxy(IActorRef localProxy, LeaderKnown? known)
+    {
+        _proxies.LocalProxy = localProxy;
+        if (known is not null)
+            localProxy.Tell(known, host.Me);
+    }
+
+    /// <summary>Sends the state machine's new handled types to this node's proxy immediately.</summary>
+    public void NotifyLocalProxy(GroupDescription description) => _proxies.LocalProxy?.Tell(description, host.Me);
+
+    /// <summary>
+    /// Announces a leader to this node's proxy and to the proxies whose requests were refused because no leader was known.
+    /// </summary>
+    public void AnnounceLeader(LeaderKnown? known)
+    {
+        if (known is not null)
+            _proxies.Notify(known, host.Me);
+    }
+
+    /// <summary>Raises the payload format version, because a snapshot shows that vetted entries were committed.</summary>
+    public void OnVettedEntriesCompacted()
+    {
+        if (FormatVersion == PayloadFormatVersion.First)
+            FormatVersion = PayloadFormatVersion.Second;
+    }
+
+    /// <summary>
+    /// Raises the payload format version once a vetted entry is committed. Such an entry proves that all members read it, and a node that
+    /// cannot is no longer admitted. Format version 2 was introduced together with vetted entries, so proxies may now write it.
+    /// </summary>
+    public void UpdateFormatVersion(ReadOnlySpan<Entry> committed)
+    {
+        if (FormatVersion == PayloadFormatVersion.Second)
+            return;
+        foreach (var entry in committed)
+        {
+            if (entry.Kind.IsVetted || entry.Kind == EntryKind.Decision)
+                FormatVersion = PayloadFormatVersion.Second;
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using System.Text;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Pipeline;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>
+/// Applies batches of committed entries. On the leader of a group that replicates decisions, it also runs the
+/// <see cref="DecisionPipeline"/>, which follows every applied entry.
+/// </summary>
+internal sealed class EntryApplier(MachineContext context, StateRollback rollback, TableCheckpoints tables, ProgressReporter reporter)
+{
+    private readonly EntryRunner _entries = context.Entries;
+    private readonly GroupSettings _settings = context.Settings;
+    private DecisionPipeline? _pipeline;
+
+    // The batch that waits for a rollback base to be read, or for a checkpoint to be written.
+    private EntryBatch? _interrupted;
+
+    public void Apply(ApplyEntries request)
+    {
+        using (SmrTracing.StartApply(_settings.Name, request.Entries.Span[0].Index.Value, request.Entries.Length))
+            Continue(new EntryBatch(request));
+    }
+
+    /// <summary>Continues the interrupted batch, if there is one.</summary>
+    public void Resume()
+    {
+        if (_interrupted is not { } batch)
+            return;
+        _interrupted = null;
+        Continue(batch);
+    }
+
+    public void DropInterrupted() => _interrupted = null;
+
+    public void OnPipelineMessage(IPipelineMessage message)
+    {
+        switch (message)
+        {
+            case DecideCommands commands:
+                _pipeline?.Add(commands);
+                break;
+            case ContinueDeciding signal:
+                _pipeline?.OnContinue(signal);
+                break;
+            case DecisionsReturned returned:
+                _pipeline?.OnReturned(returned);
+                break;
+            case StartDeciding start:
+                StopPipeline();
+                _pipeline = new DecisionPipeline(start, context.Versions, _entries, _settings, context.Actor, context.Log);
+                break;
+            case StopDeciding:
+                StopPipeline();
+                break;
+        }
+
+        _pipeline?.Run();
+    }
+
+    /// <summary>Stops deciding, which also cancels asynchronous handlers.</summary>
+    public void StopPipeline()
+    {
+        _pipeline?.Stop();
+        _pipeline = null;
+    }
+
+    /// <summary>Applies the rest of a batch. A rollback that must read from the store interrupts it, as may a checkpoint.</summary>
+    private void Continue(EntryBatch batch)
+    {
+        var entries = batch.Entries.Span;
+        while (batch.Next < entries.Length)
+        {
+            var entry = entries[batch.Next];
+            if (tables.IsCovered(entry))
+            {
+                batch.Complete(new Outcome(ReplyKind.Refused, entry.Id, default));
+                continue;
+            }
+
+            if (tables.IsOverlayFull && WaitsForCheckpoint(batch))
+                return;
+            var outcome = _entries.Run(entry, entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand);
+            _pipeline?.OnApplied(entry, batch.Waiter, outcome);
+            var isOwnTimer = batch.Waiter < 0;
+            batch.Complete(outcome);
+            if (outcome.Kind == ReplyKind.Failed && (entry.Kind.Unchecked == EntryKind.TimeDue || isOwnTimer))
+                context.Log.Warning(
+                    "The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}",
+                    _settings.Name,
+                    entry.Id,
+                    Encoding.UTF8.GetString(outcome.Payload.Span));
+            if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0
+                && (!_entries.Results.ExpectsReceipts || _entries.ReplicatesDecisions) && _entries.Results.PendingAcceptance is null)
+                context.Report(new DigestReached(entry.Index, _entries.Chain.Digest()));
+            if (entry.Kind == EntryKind.MachineVersion)
+                OnVersionChanged();
+            if (!rollback.TrySettle(entry))
+            {
+                _interrupted = batch;
+                return;
+            }
+        }
+
+        reporter.Report(batch);
+        if (!tables.IsWriting && tables.IsOverlayFull)
+            tables.BeginCheckpoint();
+        _pipeline?.Run();
+    }
+
+    /// <summary>
+    /// Called between two entries while the overlay is full. Returns true if the batch must wait for the previous checkpoint. It never
+    /// waits for one that needs a receipt, because that is among the later entries.
+    /// </summary>
+    private bool WaitsForCheckpoint(EntryBatch batch)
+    {
+        if (tables.AwaitsReceipt)
+            return false;
+        if (batch.HasUnreported)
+            reporter.Report(batch);
+        if (!tables.IsWriting)
+        {
+            tables.BeginCheckpoint();
+            return false;
+        }
+
+        (context.Mode, _interrupted) = (new MachineMode.AwaitingCheckpoint(), batch);
+        return true;
+    }
+
+    /// <summary>
+    /// Starts a new rollback base after a version change, so that new code never replays commands from before the change.
+    /// </summary>
+    private void OnVersionChanged()
+    {
+        var at = _entries.Position.At;
+        rollback.Begin(rollback.TakeBase(at.Index));
+        context.Log.Info(
+            "Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, context.Versions.ActiveVersion, at);
+        reporter.ReportVersion();
+    }
+}

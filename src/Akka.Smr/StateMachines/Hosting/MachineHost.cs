@@ -1,0 +1,244 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Pipeline;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>
+/// Connects the replica to the user's handlers. It passes the replica's messages, in order, to the other classes of this folder. Messages
+/// that need the state are queued while the state is incomplete. See <see cref="MachineMode"/>.
+/// </summary>
+internal sealed class MachineHost
+{
+    private const string DivergedReason = "The state has diverged from the results in the log.";
+
+    private readonly Queue<object> _waiting = new();
+    private readonly MachineContext _context;
+    private readonly TableCheckpoints _tables;
+    private readonly ProgressReporter _reporter;
+    private readonly EntryApplier _applier;
+    private readonly QueryRunner _queries;
+    private readonly StateSaver _saver;
+    private readonly StateLoader _loader;
+    private readonly LoggedRestore _restore;
+
+    public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
+    {
+        var settings = start.Settings;
+        var entries = new EntryRunner(versions, settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
+        _context = new MachineContext(versions, entries, start, actor, log);
+        _tables = new TableCheckpoints(_context);
+        _reporter = new ProgressReporter(_context, _tables);
+        var rollback = new StateRollback(_context);
+        var backups = new BackupRunner(_context, rollback, _tables);
+        _applier = new EntryApplier(_context, rollback, _tables, _reporter);
+        _queries = new QueryRunner(_context);
+        _saver = new StateSaver(_context, rollback, _tables);
+        _restore = new LoggedRestore(_context, backups, rollback, _reporter);
+        _loader = new StateLoader(_context, rollback, _tables, _restore, _reporter);
+        Replay = new BackupReplayCheck(_context, backups, rollback, _tables);
+
+        versions.SetRunner(entries);
+        (entries.Results.IsEnabled, entries.Results.PendingAcceptance) = (settings.DigestIntervalEntries > 0, start.PendingAcceptance);
+        versions.ReportLossesTo(
+            loss => _context.Report(new SerializationLossFound(loss)), settings.LossyState, GroupOrigin.IsChecked(start.Group));
+        rollback.Begin(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
+    }
+
+    /// <summary>Creates other instances of all versions, for <see cref="TryUpgrade"/>; null for a host without a replica.</summary>
+    public Func<StateMachineVersions>? CreateVersions { get; init; }
+
+    /// <summary>Replays a backup, on a host without a replica.</summary>
+    public BackupReplayCheck Replay { get; }
+
+    /// <inheritdoc cref="ProgressReporter.ReportVersion" />
+    public void ReportVersion() => _reporter.ReportVersion();
+
+    /// <inheritdoc cref="EntryApplier.StopPipeline" />
+    public void StopPipeline() => _applier.StopPipeline();
+
+    /// <summary>Handles a message from the replica or its snapshot store. Returns false for any other message.</summary>
+    public bool Receive(object message)
+    {
+        if (message is not ILocalMessage)
+            return false;
+        if (_context.Mode is MachineMode.Failed)
+            return true;
+
+        try
+        {
+            var isHandled = (_context.Mode is MachineMode.Diverged && RefuseAsDiverged(message)) || Handle(message);
+            _context.Versions.Rows?.ThrowIfFaulted();
+            _context.Versions.Rows?.Release();
+            return isHandled;
+        }
+        catch (ResultMismatchException mismatch)
+        {
+            Diverge(mismatch);
+            return true;
+        }
+        catch (Exception cause)
+        {
+            Fail(cause);
+            return true;
+        }
+    }
+
+    private bool Handle(object message)
+    {
+        switch (message)
+        {
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade
+                when _context.Mode.QueuesMessages:
+                // The replica limits its outstanding requests, which also bounds this queue.
+                _waiting.Enqueue(message);
+                return true;
+            case ApplyEntries apply:
+                _applier.Apply(apply);
+                return true;
+            case IPipelineMessage deciding:
+                _applier.OnPipelineMessage(deciding);
+                return true;
+            case ExpectResults expected:
+                _context.Entries.Results.Expect(expected.Receipts);
+                return true;
+            case RunQueries queries:
+                _queries.Run(queries);
+                return true;
+            case ComputeDigest digest:
+                _queries.Answer(digest);
+                return true;
+            case TryUpgrade trial:
+                var failure = _context.Versions.TryConversion(trial.Version, _context.Settings.LossyState, CreateVersions!);
+                _context.Report(new UpgradeTried(_context.Entries.Position.At.Index, failure));
+                return true;
+            case DescribeScheduledWork:
+                _context.Report(_context.Entries.ScheduledWork.Describe());
+                return true;
+            case TakeSnapshot take:
+                _saver.Take(take);
+                return true;
+            case SnapshotAppended appended:
+                _saver.OnAppended(appended.Id);
+                return true;
+            case SnapshotNotStored lost:
+                _saver.ReleaseTaker(lost.Id);
+                return true;
+            case SnapshotStored stored:
+                _saver.OnStored(stored.Snapshot);
+                return true;
+            case RestoreSnapshot restore:
+                OnRestoreSnapshot(restore);
+                return true;
+            case PrepareSuccessor prepare:
+                new SuccessorPreparation(_context, _tables).Run(prepare);
+                return true;
+            case SnapshotRead read:
+                if (_loader.OnRead(read))
+                    RunWaiting();
+                return true;
+            case SnapshotUnreadable unreadable:
+                _loader.OnUnreadable(unreadable);
+                return true;
+            case TablesOpened opened:
+                if (_loader.OnTablesOpened(opened))
+                    RunWaiting();
+                return true;
+            case CheckpointWritten written:
+                if (_tables.OnWritten(written))
+                    RunWaiting();
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private Outcome ApplyBackupPart(Entry entry) => _restore.ApplyPart(entry);
+
+    private void OnRestoreSnapshot(RestoreSnapshot request)
+    {
+        _saver.AbandonTaking("A snapshot is being installed.");
+        DropQueuedEntries();
+        _applier.DropInterrupted();
+        if (_loader.Begin(request))
+            RunWaiting();
+    }
+
+    /// <summary>
+    /// Drops queued entries, which the incoming snapshot covers. Queued queries and digest requests are still valid after it.
+    /// </summary>
+    private void DropQueuedEntries()
+    {
+        for (var count = _waiting.Count; count > 0; count--)
+        {
+            var message = _waiting.Dequeue();
+            if (message is TakeSnapshot take)
+                _context.Abandon(take.Store, take.Snapshot.Id, "A snapshot is being installed.");
+            else if (message is not ApplyEntries)
+                _waiting.Enqueue(message);
+        }
+    }
+
+    /// <summary>Resumes work once the state is complete again: first the interrupted batch, then the queued messages in order.</summary>
+    private void RunWaiting()
+    {
+        _applier.Resume();
+        while (!_context.Mode.QueuesMessages && _waiting.TryDequeue(out var message))
+            Handle(message);
+    }
+
+    /// <summary>Stops applying entries. The replica stops, and starts a new state machine once the missing resource is back.</summary>
+    private void Fail(Exception cause)
+    {
+        _context.Mode = new MachineMode.Failed();
+        StopPipeline();
+        _saver.AbandonTaking("The state machine has failed.");
+        _waiting.Clear();
+        _applier.DropInterrupted();
+        var at = _context.Entries.Position.At.Index.Next;
+        _context.Report(new MachineFailed(at, cause) { IsCausedByCheckpoint = cause is CheckpointRestoreException });
+    }
+
+    private void Diverge(ResultMismatchException mismatch)
+    {
+        _context.Mode = new MachineMode.Diverged();
+        _applier.DropInterrupted();
+        _context.Versions.Rows?.Release();
+        StopPipeline();
+        _context.Report(new MachineFailed(mismatch.Index ?? _context.Entries.Position.At.Index.Next, mismatch));
+        _saver.AbandonTaking(DivergedReason);
+        while (_waiting.TryDequeue(out var message))
+            RefuseAsDiverged(message);
+    }
+
+    /// <summary>Refuses a message that needs the state. Returns false for any other message.</summary>
+    private bool RefuseAsDiverged(object message)
+    {
+        switch (message)
+        {
+            case RunQueries request:
+                var outcomes = new Outcome[request.Queries.Length];
+                Array.Fill(outcomes, new Outcome(ReplyKind.Refused, _context.Entries.Position.At, default));
+                _context.Report(new QueriesRun(request.Queries, outcomes));
+                return true;
+            case TakeSnapshot take:
+                _context.Abandon(take.Store, take.Snapshot.Id, DivergedReason);
+                return true;
+            case ComputeDigest digest:
+                digest.ReplyTo.Tell(new AdministrationDone(false, false, DivergedReason, null), _context.Self);
+                return true;
+            case TryUpgrade:
+                _context.Report(new UpgradeTried(_context.Entries.Position.At.Index, $"The upgrade cannot be tried. {DivergedReason}"));
+                return true;
+            default:
+                return message is ApplyEntries or DescribeScheduledWork or IPipelineMessage;
+        }
+    }
+}

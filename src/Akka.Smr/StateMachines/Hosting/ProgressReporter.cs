@@ -1,0 +1,89 @@
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>Reports the active version, the applied entries and their results to the replica.</summary>
+internal sealed class ProgressReporter(MachineContext context, TableCheckpoints tables)
+{
+    private readonly StateMachineVersions _versions = context.Versions;
+    private readonly EntryRunner _entries = context.Entries;
+    private readonly UserJson _json = UserJson.Of(context.Actor.System.Serialization);
+    private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap, bool UsesTables) _reported;
+
+    /// <summary>True if the restored snapshot has an earlier format, and the replica has not been told yet.</summary>
+    public bool IsSnapshotOutdated { get; set; }
+
+    /// <summary>
+    /// Reports the active version and its command reader to the replica, unless nothing has changed since the last report.
+    /// </summary>
+    public void ReportVersion()
+    {
+        var awaitsBackup = context.Mode is MachineMode.AwaitingBackup;
+        var current = (_versions.ActiveVersion, awaitsBackup, _entries.Forks.LastGap, UsesTables: tables.AreInUse);
+        if (_reported == current)
+            return;
+        _reported = current;
+        var machine = awaitsBackup ? null : _versions.CurrentOrNull;
+        context.Report(
+            new MachineStarted(machine?.Definition.Handlers.Describe(_json.BoundNameOf) ?? [])
+            {
+                Reader = machine?.NewReader(),
+                Version = _versions.ActiveVersion,
+                Newest = _versions.Newest.Definition.Version,
+                NextConversion = _versions.NextConversion,
+                MayRenameTable = _versions.MayRenameTable,
+                CanDecide = _versions.Newest.Decisions is not null,
+                HasTables = _versions.Rows is not null,
+                UsesTables = current.UsesTables,
+                AwaitsBackup = awaitsBackup,
+                Forks = _entries.Forks,
+            });
+    }
+
+    /// <summary>Reports the entries of a batch that were applied since its last report.</summary>
+    public void Report(EntryBatch batch)
+    {
+        if (_versions.Rows is not null)
+            ReportVersion();
+        context.Report(
+            WithResults(batch.TakeApplied()) with
+            {
+                ScheduledWork = _entries.ScheduledWork.TakeUpdate(),
+                Feed = _entries.ScheduledWork.Feed.TakeUpdate(),
+                Decisions = _entries.DecisionProgress,
+            });
+    }
+
+    public void ReportRestored(LogIndex at)
+    {
+        ReportVersion();
+        var feed = _entries.ScheduledWork.Feed.TakeUpdate();
+        var restored = new EntriesApplied(at, default, default) { Feed = feed, Decisions = _entries.DecisionProgress, IsRestored = true };
+        context.Report(WithResults(restored) with { Checkpoint = tables.HasCheckpoint ? _entries.Position : null });
+    }
+
+    private EntriesApplied WithResults(EntriesApplied applied) => applied with
+    {
+        Confirmed = _entries.Results.ConfirmedUpTo(applied.UpTo),
+        Hashes = _entries.Results.TakeHashes(),
+        ZeroMembers = _entries.Results.TakeZeroMembers(),
+        IsSnapshotOutdated = !applied.IsRestored && TakeOutdatedSnapshot(),
+        ExpectsReceipts = _entries.Results.ExpectsReceipts,
+        HasStrictEntries = _entries.HasStrictEntries,
+        IsAccepting = _entries.Results.PendingAcceptance is not null,
+        IdempotencyKeys = _entries.Keys.Count,
+    };
+
+    /// <summary>
+    /// Returns true once if the restored snapshot has an earlier format. A default that is added later does not apply to that format, so
+    /// no member may keep it longer than the others. A receipt or a strict entry shows that the group cannot return to version 1.0.0.
+    /// </summary>
+    private bool TakeOutdatedSnapshot()
+    {
+        var isDue = IsSnapshotOutdated && (_entries.Results.ExpectsReceipts || _entries.HasStrictEntries);
+        IsSnapshotOutdated &= !isDue;
+        return isDue;
+    }
+}

@@ -1,0 +1,58 @@
+using Akka.Event;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>Answers the requests that only read the state: queries and digests.</summary>
+internal sealed class QueryRunner(MachineContext context)
+{
+    private readonly EntryRunner _entries = context.Entries;
+
+    public void Run(RunQueries request)
+    {
+        var outcomes = new Outcome[request.Queries.Length];
+        for (var i = 0; i < outcomes.Length; i++)
+            outcomes[i] = Answer(request.Queries.Span[i]);
+        context.Report(new QueriesRun(request.Queries, outcomes));
+    }
+
+    public void Answer(ComputeDigest request)
+    {
+        var chain = Convert.ToHexStringLower(_entries.Chain.Digest());
+        request.ReplyTo.Tell(
+            new DigestAnswer(new StateDigest(_entries.Position.At.Index.Value, chain, DigestOfState(), DigestOfSessions())), context.Self);
+    }
+
+    // A group that awaits a backup has no state yet.
+    private Outcome Answer(in PendingQuery query) =>
+        context.Mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default)
+        : query.Refusal is { } refusal
+            ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
+            : _entries.Query(query.Payload);
+
+    private string DigestOfSessions()
+    {
+        using var writer = new HashingWriter();
+        _entries.Sessions.SaveConverted(writer, RecordedOutcome.Compared);
+        return Convert.ToHexStringLower(writer.Digest());
+    }
+
+    private string? DigestOfState()
+    {
+        if (context.Versions.CurrentOrNull?.Definition.Digest is not { } write)
+            return null;
+        try
+        {
+            using var writer = new HashingWriter();
+            write(writer);
+            return Convert.ToHexStringLower(writer.Digest());
+        }
+        catch (Exception thrown)
+        {
+            // Writing the digest only reads the state, so the state is intact. The chain still serves as a digest.
+            context.Log.Error(thrown, "The state machine of group {0} could not write its state for a digest", context.Settings.Name);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>Writes snapshots to the store, one at a time and piece by piece.</summary>
+internal sealed class StateSaver(MachineContext context, StateRollback rollback, TableCheckpoints tables)
+{
+    private SnapshotTaker? _taker;
+
+    public void Take(TakeSnapshot request)
+    {
+        AbandonTaking("Another snapshot was requested.");
+        if (tables.AreInUse)
+        {
+            tables.TakeMarker(request);
+            return;
+        }
+
+        if (request.Snapshot.Id != context.Entries.Position.At)
+        {
+            context.Abandon(request.Store, request.Snapshot.Id, $"The state has already advanced to {context.Entries.Position.At}.");
+            return;
+        }
+
+        if (context.Mode is MachineMode.AwaitingBackup)
+        {
+            context.Abandon(request.Store, request.Snapshot.Id, "The group is being restored from a backup.");
+            return;
+        }
+
+        if (!context.TrustsCheckpoints)
+        {
+            context.Abandon(
+                request.Store, request.Snapshot.Id,
+                "The state machine's code threw while restoring its state. "
+                + "Until that is fixed, no snapshot is taken and nothing replaces the log.");
+            return;
+        }
+
+        try
+        {
+            _taker = new SnapshotTaker(request, context.Entries, context.Versions, context.Settings);
+        }
+        catch (Exception thrown)
+        {
+            OnTakingFailed(request.Store, request.Snapshot.Id, thrown);
+            return;
+        }
+
+        ContinueTaking(request.Snapshot.Id);
+    }
+
+    /// <summary>Called when the store has accepted a piece and verified that its parts can be deserialized.</summary>
+    public void OnAppended(EntryId id)
+    {
+        if (_taker is { IsComplete: true } taker && taker.Id == id && taker.Checkpoint is { } checkpoint)
+            rollback.Advance(checkpoint);
+        else
+            ContinueTaking(id);
+    }
+
+    /// <summary>
+    /// Called when this replica's own snapshot is durable. It becomes the rollback base of a state too large for a checkpoint.
+    /// </summary>
+    public void OnStored(SnapshotMeta snapshot)
+    {
+        if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
+            return;
+        ReleaseTaker(snapshot.Id);
+        if (!rollback.IsEnabled || taker.Checkpoint is not null)
+            return;
+        rollback.Advance(snapshot, taker.Store);
+
+        // A rollback in progress is reading the older snapshot, but the commands to replay on it were just discarded. Restart it.
+        if (context.Mode is MachineMode.Restoring { Restorer.IsRollback: true })
+            context.BeginReading(snapshot, taker.Store, isRollback: true);
+    }
+
+    public void AbandonTaking(string reason)
+    {
+        tables.AbandonMarker(reason);
+        if (_taker is { IsComplete: false } taker)
+            context.Abandon(taker.Store, taker.Id, reason);
+        if (_taker is not null)
+            ReleaseTaker(_taker.Id);
+    }
+
+    public void ReleaseTaker(EntryId id)
+    {
+        if (_taker is not { } taker || taker.Id != id)
+            return;
+        _taker = null;
+        taker.Release();
+    }
+
+    private void ContinueTaking(EntryId id)
+    {
+        if (_taker is not { IsComplete: false } taker || taker.Id != id)
+            return;
+        try
+        {
+            taker.Store.Tell(taker.Next(), context.Self);
+        }
+        catch (Exception thrown)
+        {
+            ReleaseTaker(id);
+            OnTakingFailed(taker.Store, id, thrown);
+        }
+    }
+
+    /// <summary>Abandons this snapshot. The state itself is unaffected.</summary>
+    private void OnTakingFailed(IActorRef store, EntryId id, Exception thrown)
+    {
+        context.Log.Error(thrown, "The state machine of group {0} could not take its snapshot {1}", context.Settings.Name, id);
+        context.Abandon(store, id, thrown.Message);
+    }
+}

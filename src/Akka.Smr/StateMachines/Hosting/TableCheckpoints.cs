@@ -1,0 +1,193 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Tables;
+using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>
+/// Writes checkpoints of a state that is on disk, and opens it. Checkpoints follow the size of the overlay, and a snapshot is only a
+/// <see cref="TableMarker"/> for one that is durable. So the file may be ahead of the snapshot, and the entries that it covers are skipped.
+/// </summary>
+internal sealed class TableCheckpoints(MachineContext context)
+{
+    private readonly StateMachineVersions _versions = context.Versions;
+    private readonly EntryRunner _entries = context.Entries;
+    private readonly GroupSettings _settings = context.Settings;
+
+    // The last entry of the checkpoint in the file, and of the one that is being written.
+    private EntryId? _written;
+    private EntryId? _writing;
+
+    // The snapshot that waits for a checkpoint.
+    private TakeSnapshot? _marker;
+
+    // The size of the overlay when the last checkpoint could not be taken; zero if it could.
+    private long _failedAtBytes;
+
+    /// <summary>True if the next checkpoint is the initial state of a successor group.</summary>
+    public bool FoundsGroup { get; set; }
+
+    public bool HasCheckpoint => _written is not null;
+
+    public bool IsWriting => _writing is not null;
+
+    /// <summary>True if the checkpoint in progress is held back until a receipt confirms its results.</summary>
+    public bool AwaitsReceipt => IsWriting && !IsWritingConfirmed;
+
+    public bool AreInUse => _written is not null || _writing is not null
+        || (_versions.CurrentOrNull?.Definition is { Rows: not null } definition && definition.UsesRows?.Invoke() != false);
+
+    public bool IsOverlayFull => _versions.Rows?.OverlayBytes >= _settings.Tables.OverlayBytes + (2 * _failedAtBytes) && AreInUse;
+
+    private bool IsWritingConfirmed =>
+        _entries.Results.PendingAcceptance is null && _entries.Results.ConfirmedUpTo(_entries.Position.At.Index) >= _writing?.Index;
+
+    private TableRows RequiredRows => _versions.Rows ?? throw new UnknownVersionException(
+        "the group keeps its state on disk, but the state machine on this node has no tables.");
+
+    /// <summary>Returns true if the checkpoint that was opened already covers an entry.</summary>
+    public bool IsCovered(Entry entry) =>
+        _written is { } written && entry.Index <= written.Index && _entries.Position.At == written
+        && (entry.Index < written.Index || entry.Id == written
+            ? true
+            : throw new InvalidDataException($"The tables end at entry {written}, but the log has {entry.Id} there."));
+
+    public void TakeMarker(TakeSnapshot request)
+    {
+        _marker = request;
+        ContinueMarker();
+    }
+
+    public void AbandonMarker(string reason)
+    {
+        if (_marker is { } request)
+            context.Abandon(request.Store, request.Snapshot.Id, reason);
+        _marker = null;
+    }
+
+    /// <summary>Freezes the overlay. All applied entries must have been reported, so that the replica knows their events.</summary>
+    public void BeginCheckpoint()
+    {
+        var (rows, at) = (RequiredRows, _entries.Position.At);
+        byte[] root;
+        try
+        {
+            root = SnapshotTaker.TakeWhole(at, Enum.GetValues<PayloadFormatVersion>().Max(), _entries, _versions, _settings);
+        }
+        catch (Exception thrown) when (thrown is not TableFileException)
+        {
+            context.Log.Error(thrown, "The state machine of group {0} could not take a checkpoint at {1}", _settings.Name, at);
+            _failedAtBytes = rows.OverlayBytes;
+            AbandonMarker(thrown.Message);
+            return;
+        }
+
+        (_writing, _failedAtBytes) = (at, 0);
+        var checkpoint = new TableCheckpoint(rows.Generation, at, rows.Freeze(), root);
+        context.Report(checkpoint with { IsFirst = _written is null, FoundsGroup = FoundsGroup });
+    }
+
+    /// <summary>Handles a durable checkpoint. Returns true if a batch was waiting for it.</summary>
+    public bool OnWritten(CheckpointWritten written)
+    {
+        if (written.Generation != RequiredRows.Generation)
+            return false;
+        RequiredRows.OnCheckpointWritten(written.View);
+        (_written, _writing) = (_writing, null);
+        if (context.Mode is MachineMode.Diverged)
+            return false;
+        ContinueMarker();
+        if (context.Mode is not MachineMode.AwaitingCheckpoint)
+            return false;
+        context.Mode = new MachineMode.Running();
+        return true;
+    }
+
+    public void Reset()
+    {
+        _versions.Rows?.Reset(null);
+        (_written, _writing, _failedAtBytes) = (null, null, 0);
+    }
+
+    public void BeginOpening(SnapshotMeta marker)
+    {
+        context.Mode = new MachineMode.OpeningTables(marker);
+        context.Report(new OpenTables(marker.Id.Index.Value, RequiredRows.Generation));
+    }
+
+    /// <summary>Loads the state from an opened file. Returns false for the reply to an outdated request.</summary>
+    public bool TryLoad(SnapshotMeta marker, TablesOpened opened)
+    {
+        if (opened.Generation != RequiredRows.Generation)
+            return false;
+        RequiredRows.Reset(opened.View);
+        RestoreRoot(marker, opened.At, opened.Root);
+        _written = opened.At;
+        WarnOfUndeclaredTables();
+        return true;
+    }
+
+    /// <summary>Loads the tables of a backup into memory, for a replay check.</summary>
+    public void LoadBackupTables(BackupFile backup)
+    {
+        foreach (var page in PageSource.FromBackup(backup))
+        {
+            foreach (var change in page.Changes)
+                RequiredRows.Load(change.Row);
+            if (page.Summary is not { At: var at })
+                continue;
+            RestoreRoot(backup.Header.Snapshot, at, page.Root);
+            _written = at;
+        }
+    }
+
+    private void ContinueMarker()
+    {
+        if (_marker is not { } request)
+            return;
+        if (_written?.Index >= request.Snapshot.Id.Index)
+        {
+            _marker = null;
+            request.Store.Tell(new AppendSnapshot(request.Snapshot.Id, TableMarker.Bytes, IsLast: true), context.Self);
+            return;
+        }
+
+        if (_writing is null)
+            BeginCheckpoint();
+        if (AwaitsReceipt)
+            context.Report(new CheckpointAwaitsReceipt());
+    }
+
+    private void WarnOfUndeclaredTables()
+    {
+        if (_versions.Newest.Machine is not TableStateMachine machine)
+            return;
+        foreach (var name in StoredTables.Undeclared(RequiredRows, machine))
+        {
+            context.Log.Warning(
+                "Group {0} has rows in the table \"{1}\", which {2} does not declare. If the table was renamed, restore its name: rows do "
+                + "not move to a new name. If it is no longer needed, declare it and clear it in a command.",
+                _settings.Name, name, machine.GetType());
+        }
+    }
+
+    private void RestoreRoot(SnapshotMeta marker, EntryId at, byte[] root)
+    {
+        var restorer = new SnapshotRestorer(marker with { Id = at, Length = root.Length }, ActorRefs.Nobody, _versions, _settings)
+        {
+            IsTableRoot = true,
+        };
+        restorer.ApplyOrExplain(new SnapshotRead(at, 0, root, IsLast: true));
+        if (StoredTables.FindRename(RequiredRows, restorer.Header.Tables, _versions.Current.Machine) is { } rename)
+            throw new UnknownVersionException(rename);
+        context.Adopt(restorer);
+    }
+}

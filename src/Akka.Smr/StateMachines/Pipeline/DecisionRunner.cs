@@ -1,0 +1,98 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.StateMachines.Pipeline;
+
+/// <summary>Calls an <see cref="ICommandDecider"/> with the context that its handlers need, to make decisions and to apply them.</summary>
+internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization)
+{
+    public ICommandDecider Decider { get; } = definition.Decider!;
+
+    /// <summary>Starts an asynchronous handler, with a context of its own.</summary>
+    public IAsyncDecision Start(object command, object prepared, in LoggedDecision head, CancellationToken cancellationToken)
+    {
+        var own = new ApplyContext { ActiveVersion = context.ActiveVersion };
+        own.EnterAsyncDecision(head.At.Term, head.ClusterTimeTicks, head.UtcTicks, head.Seed);
+        return Decider.Start(command, prepared, own, cancellationToken);
+    }
+
+    /// <summary>
+    /// Decides a command. Every exception becomes a failure of the command: no other replica runs the handler, so none can disagree.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="prepared">See <see cref="ICommandDecider.Prepare(object, object)"/>.</param>
+    /// <param name="started">The command's asynchronous handler, which has completed; null for a synchronous one.</param>
+    /// <param name="head">The position, times, seed and origin of the decision, and the change that a failure makes.</param>
+    /// <param name="format">The format of the reply.</param>
+    /// <returns>The decision, and its draft unless it is a failure.</returns>
+    public (LoggedDecision Decision, DecisionDraft? Draft) Decide(
+        object command, object prepared, IAsyncDecision? started, in LoggedDecision head, PayloadFormatVersion format)
+    {
+        string refusal;
+        context.EnterDecision(head.At, head.ClusterTimeTicks, head.UtcTicks, head.Seed);
+        definition.Rows?.IsReadOnly = true;
+        try
+        {
+            if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
+            {
+                definition.Rows?.ThrowIfFaulted();
+                using var check = new PayloadCheckScope(definition.Losses.Replies);
+                var reply = UserPayload.EncodeByName(serialization, CommandRunner.ThrowIfTask(draft.Reply), PayloadUse.Reply, format);
+                return (head with { Reply = reply, Change = draft.Change }, draft);
+            }
+        }
+        catch (Exception thrown)
+        {
+            refusal = CommandRunner.MessageOf(thrown);
+        }
+        finally
+        {
+            definition.Rows?.IsReadOnly = false;
+            context.Leave();
+        }
+
+        definition.Rows?.ThrowIfFaulted();
+        return (head.Failed(refusal), null);
+    }
+
+    /// <inheritdoc cref="ICommandDecider.Stage" />
+    public object Stage(in LoggedDecision decision, bool verifies)
+    {
+        context.EnterDecision(decision.At, decision.ClusterTimeTicks, decision.UtcTicks, decision.Seed);
+        definition.Rows?.IsReadOnly = true;
+        try
+        {
+            return Decider.Stage(decision.Change, verifies);
+        }
+        catch (Exception)
+        {
+            // A failed read is not a contradicted result.
+            definition.Rows?.ThrowIfFaulted();
+            throw;
+        }
+        finally
+        {
+            definition.Rows?.IsReadOnly = false;
+            context.Leave();
+        }
+    }
+
+    /// <summary>Applies a staged decision. The delays of its timers and the ids of its effects derive from the entry.</summary>
+    public void Commit(Entry entry, object staged)
+    {
+        var work = definition.ScheduledWork;
+        work.Enter(entry, PayloadFormatVersion.Second, serialization, checker: null);
+        try
+        {
+            Decider.Commit(staged);
+            definition.Rows?.Accept();
+            work.Accept();
+        }
+        finally
+        {
+            work.Leave();
+        }
+    }
+}
