@@ -191,7 +191,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         follower.HeldUntil = null;
         if (follower.IsSelf || follower.State == ProgressState.Snapshot)
             return;
-        if (follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum())
+        if (IsSpareWitness(follower) && follower.Match >= LastSendableIndex(follower))
             return;
         if (follower.Next <= state.Log.Base.Index)
         {
@@ -261,8 +261,17 @@ internal sealed class Replication(RaftState state, Followers followers)
     {
         if (!follower.Member.IsWitness)
             return state.Log.Last.Index;
+        if (IsSpareWitness(follower))
+            return LogIndex.Min(state.Storage.Durable, state.Configurations.AsOf(state.Commit).Index);
         return follower.Member.IsVoter ? LogIndex.Min(state.Storage.Durable, followers.MatchIgnoringWitnesses()) : state.Storage.Durable;
     }
+
+    /// <summary>
+    /// Returns true for a voting witness that no commit needs. It gets the log only up to the committed configuration, from which it knows
+    /// that it is a member, and who the others are.
+    /// </summary>
+    private bool IsSpareWitness(Progress follower) =>
+        follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum();
 
     private void RequestAcknowledgement(Progress follower, LogIndex verified)
     {

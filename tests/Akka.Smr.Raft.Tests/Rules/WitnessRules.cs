@@ -54,6 +54,22 @@ public sealed class WitnessRules
     }
 
     [Fact]
+    public void Witness_that_no_commit_needs_gets_the_committed_configuration_and_nothing_after_it()
+    {
+        var group = Group();
+        group.AddBlank(TestGroup.Named(4), MemberKind.Full);
+        group.Change(group[1], [.. group[1].Replica.Configuration!.Members, new Member(TestGroup.Named(4), MemberRole.Learner)]);
+        group.Run(TimeSpan.FromSeconds(1));
+        var configured = group[1].Replica.LastEntry;
+
+        group.Propose(group[1], "x");
+        group.Run(TimeSpan.FromSeconds(1));
+
+        Assert.NotNull(group[3].Replica.Configuration!.Find(TestGroup.Named(4)));
+        Assert.Equal(configured, group[3].Replica.LastEntry);
+    }
+
+    [Fact]
     public void Data_member_with_a_stalled_disk_counts_as_unresponsive()
     {
         var group = Group();
