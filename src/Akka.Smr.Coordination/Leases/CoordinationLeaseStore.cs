@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Sessions;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Leases;
 
@@ -52,10 +53,12 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
 
     /// <summary>
     /// Returns the coordination service. The first call starts it on the thread pool, because the caller may be an actor that the cluster's
-    /// start-up is waiting for. A failed start is retried on the next call.
+    /// start-up is waiting for. A failed start is retried on the next call. A simulation has only one thread.
     /// </summary>
     private Task<Coordination> Service()
     {
+        if (system.Scheduler is ISimulatedScheduler)
+            return Task.FromResult(Coordination.Get(system));
         lock (_loading)
         {
             if (_service is null or { IsFaulted: true })

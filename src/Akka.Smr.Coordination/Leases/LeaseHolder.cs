@@ -122,7 +122,9 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
                 // A session that has ended in the meantime cannot be reused.
                 if (session is { IsAlive: false })
                     session = CloseInBackground(session);
-                await Task.Delay(backoff, clock, cancellation).ConfigureAwait(false);
+
+                // A cancelled Task.Delay would continue on the thread pool, even in a simulation.
+                await Task.Delay(backoff, clock, CancellationToken.None).WaitAsync(cancellation).ConfigureAwait(false);
             }
         }
         finally

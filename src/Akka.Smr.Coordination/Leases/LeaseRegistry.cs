@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Leases;
 
@@ -18,9 +19,12 @@ internal sealed class LeaseRegistry : IExtension
     {
         _system = system;
         Store = new CoordinationLeaseStore(system);
+        Clock = system.Scheduler is ISimulatedScheduler ? new SchedulerTimeProvider(system.Scheduler) : TimeProvider.System;
     }
 
     public ILeaseStore Store { get; }
+
+    public TimeProvider Clock { get; }
 
     public static LeaseRegistry Get(ActorSystem system) => system.WithExtension<LeaseRegistry, Provider>();
 
@@ -29,7 +33,7 @@ internal sealed class LeaseRegistry : IExtension
     {
         _leases[lease.Settings.LeaseName] = lease;
         if (Interlocked.Exchange(ref _probeStarted, 1) == 0)
-            _ = new LeaseStartupProbe(Store, times, Logging.GetLogger(_system, typeof(SmrLease)), TimeProvider.System).Run(Ended());
+            _ = new LeaseStartupProbe(Store, times, Logging.GetLogger(_system, typeof(SmrLease)), Clock).Run(Ended());
     }
 
     /// <summary>Finds the lease of the singleton or shard at or above a path, using Akka.NET's naming scheme for leases.</summary>
@@ -50,7 +54,8 @@ internal sealed class LeaseRegistry : IExtension
     private CancellationToken Ended()
     {
         var ended = new CancellationTokenSource();
-        _ = _system.WhenTerminated.ContinueWith(_ => ended.Cancel(), TaskScheduler.Default);
+        _ = _system.WhenTerminated.ContinueWith(
+            _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return ended.Token;
     }
 

@@ -32,7 +32,7 @@ public sealed class SmrLease : Lease
         ArgumentNullException.ThrowIfNull(system);
         var times = LeaseTimes.Create(settings, system.Settings.Config, system.Name);
         var leases = LeaseRegistry.Get(system);
-        _holder = new LeaseHolder(settings.LeaseName, settings.OwnerName, times, leases.Store, TimeProvider.System);
+        _holder = new LeaseHolder(settings.LeaseName, settings.OwnerName, times, leases.Store, leases.Clock);
         leases.Add(this, times);
     }
 
