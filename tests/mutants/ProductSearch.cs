@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Akka.Smr.Mutants;
@@ -6,20 +7,24 @@ namespace Akka.Smr.Mutants;
 internal static partial class ProductSearch
 {
     private const string Seeds = "200";
+    private const int Variants = 30;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(40);
 
     private static readonly Dictionary<string, string> OneProcessor = new() { ["DOTNET_PROCESSOR_COUNT"] = "1" };
 
-    /// <summary>Runs the known plans first. A change of timing can make them miss, so the search continues with drawn plans.</summary>
+    /// <summary>
+    /// Runs the known plans first. A change of timing can make one miss, so its workloads and actions are then tried under further seeds.
+    /// Drawn plans come last.
+    /// </summary>
     /// <param name="mutated">The simulation's assembly beside the mutant.</param>
     /// <param name="original">The simulation's assembly beside the unmodified code.</param>
     /// <param name="plans">The plans that have killed the mutant before.</param>
     public static Outcome Run(string mutated, string original, IReadOnlyList<string> plans)
     {
-        foreach (var arguments in plans.Select(static plan => new[] { "--plan", plan }).Append(["--seeds", Seeds, "--stop"]))
+        foreach (var arguments in plans.Select(static plan => new[] { "--plan", VariantsOf(plan) }).Append(["--seeds", Seeds]))
         {
-            var (exitCode, output) = Simulate(mutated, arguments);
+            var (exitCode, output) = Simulate(mutated, [.. arguments, "--stop"]);
             if (exitCode == 0)
                 continue;
             if (FailedPlan().Match(output) is not { Success: true, Groups: var found })
@@ -32,10 +37,16 @@ internal static partial class ProductSearch
         return new Outcome([]);
     }
 
+    /// <summary>Returns the plan, followed by those whose seed and whose actions' numbers are greater by 1, by 2 and so on.</summary>
+    private static string VariantsOf(string plan) => string.Join(' ', Enumerable.Range(0, Variants).Select(offset =>
+        SeedOrNumber().Replace(plan, number => $"{long.Parse(number.Value, CultureInfo.InvariantCulture) + offset}")));
+
     private static (int? ExitCode, string Output) Simulate(string assembly, string[] arguments) =>
         Command.Run("dotnet", [assembly, .. arguments], Timeout, OneProcessor);
 
-    // A single plan reports its failure in several lines, and a range of seeds in one.
-    [GeneratedRegex(@"^(?:Failed: (?<check>[^.\n]+)\.[\s\S]*?|\[(?<check>[^\]\n]+)\].*) --plan (?<plan>\S+)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"(?<=^|:)\d+")]
+    private static partial Regex SeedOrNumber();
+
+    [GeneratedRegex(@"^\[(?<check>[^\]\n]+)\].* --plan (?<plan>\S+)", RegexOptions.Multiline)]
     private static partial Regex FailedPlan();
 }
