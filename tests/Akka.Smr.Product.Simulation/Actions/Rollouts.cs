@@ -48,7 +48,7 @@ internal static class Rollouts
         fleet.Start(host);
         run.Wait(1.5);
         run.IsIdle = false;
-        var events = host.Smr.Client(ProbeWorkload.Group).ReadEvents(after: null);
+        var changedEvent = FindChangedEvent(host.Smr.Client(ProbeWorkload.Group));
         run.World.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(40)));
         for (var round = 0; round < 15; round++)
         {
@@ -57,8 +57,7 @@ internal static class Rollouts
             _ = host.Smr.Client(ProbeWorkload.Group).TakeSnapshot();
         }
 
-        var isServed = events.IsCompletedSuccessfully && events.Result.Any(static one => one.Event is AppendNumber { Number: < 0 });
-        run.Require(!isServed, "probe: events", $"{host} has served an event of the changed handler.");
+        run.Require(!changedEvent.IsCompletedSuccessfully, "probe: events", $"{host} has served an event of the changed handler.");
         fleet.Hosts.ForEach(fleet.ResetLatency);
         run.Health.AwaitFault([host], ProbeWorkload.Group, ReplicaFault.Diverged);
         (fleet[host].Build, fleet[host].IsSuspect) = (ProbeBuild.Correct, false);
@@ -95,5 +94,13 @@ internal static class Rollouts
             run.Fleet.Start(host);
             run.Wait(host.IsClient || host.Site != run.Primary ? 0 : pause);
         }
+    }
+
+    /// <summary>Follows the probe's feed until it has an event of the changed handler, or the node restarts.</summary>
+    private static async Task FindChangedEvent(SmrClient probe)
+    {
+        List<PublishedEvent> events = [];
+        while (!events.Exists(static one => one.Event is AppendNumber { Number: < 0 }))
+            events.AddRange(await probe.ReadEvents(events.LastOrDefault()?.Sequence));
     }
 }

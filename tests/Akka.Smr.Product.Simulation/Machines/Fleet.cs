@@ -155,6 +155,8 @@ internal sealed class Fleet(ProductRun run)
     {
         var isExplained = fault.Kind switch
         {
+            // Another copy repairs a wrong one, so only this report shows it.
+            ReplicaFault.DiskFault when fault.Detail.Contains("The rows differ", StringComparison.Ordinal) => this[host].IsSuspect,
             ReplicaFault.NotAMember or ReplicaFault.DiskFault or ReplicaFault.Quarantined => true,
             ReplicaFault.Fenced or ReplicaFault.Superseded => run.Forks.Count > 0,
             ReplicaFault.InvariantBroken => false,

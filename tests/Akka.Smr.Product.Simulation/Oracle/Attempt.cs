@@ -19,6 +19,9 @@ internal sealed record Answer(SmrOutcome Outcome, params int[]?[] Lists)
 
     public string? Detail { get; init; }
 
+    /// <summary>True if a session remembers the outcome, but has evicted the reply.</summary>
+    public bool IsEvicted { get; init; }
+
     public bool IsDone => Outcome == SmrOutcome.Done;
 
     public bool IsFinal => Outcome is SmrOutcome.Done or SmrOutcome.Failed;

@@ -43,8 +43,8 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
         var operation = attempt.Operation;
         foreach (var other in operation.Attempts.Where(other => operation.IsWrite && answer.IsFinal && other.Answer.IsFinal))
         {
-            run.Count("retry of a decided write");
-            if ($"{other.Answer}" != $"{answer}")
+            run.Count(answer.IsEvicted ? "retry after an eviction" : "retry of a decided write");
+            if (answer.IsEvicted || other.Answer.IsEvicted ? other.Answer.Outcome != answer.Outcome : $"{other.Answer}" != $"{answer}")
                 Contradictions.Add(new Contradiction(other, attempt, Violations.RetryDiffers));
         }
 

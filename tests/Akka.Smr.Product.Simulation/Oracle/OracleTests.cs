@@ -80,6 +80,18 @@ public sealed class OracleTests
         Assert.Equal(expected, Verdict());
     }
 
+    [Theory]
+    [InlineData(SmrOutcome.Done, null)]
+    [InlineData(SmrOutcome.Failed, Violations.RetryDiffers)]
+    public void Retry_after_an_eviction_must_repeat_only_the_outcome(SmrOutcome outcome, string? expected)
+    {
+        var write = Append(A, 1);
+        Send(write, SmrOutcome.Done, [1]);
+        _run.Log.Answered(_run.Log.Sent(write, "n2"), new Answer(outcome) { IsEvicted = true });
+        Read(A, 1);
+        Assert.Equal(expected, Verdict());
+    }
+
     [Fact]
     public void Stale_linearizable_read_fails_even_in_a_history_that_is_lost()
     {

@@ -13,6 +13,7 @@ internal sealed class GroupWorkload : ListWorkload
     private readonly string _group;
     private readonly Props[] _versions;
     private readonly IdempotencyKeys _keys;
+    private readonly Subscriber? _subscriber;
     private readonly bool _trimsFeed;
     private readonly int _padding;
     private (int Number, long Sequence) _session;
@@ -22,7 +23,12 @@ internal sealed class GroupWorkload : ListWorkload
     {
         (_group, _versions, _keys) = (group, versions, new IdempotencyKeys(Clients, group));
         (_trimsFeed, _padding) = (run.Choose($"{group} trims its feed", false, false, true), run.Choose($"{group} padding", 0, 1000, 1000));
-        Projections.Add(new Projection(Clients, $"the feed of {group}", Events) { MayBeTrimmed = _trimsFeed });
+        _subscriber = run.Choose($"{group} has a subscription", false, true) ? new Subscriber(Clients, group) : null;
+        Projections.Add(new Projection(Clients, $"the feed of {group}", Events)
+        {
+            MayBeTrimmed = _trimsFeed,
+            Processed = (host, read) => _subscriber?.Processed(host, read),
+        });
     }
 
     public static GroupWorkload InMemory(IRun run) => new(run, "actor", Props.Create<ListMachine>(), Props.Create<SecondListMachine>());
@@ -51,8 +57,10 @@ internal sealed class GroupWorkload : ListWorkload
 
     protected override Task Operate(Host host, ListId list) => Random.Next(16) switch
     {
+        0 when Random.Chance(0.2) => InPlaceOf(ticks: 4, EvictReplies(list, WriteInSession)),
         < 2 => Task.WhenAll(Enumerable.Range(0, 1 + Random.Next(4)).Select(_ => Write(host, list, NextAppend(list)))),
         < 5 => WriteInSession(list),
+        5 when !_keys.AreRetained && Random.Chance(0.5) => InPlaceOf(ticks: 4, _keys.RetryPastExpiry(SendWithKey)),
         < 9 => WriteWithKey(host, list),
         < 11 => Clients.RetryOld(),
         11 => _keys.LookUp(host, (_, key) => host.Smr.Client(_group).LookUpKey(key)),
@@ -79,8 +87,11 @@ internal sealed class GroupWorkload : ListWorkload
     {
         var append = NextAppend(list);
         return _keys.Send(host, new Operation("keyed command", [ClientPool.StepOf(list, append)]), (through, key) =>
-            AnswerOf(through.Smr.Client(_group).ExecuteWithKey<Numbers>(append, key)));
+            SendWithKey(through, append, key));
     }
+
+    private Task<Answer> SendWithKey(Host host, Append append, string key) =>
+        AnswerOf(host.Smr.Client(_group).ExecuteWithKey<Numbers>(append, key));
 
     private Task WriteInSession(ListId list)
     {
@@ -92,7 +103,7 @@ internal sealed class GroupWorkload : ListWorkload
             var hasEnded = answer.Unknown == UnknownReason.SessionExpired || answer.Rejection == SmrRejection.InvalidSession;
             if (number == _session.Number && (hasEnded || Random.Chance(0.05)))
                 _session = (number + 1, 0);
-            return answer;
+            return Answers.InSession(answer);
         });
     }
 
@@ -115,7 +126,9 @@ internal sealed class GroupWorkload : ListWorkload
     {
         var after = (EventEnvelope?)last;
         var options = new EventStreamOptions { FailIfTrimmed = !acceptsTrimmed };
-        return host.Smr.Events(_group, after?.Offset, options, Random.Chance(0.5) ? after?.Timestamp : null).Select(read =>
+        var events = _subscriber?.Open(host, after, options)
+            ?? host.Smr.Events(_group, after?.Offset, options, Random.Chance(0.5) ? after?.Timestamp : null);
+        return events.Select(read =>
             new ReadEvent(ListOf(((Appended)read.Event).List), ((Appended)read.Event).Value, $"{read.SequenceNr}", read));
     }
 }

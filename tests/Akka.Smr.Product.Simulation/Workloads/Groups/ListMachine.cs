@@ -47,7 +47,7 @@ internal class ListMachine : StateMachineActor
             Publish(new Appended(append.List, value) { Padding = new string('x', append.Padding + Apply.Version) });
         }
 
-        return refusal is null ? Numbers.Of(list) : throw new InvalidOperationException(refusal);
+        return refusal is null ? append.Reply(list) : throw new InvalidOperationException(refusal);
     }
 }
 

@@ -51,7 +51,7 @@ internal abstract class TableMachine<THead> : TableStateMachine
             _recent.RemoveRange((list, 0), rows[0].Key);
         }
 
-        return !isRefused ? Numbers.Of(Read(list))
+        return !isRefused ? append.Reply(Read(list))
             : append.Kind == AppendKind.MayRefuse ? Fail(Numbers.Of(before).Refusal())
             : throw new InvalidOperationException(Numbers.Of(before).Refusal());
     }

@@ -16,6 +16,11 @@ internal static class Answers
 
     public static Answer Of(Exception failure) => OutcomeOf(failure) with { Detail = failure.Message };
 
+    /// <summary>Recognizes the answer to a retry whose reply its session has evicted. It still says whether the command ran.</summary>
+    public static Answer InSession(Answer answer) => answer.Detail?.Contains("is no longer retained", StringComparison.Ordinal) == true
+        ? new Answer(answer.Unknown == UnknownReason.UnreadableReply ? SmrOutcome.Done : answer.Outcome) { IsEvicted = true }
+        : answer;
+
     private static Answer OutcomeOf(Exception failure) => failure switch
     {
         SmrKeyReusedException => new Answer(SmrOutcome.Rejected) { Rejection = SmrRejection.KeyReused },

@@ -40,6 +40,9 @@ internal sealed class ClientPool
     public static Step StepOf(ListId list, Append append) =>
         new(list, append.Values) { HasFollowUp = append.Kind is AppendKind.StartsTimer or AppendKind.StartsEffect };
 
+    /// <summary>Returns true if a fork has begun, or was unfinished, at or after a time.</summary>
+    public bool HasForkedSince(TimeSpan time) => Run.Forks.Any(fork => !(fork.EndedAt <= time));
+
     public int NextValue() => ++_lastValue;
 
     /// <summary>Draws a command with new values. Only a command outside a transaction may cancel a timer.</summary>
@@ -110,6 +113,9 @@ internal sealed class ClientPool
 
     /// <summary>Repeats an earlier operation, whether or not it was decided.</summary>
     public Task RetryOld() => _retries.Count > 0 ? Random.Pick(_retries)() : Task.CompletedTask;
+
+    /// <summary>Repeats the latest operation that can be retried.</summary>
+    public Task RetryLast() => _retries[^1]();
 
     /// <summary>Repeats several different earlier operations, one shortly after the other.</summary>
     public async Task RetrySeveral(int count)

@@ -7,7 +7,7 @@ internal sealed class IdempotencyKeys(ClientPool clients, string part)
 {
     private readonly List<(string Key, Operation First)> _used = [];
     private readonly HashSet<string> _reused = [];
-    private readonly int _seconds = clients.Run.Choose($"{part} key retention", 4, 3600, 3600);
+    private readonly int _seconds = clients.Run.Choose($"{part} key retention", 4, 3600);
 
     /// <summary>The limits of keys and sessions, for a group's section.</summary>
     public string Settings => $$"""
@@ -20,7 +20,7 @@ internal sealed class IdempotencyKeys(ClientPool clients, string part)
         """;
 
     // A fault can delay a retry by more than the short retention, after which it would rightly run again.
-    private bool AreRetained => _seconds > 60;
+    public bool AreRetained => _seconds > 60;
 
     /// <summary>Sends an operation with a key that belongs to its first list.</summary>
     public async Task Send(Host host, Operation operation, Func<Host, string, Task<Answer>> send)
@@ -46,6 +46,30 @@ internal sealed class IdempotencyKeys(ClientPool clients, string part)
             if (answer.Rejection == SmrRejection.KeyReused && !_reused.Contains(key))
                 clients.Run.Fail(Violations.RetryDiffers, $"{operation} was taken for another request: {answer.Detail}");
             return answer;
+        }
+    }
+
+    /// <summary>Repeats a command on a list of its own until after its key has expired. It may run once in each retention.</summary>
+    public async Task RetryPastExpiry(Func<Host, Append, string, Task<Answer>> send)
+    {
+        var (start, value, runs) = (clients.Now, clients.NextValue(), 1);
+        var append = new Append($"expiring-{value}", [value]);
+        foreach (var retentions in new[] { 0, 0.8, 0.3, 0 })
+        {
+            await clients.Delay(TimeSpan.FromSeconds(retentions * _seconds));
+            if (clients.IsStopped || clients.Run.Pick(clients.Random) is not { } host)
+                return;
+            if (await send(host, append, append.List) is not { IsDone: true, Lists: [{ } list] } || clients.HasForkedSince(start))
+                continue;
+
+            // The margin covers the drift of a wrong clock.
+            if (list.Length > 1 + ((clients.Now - start).TotalSeconds * 1.01 / _seconds))
+                clients.Run.Fail(Violations.AppliedTwice, $"{append.List} has run {list.Length} times since {start}.");
+            if (list.Length < runs)
+                clients.Run.Fail(Violations.RetryDiffers, $"{append.List} got the reply of run {list.Length} after that of run {runs}.");
+            if (list.Length > runs)
+                clients.Run.Count("retry after a key's expiry");
+            runs = list.Length;
         }
     }
 

@@ -15,6 +15,7 @@ internal abstract class ListWorkload : IWorkload
     private readonly Dictionary<string, ListId> _byName = [];
     private readonly Part[] _stores;
     private readonly int _listsPerPart;
+    private int _idleTicks;
 
     /// <param name="run">The run.</param>
     /// <param name="listsPerPart">The number of lists in each part. If there are regions, only they have lists.</param>
@@ -52,6 +53,8 @@ internal abstract class ListWorkload : IWorkload
     public void Tick()
     {
         Projections.ForEach(static projection => projection.Tick());
+        if (_idleTicks-- > 0)
+            return;
 
         // Requests during a long outage cost time, and all end alike.
         if ((Clients.Now - Clients.Log.LastWriteAt < LongOutage || Random.Chance(0.4)) && Run.Pick(Random) is { } host)
@@ -143,6 +146,24 @@ internal abstract class ListWorkload : IWorkload
     /// <summary>Makes the checks that only this workload has.</summary>
     protected virtual void Check(IReadOnlyDictionary<ListId, int[]> final)
     {
+    }
+
+    /// <summary>Skips the next ticks after the start of a script of many requests, so that scripts do not make a run slower.</summary>
+    protected Task InPlaceOf(int ticks, Task script)
+    {
+        _idleTicks = ticks - 1;
+        return script;
+    }
+
+    /// <summary>Writes in a session, evicts that reply and the earlier ones with a large one, and retries the write.</summary>
+    protected async Task EvictReplies(ListId list, Func<ListId, Task> writeInSession)
+    {
+        Clients.Watch(writeInSession(list));
+        await Clients.DelayUpTo(100);
+        if (Run.Pick(Random) is not { } host)
+            return;
+        await Write(host, list, new Append(list.Name, [Clients.NextValue()], AppendKind.HasLargeReply));
+        await Clients.RetryLast();
     }
 
     protected Task<Attempt> Write(Host host, ListId list, Append append) =>

@@ -15,6 +15,12 @@ internal enum AppendKind
 
     /// <summary>Cancels the timer of <see cref="Append.Target"/> if it is pending, and first appends that timer's value.</summary>
     CancelsTimer,
+
+    /// <summary>Has a reply that nearly fills the sessions' cache, which then evicts older replies.</summary>
+    HasLargeReply,
+
+    /// <summary>Ends the aggregate.</summary>
+    Ends,
 }
 
 /// <summary>Appends each value with an event of its own. The reply is the whole list.</summary>
@@ -26,6 +32,8 @@ internal sealed record Append(string List, int[] Values, AppendKind Kind = Appen
     public int Padding { get; init; }
 
     public bool IsRefusedOn(int length) => Kind is AppendKind.MayRefuse or AppendKind.MayThrow && length % 2 == 1;
+
+    public Numbers Reply(IEnumerable<int> list) => new(Numbers.Of(list).Text.PadRight(Kind == AppendKind.HasLargeReply ? 65_200 : 0));
 
     /// <summary>Returns the command of the timer, or the result of the effect.</summary>
     public Append FollowUp() => new(List, [-Values[0]]);

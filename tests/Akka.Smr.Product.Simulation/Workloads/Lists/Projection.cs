@@ -32,6 +32,9 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
     /// <summary>Selects the lists whose events the stream has.</summary>
     public Func<ListId, bool> Covers { get; init; } = static _ => true;
 
+    /// <summary>Is called on the reader's node after each event has been processed.</summary>
+    public Action<Host, object>? Processed { get; init; }
+
     public void Tick()
     {
         if (_running is var (host, starts, _) && (host.Node.State == NodeState.Down || host.Starts != starts
@@ -65,7 +68,7 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         if (_running != own || host.Starts != own.Value.Starts || host.Node.State == NodeState.Down)
             return;
         open(host, _last?.Source, _model.StartsLate).Via(own.Value.Stop.Token.AsFlow<ReadEvent>(cancelGracefully: true))
-            .Where(_ => _running == own).Select(Add)
+            .Where(_ => _running == own).Select(read => Add(host, read))
             .RunWith(Sink.OnComplete<ReadEvent>(() => End(new InvalidOperationException("A live stream has ended.")), End), materializer);
 
         void End(Exception failure)
@@ -75,12 +78,13 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         }
     }
 
-    private ReadEvent Add(ReadEvent read)
+    private ReadEvent Add(Host host, ReadEvent read)
     {
         clients.Log.Means($"position {read.Position} of {name}", $"{read.Value}");
         clients.Run.Count("event read");
         if (read.List is { } list && Covers(list))
             _model.Add(list, read.Value);
+        Processed?.Invoke(host, read.Source);
         return _last = read;
     }
 

@@ -31,7 +31,12 @@ internal sealed class LockWorkload : ListWorkload
 
     private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(20));
 
-    public override string Settings(Host host) => $"akka.smr.coordination.replica = {(host.IsClient ? "off" : "on")}";
+    private bool UsesAkkaLease => Run.Choose("the lock is an Akka lease", false, false, true);
+
+    public override string Settings(Host host) => $"""
+        akka.smr.coordination.replica = {(host.IsClient ? "off" : "on")}
+        {(UsesAkkaLease ? AkkaLeases.Settings : "")}
+        """;
 
     public override void Start(Host host) => Store.Get(host.System);
 
@@ -95,6 +100,14 @@ internal sealed class LockWorkload : ListWorkload
 
     private static int[] ValuesOf(KeyEntry? entry) => new Numbers(entry?.Text ?? "").ToArray();
 
+    /// <summary>Writes a list, and moves its entry in an index by length. Most revisions therefore also have a deletion.</summary>
+    private static KeyOperation[] Replace(string key, Numbers next) =>
+    [
+        KeyOperation.Put(key, next.Text),
+        KeyOperation.Delete(KeyRange.One($"length/{next.ToArray().Length - 1}/{key}")),
+        KeyOperation.Put($"length/{next.ToArray().Length}/{key}", ""),
+    ];
+
     private static async Task<Answer> Try(Func<Task<Answer>> call)
     {
         try
@@ -131,7 +144,7 @@ internal sealed class LockWorkload : ListWorkload
                            : KeyCondition.ModifiedAt(key, entry.ModRevision)
                        select (Key: key, Condition: condition, Next: Numbers.Of([.. ValuesOf(entry), .. step.Values]))).ToList();
         var result = await store.Keys.Transact(
-            changes.ConvertAll(static one => one.Condition), changes.ConvertAll(static one => KeyOperation.Put(one.Key, one.Next.Text)));
+            changes.ConvertAll(static one => one.Condition), [.. changes.SelectMany(static one => Replace(one.Key, one.Next))]);
         if (!result.Succeeded)
             return new Answer(SmrOutcome.Failed);
         _watches.HistoryOf(result.Revision)?.Revisions.Wrote(result.Revision, changes.Select(static one => (one.Key, one.Next.Text)));
@@ -151,9 +164,9 @@ internal sealed class LockWorkload : ListWorkload
     private async Task UseSession(Host host)
     {
         var (store, start, session, rounds) = (Store.Get(host.System), Clients.Now, (host, host.Starts), 0);
-        Func<Task<AcquiredLock?>> acquire = Random.Chance(0.15)
+        Func<Task<AcquiredLock?>> acquire = !UsesAkkaLease && Random.Chance(0.15)
             ? new EtcdStyleLock(store, LockName, Lease).Acquire
-            : () => AcquiredLock.Of(store.Lock(LockName, Lease));
+            : () => Acquire(host);
         _sessions.Add(session);
         try
         {
@@ -174,13 +187,17 @@ internal sealed class LockWorkload : ListWorkload
     /// <summary>Keeps the lock while its session cannot be renewed, until others have acquired it.</summary>
     private async Task<Answer> HoldWhileCutOff(Host client)
     {
-        var held = (await AcquiredLock.Of(Store.Get(client.System).Lock(LockName, Lease)))!;
+        if (await Acquire(client) is not { } held)
+            return Answer.None;
         Sample(client, held);
         if (!Clients.IsStopped)
             await Links.Block(client, blocksReplies: false, seconds: 3, losesFrames: false);
         await held.Release();
         return Answer.None;
     }
+
+    private Task<AcquiredLock?> Acquire(Host host) =>
+        UsesAkkaLease ? AkkaLeases.Acquire(Clients, host, LockName) : AcquiredLock.Of(Store.Get(host.System).Lock(LockName, Lease));
 
     private void Sample(Host host, AcquiredLock held)
     {

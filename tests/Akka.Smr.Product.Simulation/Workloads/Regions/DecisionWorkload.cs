@@ -34,11 +34,15 @@ internal sealed class DecisionWorkload : RegionWorkload
         max-command-bytes = {PerNode(host, "command bytes", 4000, 8000)}
         command-async-timeout = {PerNode(host, "handler timeout", 40, 500)} ms
         raft.max-append-entries = {PerNode(host, "append entries", 1, 2, 256)}
+        raft.max-applying-entries = {PerNode(host, "applying entries", 1, 1, 8192)}
+        raft.snapshot-after-entries = {PerNode(host, "snapshots", 15, 40, 200)}
         """;
 
     protected override Task Operate(Host host, ListId list) =>
         BootstrapsWithCommands && Random.Chance(0.02) ? host.Smr.Region(Region).ReplicateDecisions()
-        : Random.Chance(0.3) ? Pipeline(host, list)
+        : Random.Chance(0.2) ? Pipeline(host, list)
+        : Random.Chance(0.08) ? InPlaceOf(ticks: 2, Compete(list))
+        : Random.Chance(0.06) ? InPlaceOf(ticks: 2, SendOutOfOrder(host, list))
         : base.Operate(host, list);
 
     private async Task Pipeline(Host host, ListId list)
@@ -46,7 +50,7 @@ internal sealed class DecisionWorkload : RegionWorkload
         var (start, starts, sent) = (Clients.Now, host.Starts, new List<Task<Attempt>>());
         for (var count = 3 + Random.Next(5); count > 0 && host.IsRunning && host.Starts == starts; count--)
         {
-            var append = Clients.NextAppend(list) with { Padding = Random.Chance(0.15) ? 9000 : 0 };
+            var append = Clients.NextAppend(list) with { Padding = NextPadding() };
             object command = Random.Chance(0.15) ? new AppendSlowly(append, Random.Next(60)) : append;
             var operation = new Operation("pipelined command", [ClientPool.StepOf(list, append)]);
             sent.Add(Clients.Send(host, operation, _ => Ask(host, list, command)));
@@ -61,6 +65,39 @@ internal sealed class DecisionWorkload : RegionWorkload
             Run.Fail(Violations.Order, string.Join('\n', done.Select(static attempt => attempt.Operation)));
     }
 
+    /// <summary>Runs clients that write again when they are answered, while the others' decisions are not applied yet.</summary>
+    private async Task Compete(ListId list)
+    {
+        for (var clients = 3; clients > 0; clients--)
+        {
+            Clients.Watch(WriteRepeatedly());
+            await Clients.Stagger();
+        }
+
+        async Task WriteRepeatedly()
+        {
+            for (var count = 3; count > 0 && !Clients.IsStopped && Run.Pick(Random) is { } host; count--)
+                await Write(host, list, new Append(list.Name, [Clients.NextValue()]) { Padding = NextPadding() });
+        }
+    }
+
+    private int NextPadding() => Random.Chance(Run.Choose("stock share of large events", 0.03, 0.03, 0.4)) ? 9000 : 0;
+
+    /// <summary>Lets a much higher number of a session overtake a command. The leader decides that command before it is stale.</summary>
+    private async Task SendOutOfOrder(Host host, ListId list)
+    {
+        var session = $"gaps-{Clients.NextValue()}";
+        if ((await Send(1)).Answer.IsDone && !Clients.IsStopped)
+            await Task.WhenAll(Send(5000), Send(2), Write(host, list, Clients.NextAppend(list)));
+
+        Task<Attempt> Send(int sequence)
+        {
+            var append = new Append(list.Name, [Clients.NextValue()]);
+            var operation = new Operation($"command {sequence} of {session}", [ClientPool.StepOf(list, append)]);
+            return Clients.Send(host, operation, _ => Ask(host, list, new SmrCommand(append, session, sequence)));
+        }
+    }
+
     /// <summary>Sends commands whose decisions their session voids: a duplicate, or a number of a session that does not exist.</summary>
     private Task<Attempt[]> SendTwice(Host host, ListId list)
     {
@@ -68,7 +105,7 @@ internal sealed class DecisionWorkload : RegionWorkload
         var command = new SmrCommand(append, $"twice-{append.Values[0]}", 1 + Random.Next(2));
         var operation = new Operation($"duplicated command {command.Sequence}", [ClientPool.StepOf(list, append)]);
         return Task.WhenAll(new[] { host, Run.Pick(Random) }.OfType<Host>()
-            .Select(node => Clients.Send(node, operation, through => Ask(through, list, command))));
+            .Select(node => Clients.Send(node, operation, async through => Answers.InSession(await Ask(through, list, command)))));
     }
 
     private sealed class RoleListener(DecisionWorkload workload) : UntypedActor

@@ -95,7 +95,7 @@ internal sealed class ErasureWorkload : RegionWorkload
                 return false;
         }
 
-        if (!HasForked() && CopiesOf(secret, isReachable: static (_, _) => true).Count == 0)
+        if (!Clients.HasForkedSince(start) && CopiesOf(secret, isReachable: static (_, _) => true).Count == 0)
             Run.Fail(Violations.Vacuous, $"The search does not find {secret} before its erasure.");
         await new Runtime.TaskClock(host.System).Delay(TimeSpan.FromMilliseconds(Clients.IsStopped ? 0 : Random.Next(4000)));
         await history.Erase(person.Name);
@@ -110,14 +110,12 @@ internal sealed class ErasureWorkload : RegionWorkload
                 copies.Add($"the reply to {request}");
         }
 
-        if (HasForked())
+        if (Clients.HasForkedSince(start))
             return false;
         Run.Count("purge checked");
         if (copies.Count > 0)
             Run.Fail(Violations.Erasure, $"After a complete purge, {secret} is in {string.Join(", ", copies)}.");
         return true;
-
-        bool HasForked() => Run.Forks.Any(fork => !(fork.EndedAt <= start));
     }
 
     // The report names former members as out of its reach.

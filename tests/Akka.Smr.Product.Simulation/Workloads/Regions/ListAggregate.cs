@@ -101,6 +101,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
             state is CountedListState && value % 3 == 0
                 ? new AppendedAgain(append.List, value) { After = after, Padding = padding }
                 : new Appended(append.List, value) { After = after, Padding = padding });
-        return Persist(events.ToList<object>()).Reply(static after => Numbers.Of(after.Values));
+        var decision = Persist(events.ToList<object>()).Reply(after => append.Reply(after.Values));
+        return append.Kind == AppendKind.Ends ? decision.End() : decision;
     }
 }

@@ -14,9 +14,11 @@ internal abstract class RegionWorkload : ListWorkload
 {
     private readonly Dictionary<ListId, (int Number, long Sequence)> _sessions = [];
     private readonly Dictionary<(Host Host, string Region), IActorRef> _regions = [];
+    private readonly EndedAggregates _ended;
 
     protected RegionWorkload(IRun run, int listsPerPart, params Part[] parts)
-        : base(run, listsPerPart, parts) => Keys = new IdempotencyKeys(Clients, parts[0].Name);
+        : base(run, listsPerPart, parts) =>
+        (Keys, _ended) = (new IdempotencyKeys(Clients, parts[0].Name), new EndedAggregates(Clients, Ask));
 
     protected IdempotencyKeys Keys { get; }
 
@@ -63,8 +65,12 @@ internal abstract class RegionWorkload : ListWorkload
 
     protected override Task Operate(Host host, ListId list) => Random.Next(12) switch
     {
+        0 when Random.Chance(0.2) => InPlaceOf(ticks: 4, EvictReplies(list, WriteInSession)),
+        1 when Random.Chance(0.4) => InPlaceOf(ticks: 5, _ended.EndAndReuse(list.Part)),
         < 2 => Write(host, list, Clients.NextAppend(list)),
-        < 4 => WriteInSession(list, Clients.NextAppend(list)),
+        < 4 => WriteInSession(list),
+        4 when !Keys.AreRetained && Random.Chance(0.5) => InPlaceOf(ticks: 4, Keys.RetryPastExpiry((through, append, key) =>
+            Ask(through, list with { Name = append.List }, new SmrKeyedCommand(append, key)))),
         < 7 => WriteWithKey(host, list, Clients.NextAppend(list)),
         < 9 => Clients.RetryOld(),
         9 => Keys.LookUp(host, (owner, key) => host.Smr.LookUpKey(owner.Part, owner.Name, key)),
@@ -76,6 +82,9 @@ internal abstract class RegionWorkload : ListWorkload
 
     protected override Task<Answer> SendRead(Host host, ListId list, ReadConsistency consistency) =>
         Ask(host, list, new SmrQuery(new ReadList(list.Name), consistency));
+
+    protected override (string Check, string Detail)? Unsettled(IReadOnlyDictionary<ListId, int[]> final) => base.Unsettled(final)
+        ?? Problem(Violations.Ended, _ended.Differences(list => Await(SendRead(Server, list, ReadConsistency.Linearizable))));
 
     /// <summary>Adds a reader of a region's feeds.</summary>
     protected void Project(string region, Action<AggregateEvent>? onEvent = null)
@@ -100,8 +109,9 @@ internal abstract class RegionWorkload : ListWorkload
         new Operation("keyed command", [ClientPool.StepOf(list, append)]),
         (through, key) => Ask(through, list, new SmrKeyedCommand(append, key)));
 
-    private Task WriteInSession(ListId list, Append append)
+    private Task WriteInSession(ListId list)
     {
+        var append = Clients.NextAppend(list);
         var (number, sequence) = _sessions.GetValueOrDefault(list);
         _sessions[list] = (number, ++sequence);
         var operation = new Operation($"command {sequence} of session {number}", [ClientPool.StepOf(list, append)]);
@@ -110,7 +120,7 @@ internal abstract class RegionWorkload : ListWorkload
             var answer = await Ask(host, list, new SmrCommand(append, $"{list.Name}-{number}", sequence));
             if (number == _sessions[list].Number && answer.Unknown == UnknownReason.SessionExpired)
                 _sessions[list] = (number + 1, 0);
-            return answer;
+            return Answers.InSession(answer);
         });
     }
 }

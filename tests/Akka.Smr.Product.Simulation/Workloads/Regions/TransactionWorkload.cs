@@ -108,7 +108,7 @@ internal sealed class TransactionWorkload : RegionWorkload
     /// <summary>Cuts a client off in the middle of its transactions.</summary>
     private async Task InterruptCommits(Host client)
     {
-        switch (Random.Next(4))
+        switch (Random.Next(3))
         {
             case 0:
                 await Links.Repeat(client, TransferInPairs);
