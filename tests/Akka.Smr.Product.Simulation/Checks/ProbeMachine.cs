@@ -20,7 +20,8 @@ internal sealed class ProbeMachine : StateMachineActor
     {
         Command<AppendNumber>(append =>
         {
-            _numbers.Add(isChanged ? -append.Number : append.Number);
+            // Only some results change. The receipt of the first command after a pause arrives together with its commit.
+            _numbers.Add(isChanged && append.Number % 7 == 0 ? -append.Number : append.Number);
             Publish(append with { Number = _numbers[^1] });
             return _numbers.Count;
         });

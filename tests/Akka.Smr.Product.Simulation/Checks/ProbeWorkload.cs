@@ -22,7 +22,6 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
         akka.smr.groups.{{Group}} {
           lease.duration = {{run.Choose("probe: read lease", 0, 0, 1500)}} ms
           raft.sleep-after = {{run.Choose("probe: sleep-after", 0, 0, 50)}} ms
-          raft.max-applying-entries = {{run.Choose("probe: applying entries", 1, 8192)}}
           past-entries = {{run.Choose("probe: past-entries", 0, 100)}}
           storage-name = "{{run.Choose("probe: storage-name", "", Group)}}"
           snapshot-window-chunks = 2
