@@ -27,6 +27,15 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     /// <summary>The time at which a write was last acknowledged.</summary>
     public TimeSpan LastWriteAt { get; private set; }
 
+    private long Duplicates => run.World.Faults.GetValueOrDefault("message repeated");
+
+    /// <summary>
+    /// Returns true if a rejection rules out an effect. That relies on Akka.Remote, which delivers a message at most once. The simulated
+    /// network can deliver a request again after the replica that refused it has become the leader.
+    /// </summary>
+    public bool IsRejectedForGood(Attempt attempt) => attempt.Answer.Outcome == SmrOutcome.Rejected
+        && (attempt.Answer.Rejection != SmrRejection.NoLeader || attempt.EarlierDuplicates == Duplicates);
+
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);
 
@@ -34,7 +43,7 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     {
         if (operation.Attempts.Count == 0)
             Operations.Add(operation);
-        operation.Attempts.Add(new Attempt(operation, node, run.World.Now));
+        operation.Attempts.Add(new Attempt(operation, node, run.World.Now) { EarlierDuplicates = Duplicates });
         return operation.Attempts[^1];
     }
 

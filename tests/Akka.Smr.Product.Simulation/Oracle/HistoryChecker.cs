@@ -115,7 +115,7 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
             new($"{part}{operation}", known, operation.Attempts[0].SentAt.Ticks, decided?.AnsweredAt.Ticks ?? 0, operations);
 
         // A proxy repeats a request. During a fork, the old history may have applied one that the new history then refuses.
-        bool HadNoEffect(Attempt attempt) => attempt.Answer.Outcome == SmrOutcome.Rejected
+        bool HadNoEffect(Attempt attempt) => log.IsRejectedForGood(attempt)
             || (attempt.Answer.Outcome == SmrOutcome.Failed
                 && _histories.EarliestAt(attempt.SentAt) == _histories.LatestAt(attempt.AnsweredAt));
     }

@@ -32,7 +32,7 @@ internal sealed class ClientLinks(ClientPool clients, TimeSpan interval)
     {
         var links = LinksOf(client, isInbound: false);
         links.ForEach(static link => link.Duplication(1));
-        await Task.WhenAny(call(), clients.Delay(TimeSpan.FromMilliseconds(600)));
+        await Task.WhenAny(call(), clients.Delay(TimeSpan.FromMilliseconds(200)));
         await clients.Delay(TimeSpan.FromMilliseconds(30));
         clients.Run.Note($"The last requests of {client} will arrive again.");
         links.ForEach(static link => link.Reset().Duplication(0));
