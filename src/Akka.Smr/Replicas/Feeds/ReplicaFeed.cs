@@ -127,7 +127,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         Trim();
     }
 
-    /// <summary>Handles a request for events.</summary>
+    /// <summary>Handles a request for events. A standby cannot confirm that it is current, so it answers probes at once.</summary>
     private void Read(ReadEvents request)
     {
         var isFollowing = incarnation.IsCopy || (incarnation.Leader is not null && incarnation.OwnGroup != default);
@@ -138,7 +138,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
             Check(reader, _lastUpdateAt);
         else if (ErrorReplyFor(request) is not { } errorReply)
             Actor.Tell(reader, _host.Me);
-        else if (incarnation.IsCopy && request.After == ReadEvents.BeyondAnyEvent)
+        else if (incarnation.IsCopy && (request.After == ReadEvents.BeyondAnyEvent || errorReply.Kind == EventsAnswer.NotSubscribed))
             reader.ReplyTo.Tell(errorReply, _host.Me);
         else if (reader.IsFollowing && _checks.Count < MaxPendingChecks)
             requests.Queries.WhenCurrent(index => Check(reader, index));
