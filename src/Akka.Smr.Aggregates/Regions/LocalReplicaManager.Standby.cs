@@ -24,6 +24,8 @@ internal sealed partial class LocalReplicaManager
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
         {
             _orphans.Track([], Now, TimeSpan.Zero);
+            if (view.Hosted.FirstOrDefault(one => one.Region == settings.Name) is { } hosted)
+                StartHalted(hosted);
             return;
         }
 
@@ -50,6 +52,8 @@ internal sealed partial class LocalReplicaManager
             TryStartReplica(number, groups.ForStandby(number, parameters.ReplicatesDecisions), outline);
         }
 
+        if (shards.Count > 0)
+            ReportHosted(shards.Values.First().InitialShards);
         TrackUnplacedCopies(view);
     }
 
@@ -62,6 +66,17 @@ internal sealed partial class LocalReplicaManager
         foreach (var number in _running.Keys.Where(number => number > 0 && plan.Find(number) is null).ToList())
             StopReplica(number, groups.Standby!.AddressesOf(number));
         ApplyPlan(before with { ReplicatesDecisions = false }, plan);
+    }
+
+    private void ReportHosted(int initialShards) =>
+        SiteContext.Of(smr.System).Hosted[settings.Name] = new HostedShards(settings.Name, initialShards, [.. _running.Keys.Order()]);
+
+    /// <summary>Starts the replicas that ran before a restart. They only read their storage, and report it to a promotion.</summary>
+    private void StartHalted(HostedShards hosted)
+    {
+        var outline = new RegionPlan { FoundedWith = hosted.InitialShards, Slices = hosted.Numbers };
+        foreach (var number in hosted.Numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
+            TryStartReplica(number, groups.ForStandby(number, replicatesDecisions: false), outline);
     }
 
     /// <summary>Returns the shards of the cuts and of the plan. A node may lack either, after a restart or in a new role.</summary>

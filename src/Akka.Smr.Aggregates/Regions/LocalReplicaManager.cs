@@ -69,6 +69,8 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
 
         if (settings.Group.LeaderZone.Length > 0)
             PreferLeaders(plan);
+        if (plan.IsFounded && groups.Standby is not null)
+            ReportHosted(plan.InitialShards);
     }
 
     /// <summary>Returns true if this node needs the answer to <see cref="Plans.ShowLoad"/> to tell which shards are new.</summary>

@@ -52,6 +52,12 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
         var released = Settings.LocalGroups.Where(owner => MayBecomeLocal(owner, state)).SelectMany(SiteInventory.EntriesOf);
         inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys).Except(released)) };
+        if (!site.Hosted.IsEmpty)
+        {
+            var hosted = site.Hosted.Values.UnionBy(inventory.Hosted ?? [], static one => one.Region);
+            inventory = inventory with { Hosted = [.. hosted.OrderBy(static one => one.Region, StringComparer.Ordinal)] };
+        }
+
         if (role == SiteRole.Primary)
         {
             var held = peers.OfOwnSite.SelectMany(static hello => hello.Held ?? []);
@@ -63,7 +69,7 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
 
         // The operator who makes this site the primary decides that its data is what counts.
         if (role is SiteRole.Promoting or SiteRole.TakingOver)
-            inventory = new SiteInventory { Held = inventory.Held };
+            inventory = new SiteInventory { Held = inventory.Held, Hosted = inventory.Hosted };
         if (MustAsk(state))
         {
             inventory = new InventoryRules(Settings, [.. _reports.Values.Select(static one => one.Report)], IsDown)
@@ -75,7 +81,7 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         }
 
         // A state of version 1.1.0 stays without an inventory until a replica has started, because an empty one would deny its data.
-        return state.Inventory is null && inventory with { AtSite = [] } == new SiteInventory()
+        return state.Inventory is null && inventory with { AtSite = [], Hosted = null } == new SiteInventory()
             ? state
             : state with { Inventory = inventory };
     }

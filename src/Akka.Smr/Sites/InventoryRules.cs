@@ -24,7 +24,7 @@ internal sealed class InventoryRules(SiteSettings settings, IReadOnlyList<SiteRe
         var answered = others.Where(IsComplete).Select(static report => report.Address).ToList();
         var isFinal = settings.OtherNodes.All(node => answered.Contains(node.Address) || isDown(node.Address));
         if (isFinal && (answered.Count > settings.OtherNodes.Count / 2 || settings.BootstrapAlone))
-            return new SiteInventory { Held = Sorted(inventory.Held.Except(waiting)), Elsewhere = found, AtSite = inventory.AtSite };
+            return inventory with { IsUnconfirmed = false, Held = Sorted(inventory.Held.Except(waiting)), Elsewhere = found };
 
         // A site whose majority has its storage knows by itself what exists, and so does not wait for the other.
         var intact = reports.Where(report => report.State.Site == settings.Name).Select(static report => report.State.Inventory)

@@ -147,7 +147,8 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
-        if (_picture.Role == SiteRole.Halted && Groups.Any(static group => group.Name != group.Owner))
+        if (_picture.Role == SiteRole.Halted && Groups.Any(static group => group.Name != group.Owner)
+            && _picture.Own.All(static report => report.State.Inventory?.Hosted is null))
         {
             yield return "If these nodes were restarted while halted, the shards of regions run their timers and effects at once, and "
                 + $"{_settings.OtherName} must be wiped before it can follow them.";

@@ -88,21 +88,13 @@ public sealed class StandbyUpkeepTests : IDisposable
         BookAll(sites, "e4", 2);
         AssertLocalReads(sites, East, [1, 2]);
         sites.AssertEachSliceIsServedOnce(East);
-
-        // After a restart, only group 0 was running when the site was promoted.
-        Assert.Equal(!restarts, sites.PlanOf(East, Orders).IsSuspended);
+        Assert.True(sites.PlanOf(East, Orders).IsSuspended);
 
         sites.StartSite(West);
         world.RunFor(TimeSpan.FromSeconds(5));
         sites.Operate(West, static site => site.Rejoin(discardLostCommands: true));
         world.RunFor(TimeSpan.FromSeconds(5));
         BookAll(sites, "e1", 3);
-        if (restarts)
-        {
-            sites.NodesOf(West).ToList().ForEach(node => sites.Start(node, wiped: true));
-            sites.UntilFollowed(West);
-        }
-
         AssertLocalReads(sites, West, [1, 2, 3]);
     });
 

@@ -159,6 +159,7 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.DiskFault when fault.Detail.Contains("The rows differ", StringComparison.Ordinal) => this[host].IsSuspect,
             ReplicaFault.NotAMember or ReplicaFault.DiskFault or ReplicaFault.Quarantined => true,
             ReplicaFault.Fenced or ReplicaFault.Superseded => run.Forks.Count > 0,
+            ReplicaFault.RestoreFailed when this[host].RestoreFrom.Length > 0 && host.Smr.Site.Role == SiteRole.Standby => true,
             ReplicaFault.InvariantBroken => false,
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,

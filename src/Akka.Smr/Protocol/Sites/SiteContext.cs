@@ -23,6 +23,9 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
     /// <inheritdoc cref="SiteState.Inventory" />
     public SiteInventory? Inventory { get; init; }
 
+    /// <inheritdoc cref="SiteInventory.Hosted" />
+    public IReadOnlyList<HostedShards> Hosted => Inventory?.Hosted ?? [];
+
     /// <summary>True if leaders at this site admit commands.</summary>
     public bool TakesCommands => Role is SiteRole.None or SiteRole.Primary;
 
@@ -80,6 +83,9 @@ internal sealed class SiteContext : IExtension
 
     /// <summary>The groups and regions that a replica on this node has found or bootstrapped. The values are unused.</summary>
     public ConcurrentDictionary<string, bool> Joined { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The shards that run on this node, by region. A region is absent until it has had a plan or a cut.</summary>
+    public ConcurrentDictionary<string, HostedShards> Hosted { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The replicas with empty storage that the site keeps from bootstrapping, by group name.</summary>
     public ConcurrentDictionary<string, (string Owner, TimeSpan Since)> Waiting { get; } = new(StringComparer.Ordinal);

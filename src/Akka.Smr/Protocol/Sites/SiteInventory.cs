@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>
@@ -20,6 +22,10 @@ internal sealed record SiteInventory
     /// them, because it may have been the only one with such a group.
     /// </summary>
     public IReadOnlyList<string> AtSite { get; init; } = [];
+
+    /// <summary>Each region's last <see cref="SiteContext.Hosted"/>, sorted by region; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HostedShards>? Hosted { get; init; }
 
     /// <summary>Returns the entry of a group or of its region. A group and a region may have the same name.</summary>
     public static string EntryOf(string group, string owner) => group == owner ? group : $"region:{owner}";
@@ -53,7 +59,7 @@ internal sealed record SiteInventory
 
     public bool Equals(SiteInventory? other) =>
         IsUnconfirmed == other?.IsUnconfirmed && Held.SequenceEqual(other.Held) && Elsewhere.SequenceEqual(other.Elsewhere)
-        && AtSite.SequenceEqual(other.AtSite);
+        && AtSite.SequenceEqual(other.AtSite) && (Hosted ?? []).SequenceEqual(other.Hosted ?? []);
 
     public override int GetHashCode() => Held.Count ^ Elsewhere.Count;
 }

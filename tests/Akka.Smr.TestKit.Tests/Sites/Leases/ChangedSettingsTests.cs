@@ -27,6 +27,14 @@ public sealed class ChangedSettingsTests
     });
 
     [Fact]
+    public void Standby_without_a_lease_in_its_settings_is_promoted_with_the_agreed_one() => Run(static it =>
+    {
+        it.Deploy(West, LeaseAt());
+        it.CutOff(East);
+        Assert.Null(it.TryPromote());
+    });
+
+    [Fact]
     public void Grown_standby_needs_a_majority_of_the_agreed_nodes_until_the_primary_lists_the_new_ones() => Run(static it =>
     {
         it.Deploy(West, WestIs(West));

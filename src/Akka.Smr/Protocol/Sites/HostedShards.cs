@@ -1,0 +1,19 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Protocol.Sites;
+
+/// <summary>
+/// The shards of a region of which a node runs replicas. A halted site can read no plan, so after a restart it finds them here. A promotion
+/// forks only the groups that it finds.
+/// </summary>
+/// <param name="Region">The region's name.</param>
+/// <param name="InitialShards">The region's initial shard count.</param>
+/// <param name="Numbers">The numbers of the groups, sorted. They can include group 0.</param>
+[ExtensionApi]
+internal sealed record HostedShards(string Region, int InitialShards, IReadOnlyList<int> Numbers)
+{
+    public bool Equals(HostedShards? other) =>
+        Region == other?.Region && InitialShards == other.InitialShards && Numbers.SequenceEqual(other.Numbers);
+
+    public override int GetHashCode() => Numbers.Count;
+}
