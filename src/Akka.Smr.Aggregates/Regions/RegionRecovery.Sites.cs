@@ -55,8 +55,9 @@ internal sealed partial class RegionRecovery
             .ToList();
 
         // Only its source knows whether the new shard of a split has slices.
-        var splits = plan.Handovers.Where(open => absent.Exists(shard => shard.Number == open.To) && members.ContainsKey(open.From));
+        var splits = plan.Handovers.Where(open => !members.ContainsKey(open.To) && members.ContainsKey(open.From)).ToList();
         var withData = await ShardsWithData.Read(groups, plan with { Handovers = [.. splits] }, cancellationToken).ConfigureAwait(false);
+        absent = [.. absent.Union(plan.Groups.Where(shard => splits.Exists(open => open.To == shard.Number)).Except(withData.Shards))];
         int[] lost = [.. absent.Intersect(withData.Shards).Select(static shard => shard.Number)];
         ThrowUnlessAccepted(options, [.. lost.Except(plan.AbandonedShards).Select(static shard => (shard, "has no replica at this site"))]);
         if (lost.Length > 0)
