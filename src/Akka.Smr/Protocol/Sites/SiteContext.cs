@@ -94,7 +94,8 @@ internal sealed class SiteContext : IExtension
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
     public bool Covers(string owner) =>
-        Settings.IsEnabled && !Settings.LocalGroups.Contains(owner) && (!Settings.Lease.IsEnabled || owner != Settings.Lease.Group);
+        Settings.IsEnabled && !Settings.LocalGroups.Contains(owner) && (!Settings.Lease.IsEnabled || owner != Settings.Lease.Group)
+        && owner != Lease!.Terms.Group;
 
     /// <summary>Returns the lease under which a group or region serves; null if it needs none.</summary>
     public SiteLease? LeaseFor(string owner) => Covers(owner) ? Lease : null;
