@@ -7,6 +7,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Transactions;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -174,6 +175,39 @@ public sealed class TransactionSessionTests
             var reply = bank.Step(retry with { Attempt = new(first.Stamp, i), Fingerprint = 1 }, session: ($"{Bob}\ns\u001f1a", i + 1));
             Assert.Equal((ReplyStatus.Done, first.Stamp), (reply.Status, reply.Stamp));
         }
+    });
+
+    [Fact]
+    public void Transaction_with_a_key_that_is_retried_in_a_session_does_not_pay_again() => SimulatedWorld.Run(7, world =>
+    {
+        var bank = new AccountRegions(world);
+        bank.Fill(4, Ann);
+        (string Owner, string Key)[] keys = [(Ann, "payer"), (Bob, "home"), ("itself", "itself"), ("customer", "other")];
+        var ofVersion110 = new CommitSteps([new(Bob, [new Step(1, StepKind.Command, new Deposit(1))])])
+        {
+            Tickets = [new Ticket(new AggregateAddress(Orders, Ann), Stamp: 1)],
+            Fingerprint = 1,
+        };
+
+        // The last retry finds the account empty, and must not report that as the outcome.
+        foreach (var (owner, key) in keys)
+        {
+            bank.Commit(bank.Transfer(Ann, Bob, 1, bank.On().Transaction().WithIdempotencyKey(Orders, owner, key)));
+            var retry = Pay(bank, key, 1);
+            Assert.Equal((SmrRejection.KeyReused, KeyText.WasKey), (retry.Rejection, retry.Detail));
+            var reply = bank.Step(ofVersion110, session: ($"{Bob}\n{key}\u001f1", 1));
+            Assert.Equal((ReplyStatus.Refused, KeyText.WasKey), (reply.Status, reply.Detail));
+        }
+
+        foreach (var owner in new[] { Bob, "customer" })
+        {
+            var (keyed, inSession) = (bank.On().Transaction().WithIdempotencyKey(Orders, owner, owner + "1"), owner + "1");
+            Task<TransactionResult>[] concurrent =
+                [.. new[] { keyed, bank.On().Transaction(inSession, 1) }.Select(one => one.Execute(Orders, Bob, new Deposit(1)).Commit())];
+            Assert.Equal(1, concurrent.Count(call => bank.Await(call).IsDone));
+        }
+
+        Assert.Equal([0, 6], bank.Balances(Ann, Bob));
     });
 
     private static TransactionResult Pay(AccountRegions bank, string session, long number, string? to = null) =>

@@ -242,10 +242,13 @@ internal sealed class CodecSamples(ActorSystem system)
             Subjects = [4, 5],
             SessionHash = 6,
             NumberId = 7,
+            KeyIds = [8, 9],
+            NeedsMark = true,
         };
         var json = $$"""
             { 'id': {{Id(1)}}, 'fingerprint': {{FingerprintJson}}, 'owner': 'o', 'session': 's', 'number': 2, 'claimed_at': 3,
-              'was_claimed': true, 'subjects': [4, 5], 'session_hash': {{Id(6)}}, 'number_id': {{Id(7)}} }
+              'was_claimed': true, 'subjects': [4, 5], 'session_hash': {{Id(6)}}, 'number_id': {{Id(7)}},
+              'key_ids': [{{Id(8)}}, {{Id(9)}}], 'needs_mark': true }
             """;
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Key = key }, $"'id': 'a', 'message': {_body}, 'request_key': {json}");

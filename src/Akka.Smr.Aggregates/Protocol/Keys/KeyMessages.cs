@@ -32,6 +32,9 @@ internal enum KeyVerdict
 
     /// <summary>The key was first used as the name of a session.</summary>
     WasSession = 8,
+
+    /// <summary>The session's name was first used as an idempotency key.</summary>
+    WasKey = 9,
 }
 
 /// <summary>Binds a key to the home that keeps its outcome, so that a transaction with another home cannot use the key too.</summary>

@@ -42,6 +42,12 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     /// <summary>For a transaction with an idempotency key: the id of number 1 of the session with that name; otherwise zero.</summary>
     public UInt128 NumberId { get; init; }
 
+    /// <summary>For number 1 of a session: the ids that its name would have as a key; see <see cref="SessionCrossing"/>.</summary>
+    public IReadOnlyList<UInt128> KeyIds { get; init; } = [];
+
+    /// <summary>True for an idempotency key that a retry in a session would not have among its <see cref="KeyIds"/>.</summary>
+    public bool NeedsMark { get; init; }
+
     /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
 
@@ -76,7 +82,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     {
         var (id, fingerprint, owner, session) = (UInt128.Zero, default(RequestFingerprint), "", "");
         var (number, claimedAt, wasClaimed, subjects) = (0L, 0L, false, new List<ulong>(1));
-        var (sessionHash, numberId) = (UInt128.Zero, UInt128.Zero);
+        var (sessionHash, numberId, keyIds, needsMark) = (UInt128.Zero, UInt128.Zero, Array.Empty<UInt128>(), false);
         while (reader.Next())
         {
             switch (reader.Field)
@@ -111,6 +117,12 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                 case 10:
                     numberId = ReadId(reader.Bytes());
                     break;
+                case 470:
+                    keyIds = [.. keyIds, ReadId(reader.Bytes())];
+                    break;
+                case 471:
+                    needsMark = reader.Bool();
+                    break;
             }
         }
 
@@ -124,6 +136,8 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             Subjects = subjects,
             SessionHash = sessionHash,
             NumberId = numberId,
+            KeyIds = keyIds,
+            NeedsMark = needsMark,
         };
     }
 
@@ -150,6 +164,9 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(9, IdBytes), SessionHash);
         if (NumberId != 0)
             BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(10, IdBytes), NumberId);
+        foreach (var id in KeyIds)
+            BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(470, IdBytes), id);
+        writer.Bool(471, NeedsMark);
         writer.End(start);
     }
 

@@ -56,7 +56,7 @@ internal static class TransactionReplyCodec
         9 => reply with { Detail = reader.String() },
         10 => reply with { Fence = TransactionFields.ReadStamp(ref reader) },
         11 => reply with { Fingerprint = reader.Int64() },
-        330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasSession) },
+        330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasKey) },
         421 => reply with { Content = TransactionFields.ReadContent(reader.Bytes()) },
         _ => reply,
     };

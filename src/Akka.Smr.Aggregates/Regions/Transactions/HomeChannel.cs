@@ -19,7 +19,7 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
 {
     private readonly long _shape = request.Shape();
     private readonly Queue<AggregateAddress> _unclaimed = new();
-    private RequestKey? _key = request.IdempotencyKey is var (_, text) ? request.Key?.WithSessionOf(text, home.Id) : request.Key;
+    private RequestKey? _key = request.KeyAt(home);
     private long _number = 1;
 
     /// <summary>True if the outcome is stored under a key, and not in a client session.</summary>

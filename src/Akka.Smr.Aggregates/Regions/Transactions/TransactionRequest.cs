@@ -65,6 +65,17 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
         return this with { Key = new RequestKey(id, fingerprint) { Session = Session ?? "", Number = Sequence, Subjects = subjects } };
     }
 
+    /// <summary>Returns the <see cref="Key"/>, with what its home needs to recognize a switch between a session and a key.</summary>
+    public RequestKey? KeyAt(AggregateAddress home)
+    {
+        if (Key is null or { Number: > 1 })
+            return Key;
+        var aggregates = Steps.Where(static step => step.Step.Kind == StepKind.Command).Select(static step => step.Aggregate);
+        return IdempotencyKey is var (owner, text)
+            ? Key.WithSessionOf(text, home.Id) with { NeedsMark = !SessionCrossing.UsualOwners(text, home, aggregates).Contains(owner) }
+            : Key with { KeyIds = SessionCrossing.KeyIdsOf(Key.Session, home, aggregates) };
+    }
+
     /// <summary>Returns version 1.1.0's fingerprint: a positive hash of the steps' aggregates and kinds; zero without a session.</summary>
     public long Shape() => Session is null
         ? 0

@@ -228,6 +228,8 @@ internal sealed class TransactionRun(
             return TransactionResults.Mismatch(reply, request, host.Serialization);
         if (reply.Verdict == KeyVerdict.WasSession)
             return TransactionResults.Rejected(SmrRejection.KeyReused, KeyText.WasSession);
+        if (reply.Verdict == KeyVerdict.WasKey)
+            return TransactionResults.Rejected(SmrRejection.KeyReused, KeyText.WasKey);
         if (reply.Verdict == KeyVerdict.Stale)
             return TransactionResults.Stale(request);
 

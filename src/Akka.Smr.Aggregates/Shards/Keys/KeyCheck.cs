@@ -57,11 +57,16 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     /// <summary>Returns the entity that stands for a request's client session while a decision in it is not applied.</summary>
     public static CommandTarget SessionTargetOf(int slice, UInt128 id) => TargetOf(slice, ~id);
 
-    /// <summary>Returns the entity for this key's row in a slice.</summary>
-    public CommandTarget TargetIn(int slice) => slice == _homeSlice ? _homeTarget ??= TargetOf(slice, key.Id) : TargetOf(slice, key.Id);
+    /// <summary>Like <see cref="TargetOf"/>, but creates the entity for this key's outcome only once.</summary>
+    public CommandTarget TargetIn(int slice, UInt128 id) =>
+        slice == _homeSlice && id == key.Id ? _homeTarget ??= TargetOf(slice, id) : TargetOf(slice, id);
 
     /// <summary>Returns the outcome that the home has for the key, whatever its request was; null for none.</summary>
     public TransactionReply? Outcome() => Find(_homeSlice) is { Home: null } entry ? entry.AsReply() : null;
+
+    /// <summary>Returns true for number 1 of a session whose name has an outcome as a key at this home.</summary>
+    public bool WasKey() => key.KeyIds.Count > 0
+        && key.KeyIds.Append(SessionCrossing.MarkOf(key.Id)).Any(id => Find(_homeSlice, id) is { Home: null });
 
     /// <summary>Returns the reply to a request that must not run at its home; null if it may.</summary>
     public TransactionReply? Check()
@@ -77,6 +82,8 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
             return objection;
         if (key.SessionHash != 0 && WasSession())
             return TransactionReply.Of(KeyVerdict.WasSession);
+        if (WasKey())
+            return TransactionReply.Of(KeyVerdict.WasKey);
 
         // A claim may outlive its outcome, because they expire separately.
         var claimedAt = key.WasClaimed ? key.ClaimedAt : _claim?.ClaimedAt ?? 0;
@@ -109,6 +116,12 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
 
         var bytes = TransactionReplyCodec.Write(outcome);
         Add(_homeSlice, entry with { Home = null, Fingerprint = key.Fingerprint, Subjects = key.Subjects, Outcome = bytes });
+        if (!key.NeedsMark)
+            return;
+
+        // Keys with the same text and different owners share their mark.
+        HasOnlyNewKeys = false;
+        Rows.Add(new KeyRow(_homeSlice, KeyRowKind.Key, NowIn(_homeSlice) + Retention, SessionCrossing.MarkOf(key.NumberId), []));
     }
 
     private TransactionReply? ObjectionOf(KeyEntry? claim, int slice)
@@ -139,8 +152,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
             return true;
         return key.NumberId == 0
             ? IsPendingInSession(key.Id)
-            : IsPendingInSession(key.NumberId)
-                || new KeyCheck(context, new(key.NumberId, default), home, pending, time).Outcome() is not null;
+            : IsPendingInSession(key.NumberId) || Find(_homeSlice, key.NumberId) is { Home: null };
     }
 
     private bool IsPendingInSession(UInt128 id) => pending?.Of(SessionTargetOf(_homeSlice, id).Entity!).Speculation is not null;
@@ -159,9 +171,11 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     private void Add(int slice, KeyEntry entry) =>
         Rows.Add(new KeyRow(slice, KeyRowKind.Key, NowIn(slice) + Retention, key.Id, entry.Write()));
 
-    private KeyEntry? Find(int slice)
+    private KeyEntry? Find(int slice) => Find(slice, key.Id);
+
+    private KeyEntry? Find(int slice, UInt128 id)
     {
-        var row = pending?.Of(TargetIn(slice).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, key.Id);
+        var row = pending?.Of(TargetIn(slice, id).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, id);
         HasOnlyNewKeys &= row is null;
         return ShardKeys.EntryIn(row, NowIn(slice));
     }

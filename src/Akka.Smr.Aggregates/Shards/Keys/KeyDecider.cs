@@ -140,9 +140,16 @@ internal sealed class KeyDecider(
     /// </summary>
     private DecisionDraft DecideInClientSession(TransactionMessage message, Prepared prepared, IAsyncDecision? started)
     {
-        var id = RequestKey.IdOfNumber(SessionOf(prepared, message.Id));
-        if (CheckOf(message, new RequestKey(id, default), prepared, apply.ClusterTime.Ticks).Outcome() is { } outcome)
+        var name = SessionOf(prepared, message.Id);
+        var id = RequestKey.IdOfNumber(name);
+        var key = new RequestKey(id, default) { KeyIds = SessionCrossing.KeyIdsOf(name, shard.Options.Region, message) };
+        var check = CheckOf(message, key, prepared, apply.ClusterTime.Ticks);
+        if (check.Outcome() is { } outcome)
             return new DecisionDraft([], outcome, prepared);
+
+        // Version 1.1.0 ignores the verdict, and stops retrying only at a final reply.
+        if (check.WasKey())
+            return new([], new TransactionReply(ReplyStatus.Refused) { Verdict = KeyVerdict.WasKey, Detail = KeyText.WasKey }, prepared);
         var draft = inner.Decide(message, prepared, started, out _)!;
         return draft with { Others = [.. draft.Others ?? [], (KeyCheck.SessionTargetOf(Slices.Of(message.Id), id), message)] };
     }
@@ -188,7 +195,7 @@ internal sealed class KeyDecider(
         foreach (var row in check.Rows)
         {
             if (row.Kind == KeyRowKind.Key)
-                others.Add((check.TargetIn(row.Slice), row));
+                others.Add((check.TargetIn(row.Slice, row.Id), row));
         }
 
         var change = new KeyChange(check.Rows, time, _sweptSlice = (_sweptSlice + 1) % Slices.Count, draft.Change)
