@@ -21,9 +21,16 @@ internal static class DurableFiles
     private const int MoveReplaceExisting = 1;
     private const int MoveWriteThrough = 8;
 
-    // ERROR_ACCESS_DENIED and ERROR_SHARING_VIOLATION.
+    // GENERIC_WRITE and FILE_FLAG_BACKUP_SEMANTICS. FileShare and FileMode.Open have the values that Windows uses.
+    private const int GenericWrite = 0x40000000;
+    private const int BackupSemantics = 0x02000000;
+
+    // The ERROR_ codes with these names.
+    private const int WindowsInvalidFunction = 1;
     private const int WindowsAccessDenied = 5;
     private const int WindowsSharingViolation = 32;
+    private const int WindowsNotSupported = 50;
+    private const int WindowsInvalidParameter = 87;
     private const int MaxPauseMilliseconds = 512;
 
     private static int NotSupported => OperatingSystem.IsLinux() ? 95 : 45;
@@ -101,12 +108,16 @@ internal static class DurableFiles
 
     /// <summary>
     /// Writes a folder's entries to the disk. Like SQLite, it accepts a file system that cannot flush folders and a folder that the
-    /// process may not read. On Windows it does nothing: <see cref="Replace"/> writes through.
+    /// process may not open.
     /// </summary>
     public static void FlushFolder(string path)
     {
         if (OperatingSystem.IsWindows())
+        {
+            FlushFolderOnWindows(path);
             return;
+        }
+
         using var folder = OpenFolder(path);
         var error = folder is null ? 0 : Sync(folder);
         if (error is not (0 or InvalidArgument or BadDescriptor) && error != NotSupported)
@@ -127,6 +138,17 @@ internal static class DurableFiles
             if (error != Interrupted)
                 throw new IOException($"Cannot open the folder {path}: {Marshal.GetPInvokeErrorMessage(error)}.");
         }
+    }
+
+    /// <summary>Flushing a folder's handle persists its entries and flushes the device ([MS-FSA], section 2.1.5.7).</summary>
+    private static void FlushFolderOnWindows(string path)
+    {
+        using var folder = CreateFileW(
+            LongPath(path), GenericWrite, FileShare.ReadWrite | FileShare.Delete, security: 0, FileMode.Open, BackupSemantics, template: 0);
+        var error = !folder.IsInvalid && FlushFileBuffers(folder) ? 0 : Marshal.GetLastPInvokeError();
+        var isUnsupported = error is WindowsInvalidFunction or WindowsNotSupported or WindowsInvalidParameter;
+        if (!isUnsupported && error is not (0 or WindowsAccessDenied or WindowsSharingViolation))
+            throw FlushFailure(path, error);
     }
 
     /// <summary>Returns errno, or 0. Only an interrupted call is retried: after a real failure, a second call reports success.</summary>
@@ -172,6 +194,10 @@ internal static class DurableFiles
 
     [DllImport("kernel32", SetLastError = true)]
     private static extern bool FlushFileBuffers(SafeFileHandle file);
+
+    [DllImport("kernel32", SetLastError = true, CharSet = CharSet.Unicode)]
+    private static extern SafeFileHandle CreateFileW(
+        string path, int access, FileShare share, nint security, FileMode mode, int flags, nint template);
 
     [DllImport("kernel32", SetLastError = true, CharSet = CharSet.Unicode)]
     private static extern bool MoveFileExW(string from, string to, int flags);

@@ -23,7 +23,7 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
     {
         var config = system.Settings.Config;
         var section = id.Length > 0 ? id : config.GetString($"akka.persistence.{kind}.plugin");
-        return !OperatingSystem.IsWindows() && _databases.GetOrAdd(section, key => SqliteDatabase.Of(config, key)) is { } database
+        return _databases.GetOrAdd(section, key => SqliteDatabase.Of(config, key)) is { } database
             ? new FlushingPlugin(plugin, system.Provider, () => Flush(database))
             : plugin;
     }

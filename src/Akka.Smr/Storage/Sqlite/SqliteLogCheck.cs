@@ -4,7 +4,7 @@ using Akka.Configuration;
 namespace Akka.Smr.Storage.Sqlite;
 
 /// <summary>
-/// Checks that a SQLite file has a write-ahead log. Windows needs one, because <see cref="FlushingPlugin"/> cannot flush a folder there.
+/// Checks that a SQLite file has a write-ahead log. On Windows, <see cref="FlushingPlugin"/> depends on the file system, and is untested.
 /// </summary>
 /// <remarks>
 /// It never opens the file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109). It looks for the log instead,
@@ -34,7 +34,8 @@ internal static class SqliteLogCheck
             if (usesLog == true)
                 continue;
             var finding = usesLog is null ? "may have no write-ahead log (its mode could not be read)" : "has no write-ahead log";
-            yield return $"{plugin}: {file} {finding}, so a power cut may lose SQLite's last commit, which was already acknowledged. "
+            yield return $"{plugin}: {file} {finding}, so its folder is flushed after each commit. If the file system ignores that, a "
+                + "power cut may lose the last commit, which was already acknowledged. "
                 + "Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA journal_mode = WAL "
                 + "once.";
         }
