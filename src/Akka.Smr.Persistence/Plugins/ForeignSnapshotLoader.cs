@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Smr.Runtime;
 
@@ -23,33 +24,41 @@ internal sealed class ForeignSnapshotLoader : ReceiveActor
         store.Tell(request, Self);
     }
 
-    /// <summary>Returns true if a new recovery of a persistent actor would start from a snapshot after this number.</summary>
-    public static async Task<bool> HasLater(ExtendedActorSystem system, IActorRef actor, long sequenceNr)
+    /// <summary>Returns true if a new recovery of a persistent actor would not start from the snapshot with this number.</summary>
+    public static async Task<bool> HasOther(ExtendedActorSystem system, IActorRef actor, long sequenceNr)
     {
-        if (RequestOf(actor) is not var (store, request))
+        if (RequestOf(actor) is not var (store, plugin, request))
             return false;
         var result = new TaskCompletionSource<long>(Continuations.In(system));
         system.SystemActorOf(Props.Create<ForeignSnapshotLoader>(actor, store, request, result).WithDeploy(Deploy.Local));
         try
         {
-            return await result.Task.ConfigureAwait(false) > sequenceNr;
+            return await result.Task.ConfigureAwait(false) != sequenceNr;
         }
-        catch (Exception) when (sequenceNr == 0)
+        catch (Exception) when (sequenceNr == 0 && IsOptional(system.Settings.Config, plugin))
         {
             // With snapshot-is-optional, the actor has already accepted the same failure.
             return false;
         }
     }
 
-    private static (IActorRef Store, LoadSnapshot Request)? RequestOf(IActorRef actor)
+    private static bool IsOptional(Config config, string? plugin)
+    {
+        var section = string.IsNullOrEmpty(plugin) ? config.GetString("akka.persistence.snapshot-store.plugin") : plugin;
+        return config.GetBoolean(
+            $"{section}.snapshot-is-optional", config.GetBoolean("akka.persistence.snapshot-store-plugin-fallback.snapshot-is-optional"));
+    }
+
+    private static (IActorRef Store, string? Plugin, LoadSnapshot Request)? RequestOf(IActorRef actor)
     {
         if (actor is not ActorRefWithCell { Underlying: ActorCell cell } || Instance?.GetValue(cell) is not Eventsourced instance)
             return null;
 
         // An id is often computed from Context.Self, so the properties need the actor's context. The actor is waiting for its replay.
-        (IActorRef, LoadSnapshot)? request = null;
+        (IActorRef, string?, LoadSnapshot)? request = null;
         cell.UseThreadContext(() => request = (
             instance.SnapshotStore,
+            instance.SnapshotPluginId,
             new LoadSnapshot(instance.SnapshotterId, instance.Recovery.FromSnapshot, instance.Recovery.ToSequenceNr)));
         return request;
     }

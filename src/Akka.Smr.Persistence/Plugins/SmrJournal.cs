@@ -150,16 +150,16 @@ internal sealed class SmrJournal : WriteJournalBase
         if (loaded is null)
             _foreignSnapshots.Check(id, request.FromSequenceNr - 1, stream.Value);
 
-        // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load a later snapshot.
+        // Events may be deleted on purpose without a snapshot. They are missing only if a new recovery would load another snapshot.
         var snapshot = Math.Max(request.FromSequenceNr - 1, 0);
         if (loaded is null && Math.Min(stream.Value.DeletedTo, request.ToSequenceNr) > snapshot && request.Max > 0
-            && await ForeignSnapshotLoader.HasLater(_client.System, request.PersistentActor, snapshot).ConfigureAwait(false))
+            && await ForeignSnapshotLoader.HasOther(_client.System, request.PersistentActor, snapshot).ConfigureAwait(false))
         {
             throw DeletedDuringRecovery(id);
         }
 
         if (loaded is not null && stream.Value.DeletedTo > loaded.SequenceNr
-            && (await new SnapshotClient(_client).Find(loaded.Range).ConfigureAwait(false)).Value?.SequenceNr > loaded.SequenceNr)
+            && ((await new SnapshotClient(_client).Find(loaded.Range).ConfigureAwait(false)).Value?.SequenceNr ?? 0) != loaded.SequenceNr)
         {
             throw DeletedDuringRecovery(id);
         }

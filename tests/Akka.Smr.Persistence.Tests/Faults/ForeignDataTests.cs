@@ -75,7 +75,10 @@ public sealed class ForeignDataTests
     [InlineData(1, 2, true)]
     [InlineData(0, 0, false)]
     [InlineData(1, 1, false)]
-    public void Recovery_over_deleted_events_fails_only_if_the_other_store_has_a_later_snapshot(int loaded, int latest, bool fails) =>
+    [InlineData(1, 0, true)]
+    [InlineData(0, -1, true)]
+    [InlineData(-1, -1, false)]
+    public void Recovery_over_deleted_events_fails_unless_the_other_store_offers_the_same_snapshot(int loaded, int latest, bool fails) =>
         JournalWorld.Run(
             journal =>
             {
@@ -88,17 +91,18 @@ public sealed class ForeignDataTests
 
                 journal.Until(() => received is [.., RecoveryCompleted or Exception]);
                 Assert.Equal(fails, received[^1] is Exception);
-                Assert.Equal(fails, $"{received[^1]}".Contains("were deleted", StringComparison.Ordinal));
+                Assert.Equal(fails && latest >= 0, $"{received[^1]}".Contains("were deleted", StringComparison.Ordinal));
             },
             $$"""
             scripted {
               class = "{{typeof(ScriptedStore).AssemblyQualifiedName}}"
               plugin-dispatcher = akka.actor.default-dispatcher
               numbers = [{{loaded}}, {{latest}}]
+              snapshot-is-optional = {{(loaded < 0 ? "on" : "off")}}
             }
             """);
 
-    /// <summary>A snapshot store that offers the next of the configured numbers for each request. Zero means no snapshot.</summary>
+    /// <summary>A snapshot store that offers the next configured number for each request. Zero means none, and -1 a failure.</summary>
     private sealed class ScriptedStore(Akka.Configuration.Config section) : UntypedActor
     {
         private readonly Queue<int> _numbers = new(section.GetIntList("numbers"));
@@ -106,7 +110,9 @@ public sealed class ForeignDataTests
         protected override void OnReceive(object message)
         {
             var metadata = new SnapshotMetadata("a", _numbers.Dequeue(), DateTime.UnixEpoch);
-            Sender.Tell(new LoadSnapshotResult(metadata.SequenceNr == 0 ? null : new SelectedSnapshot(metadata, "state"), long.MaxValue));
+            Sender.Tell(metadata.SequenceNr < 0
+                ? new LoadSnapshotFailed(new IOException("The store is down."))
+                : new LoadSnapshotResult(metadata.SequenceNr == 0 ? null : new SelectedSnapshot(metadata, "state"), long.MaxValue));
         }
     }
 

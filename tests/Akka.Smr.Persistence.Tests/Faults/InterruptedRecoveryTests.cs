@@ -30,6 +30,21 @@ public sealed class InterruptedRecoveryTests
     });
 
     [Fact]
+    public void Recovery_fails_if_its_snapshot_is_deleted_together_with_later_events() => JournalWorld.Run(journal =>
+    {
+        var (writer, recovery) = (journal.Start("p1", "a"), new SteppedRecovery(journal, "p2", "a"));
+        journal.Await(writer.Persist("1"));
+        journal.Await(writer.SaveSnapshot("1"));
+        journal.Await(writer.Persist("2"));
+        recovery.LoadSnapshot();
+        journal.Await(writer.DeleteSnapshots());
+        journal.Await(writer.DeleteEvents(2));
+        journal.Await(writer.Persist("3"));
+
+        Assert.Contains("were deleted", Assert.IsType<InvalidOperationException>(recovery.Replay()).Message);
+    });
+
+    [Fact]
     public void Events_that_were_deleted_without_a_snapshot_do_not_fail_a_recovery() => JournalWorld.Run(journal =>
     {
         var writer = journal.Start("p1", "a");
