@@ -22,6 +22,9 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     private const int BatchBytes = 48 * 1024;
     private const int BytesPerEvent = 64;
 
+    // Each erasure removes up to 256 events in the command that archives it.
+    private const int ErasuresPerBatch = 16;
+
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
@@ -67,6 +70,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
                 .ConfigureAwait(false);
     }
 
+    private static bool IsErasure(RegionEvent read, byte[] erased) => read.Happened.IsLast && BodyOf(read).AsSpan().SequenceEqual(erased);
+
     private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)
         + TagsOf(read.Happened).Sum(static tag => 3 * (tag.Length + 1));
 
@@ -88,7 +93,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         var copied = new TaskCompletionSource(Continuations.In(system));
         reader.Read(static _ => true)
             .Via(cancellation.AsFlow<RegionEvent>())
-            .BatchWeighted(BatchBytes, SizeOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
+            .BatchWeighted(BatchBytes, WeightOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
             {
                 batch.Add(next);
                 return batch;
@@ -97,6 +102,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             .TakeWhile(static isStored => isStored)
             .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), system.Materializer());
         return copied.Task;
+
+        long WeightOf(RegionEvent read) => Math.Max(SizeOf(read), IsErasure(read, erased) ? BatchBytes / ErasuresPerBatch : 0);
     }
 
     private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)
@@ -109,7 +116,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         var events = batch.ConvertAll(read => new ArchivedEvent
         {
             Row = RowOf(read.Happened, BodyOf(read)),
-            ErasesEarlier = read.Happened.IsLast && BodyOf(read).AsSpan().SequenceEqual(erased),
+            ErasesEarlier = IsErasure(read, erased),
         });
         if (await archive.Append(_state, [.. changed], events, cancellation).ConfigureAwait(false) is not { } next)
             return false;
