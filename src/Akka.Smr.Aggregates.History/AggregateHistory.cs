@@ -63,6 +63,21 @@ public sealed class AggregateHistory
         _archive.WhenAvailable(() => CatchUp(cancellationToken), limit: null, cancellationToken);
 
     /// <summary>
+    /// Returns how many of an aggregate's last events the history lacks, because a migration has imported a snapshot in their place. A
+    /// query that starts afterwards shows every earlier gap in <see cref="HistoryEventGaps.MissingBefore"/>.
+    /// </summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<long> MissingAtEnd(string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        var query = new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable);
+        var report = await Ask<AggregateReport>(id, query, cancellationToken).ConfigureAwait(false);
+        await CatchUp(cancellationToken).ConfigureAwait(false);
+        return report.Unpublished;
+    }
+
+    /// <summary>
     /// Ends an aggregate, and deletes all events of its id from the history. Only an <see cref="AggregateErased"/> event remains. Once the
     /// shard has committed the erasure, the history follows even if this call fails. Other copies remain until <see cref="Purge"/>.
     /// </summary>
@@ -75,9 +90,7 @@ public sealed class AggregateHistory
         ArgumentException.ThrowIfNullOrEmpty(id);
         Identifiers.ThrowIfMalformed(id, "aggregate id");
         await CheckNotPersistenceId(id, cancellationToken).ConfigureAwait(false);
-        var region = RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null);
-        await region.AskWithoutTimeout<bool>(_archive.Smr.System, new ShardingEnvelope(id, new EraseAggregate()))
-            .WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Ask<bool>(id, new EraseAggregate(), cancellationToken).ConfigureAwait(false);
         await CatchUp(cancellationToken).ConfigureAwait(false);
     }
 
@@ -120,6 +133,10 @@ public sealed class AggregateHistory
                 return [.. changed.Select(static one => one.Feed).Order()];
         }
     }
+
+    private Task<T> Ask<T>(string id, object message, CancellationToken cancellation) =>
+        RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null)
+            .AskWithoutTimeout<T>(_archive.Smr.System, new ShardingEnvelope(id, message)).WaitAsync(cancellation);
 
     private async Task CatchUp(CancellationToken cancellation) =>
         await _archive.WaitUntilCurrent(await _archive.Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);

@@ -31,6 +31,8 @@ public sealed class ActorMigration
 
     // For each actor, the sequence number of the last event that its aggregate has imported.
     private readonly ConcurrentDictionary<string, long> _lastImported = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _replacedUpTo = new(StringComparer.Ordinal);
+    private bool _hasWarnedOfSnapshots;
 
     /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
     /// <param name="system">
@@ -84,6 +86,18 @@ public sealed class ActorMigration
     /// The aggregate's next event then has their number in <see cref="AggregateEvent.MissingBefore"/>.
     /// </summary>
     public bool FailOnFeedGap { get; set; }
+
+    /// <summary>
+    /// If true, an import starts at the actor's first event instead of its latest snapshot, so that the region's feed and history get all
+    /// events. They must give the whole state. A snapshot is used only if events were deleted; see <see cref="FailOnFeedGap"/>.
+    /// </summary>
+    public bool ImportAllEvents { get; set; }
+
+    /// <summary>
+    /// By persistence id, the sequence number of the last snapshot that this object has imported. The region's feed and history lack the
+    /// events that it has replaced.
+    /// </summary>
+    public IReadOnlyDictionary<string, long> ImportedSnapshots => _replacedUpTo;
 
     /// <summary>
     /// If true, an import is finished with the copied state although the actor has deleted that data since. By default that throws
@@ -148,8 +162,14 @@ public sealed class ActorMigration
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
         if (lastImported == 0)
-            lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, 0, cancellationToken).ConfigureAwait(false), id,
-                0, cancellationToken).ConfigureAwait(false);
+        {
+            var latest = await _snapshots.FindAfter(persistenceId, -1, cancellationToken).ConfigureAwait(false);
+            if (latest is { Metadata.SequenceNr: 0 })
+                await ThrowIfNotInitial(latest, id, cancellationToken).ConfigureAwait(false);
+            else if (!ImportAllEvents)
+                lastImported = await ImportSnapshot(latest, id, 0, cancellationToken).ConfigureAwait(false);
+        }
+
         lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
         while (await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false) is { } found)
         {
@@ -204,8 +224,7 @@ public sealed class ActorMigration
         }
 
         // The old data may be deleted once the import is finished.
-        var query = new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable);
-        if ((await AskWithRetry<AggregateReport>(id, query, cancellationToken).ConfigureAwait(false)).IsImporting)
+        if ((await Inspect(id, cancellationToken).ConfigureAwait(false)).IsImporting)
         {
             throw new MissingPastException(
                 $"{persistenceId} was copied up to event {lastImported}, but has deleted that event and any later ones since, and no "
@@ -214,11 +233,27 @@ public sealed class ActorMigration
         }
     }
 
+    /// <summary>An aggregate without events has its initial state, so a snapshot before the first event cannot be imported.</summary>
+    private async Task ThrowIfNotInitial(SelectedSnapshot found, string id, CancellationToken cancellationToken)
+    {
+        if (await Inspect(id, cancellationToken).ConfigureAwait(false) is { Sequence: 0 } report
+            && !report.HasState(_adapter.State(found.Snapshot)))
+        {
+            throw new MissingPastException(
+                $"The latest snapshot of {found.Metadata.PersistenceId} has the sequence number 0, so it cannot be imported, and it "
+                + $"differs from the initial state of {id}. Let the actor persist an event and save a snapshot, or create {id} with a "
+                + "command. To do without this snapshot, let the adapter convert it to the initial state.");
+        }
+    }
+
+    private Task<AggregateReport> Inspect(string id, CancellationToken cancellationToken) =>
+        AskWithRetry<AggregateReport>(id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken);
+
     private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken)
     {
         if (found is null)
             return lastImported;
-        if (lastImported > 0)
+        if (lastImported > 0 || ImportAllEvents)
         {
             var gap = $"{found.Metadata.PersistenceId} has deleted events before they were copied. Its snapshot gives {id} the complete "
                 + $"state, but leaves the events {lastImported + 1} to {found.Metadata.SequenceNr} out of the region's feed.";
@@ -226,9 +261,18 @@ public sealed class ActorMigration
                 throw new MissingPastException($"{gap} To accept that, migrate this actor without {nameof(FailOnFeedGap)}.");
             _log.Warning("{0} To fail instead, set {1}.", gap, nameof(FailOnFeedGap));
         }
+        else if (!Interlocked.Exchange(ref _hasWarnedOfSnapshots, true))
+        {
+            _log.Warning(
+                "{0} starts from a snapshot, so the region's feed and history lack its events up to {1}. {2} lists all such actors. To "
+                + "import those events, set {3} before an actor's first copy.",
+                id, found.Metadata.SequenceNr, nameof(ImportedSnapshots), nameof(ImportAllEvents));
+        }
 
         var import = new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) };
-        return await SendImport(id, import, cancellationToken).ConfigureAwait(false);
+        lastImported = await SendImport(id, import, cancellationToken).ConfigureAwait(false);
+        _replacedUpTo[found.Metadata.PersistenceId] = import.After;
+        return lastImported;
     }
 
     private async Task<long> ImportJournalEvents(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)

@@ -11,9 +11,10 @@ public class ImportedHistoryTests
     {
         await using var nodes = new HistoryNodes(1, "shards = 1").Start();
         await Import(nodes, new ImportEvents(3, []) { Snapshot = new Pages(3, "third"), IsComplete = true });
+        Assert.Equal(3, await nodes.Retry(() => nodes.History.MissingAtEnd("ann", nodes.Deadline)));
         await nodes.Send("ann", new Write("fourth"));
         await nodes.Send("ann", new Write("fifth"));
-        await nodes.Current();
+        Assert.Equal(0, await nodes.Retry(() => nodes.History.MissingAtEnd("ann", nodes.Deadline)));
 
         Assert.Equal([(4L, 3L), (5, 0)], (await nodes.EventsOf("ann")).Select(static one => (one.SequenceNr, one.MissingBefore())));
     }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
@@ -107,6 +108,29 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             .Where(static happened => happened.AggregateId == "bob").Take(4)
             .RunWith(Sink.Seq<AggregateEvent>(), _new.Materializer()).WaitAsync(Patience);
         Assert.Equal([(4L, 3L), (5, 0), (10, 4), (11, 0)], published.Select(static one => (one.Sequence, one.MissingBefore)));
+    }
+
+    [Fact]
+    public async Task Snapshot_is_reported_or_replaced_by_its_events_and_is_never_dropped()
+    {
+        await Task.WhenAll(PutIn(Start("ann"), times: 2), PutIn(Start("bob"), times: 2));
+        var store = Akka.Persistence.Persistence.Instance.Apply(_old).SnapshotStoreFor("");
+        foreach (var (id, number, cents) in new[] { ("ann", 2, 2), ("bob", 2, 2), ("eve", 3, 3), ("empty", 0, 0), ("opened", 0, 5) })
+        {
+            var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", number, DateTime.UnixEpoch), new SavedBalance(cents));
+            await store.Ask<SaveSnapshotSuccess>(save, Patience);
+        }
+
+        Assert.Equal(2, await _migration.Finish(["account-ann", "account-empty"]));
+        var withoutEvents = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-opened"));
+        Assert.Contains("sequence number 0", withoutEvents.Message, StringComparison.Ordinal);
+
+        _migration.ImportAllEvents = _migration.FailOnFeedGap = true;
+        Assert.Equal(2, await _migration.Finish("account-bob"));
+        var deleted = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-eve"));
+        Assert.Contains("events 1 to 3", deleted.Message, StringComparison.Ordinal);
+        Assert.Equal(KeyValuePair.Create("account-ann", 2L), Assert.Single(_migration.ImportedSnapshots));
+        Assert.Equal([0.02m, 0.02m, 0m], await Balances());
     }
 
     [Fact]

@@ -1,4 +1,7 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -15,7 +18,15 @@ internal sealed record InspectAggregate : IRegionMessage;
 /// <param name="IsImporting">True while the aggregate's import is incomplete.</param>
 internal sealed record AggregateReport(
     bool Exists, long Sequence, string StateType, string State, IReadOnlyList<TimerReport> Timers, int PendingEffects, bool IsImporting)
-    : IRegionMessage;
+    : IRegionMessage
+{
+    /// <summary>The number of the aggregate's last events that an imported snapshot has replaced.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Unpublished { get; init; }
+
+    /// <summary>Returns true if a state is displayed like this one, apart from the notation of numbers and the order of members.</summary>
+    public bool HasState(object state) => JsonNode.DeepEquals(JsonNode.Parse(State), JsonNode.Parse(DisplayJson.Of(state)));
+}
 
 /// <summary>A pending timer of an aggregate.</summary>
 /// <param name="Key">The name of the timer within the aggregate.</param>

@@ -18,7 +18,10 @@ internal sealed partial class ShardActor
             DisplayJson.Of(state),
             TimersOf(id, metadata),
             metadata.PendingEffects,
-            metadata.IsImporting);
+            metadata.IsImporting)
+        {
+            Unpublished = metadata.Unpublished,
+        };
     }
 
     private List<TimerReport> TimersOf(string id, AggregateMetadata metadata)
