@@ -28,6 +28,8 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
+            CompareWith = (system, other) => RegionExtension.Of(system).TransactionDriverFor(settings.Name)
+                .Tell(new Transactions.TransactionDriver.CompareRegions(settings.Name, other), ActorRefs.NoSender),
             DescribeHost = static system =>
                 new ShardHost(((ExtendedActorSystem)system).Provider.DefaultAddress.ToString(), RegionExtension.Of(system).Names),
         };

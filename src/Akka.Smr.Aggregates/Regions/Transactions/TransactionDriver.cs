@@ -98,6 +98,9 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                     (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
                 callback.OnResult(Explain(result, callback.Message.GetType()));
                 break;
+            case CompareRegions request:
+                Compare(request.Region, [request.Other], static _ => { });
+                break;
             case Run run:
                 Start(run);
                 break;
@@ -141,21 +144,12 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     private void Compare(Callback refused, TransactionReply refusal)
     {
         List<string> others = [.. refused.Message.RegionsOtherThan(refused.Region)];
-        var (key, self) = (string.Join(' ', others.Prepend(refused.Region)), Self);
-        if (_comparing.TryGetValue(key, out var waiting))
-        {
-            waiting.Add(Answer);
-        }
-        else if (others.Count == 0 || refusal.Attempt != refused.Message.Attempt)
-        {
-            // The session has repeated the reply to an earlier attempt.
+
+        // A session may have repeated the reply to an earlier attempt.
+        if (others.Count == 0 || refusal.Attempt != refused.Message.Attempt)
             Answer(refusal.Detail);
-        }
         else
-        {
-            _comparing[key] = [Answer];
-            _ = Admit();
-        }
+            Compare(refused.Region, others, Answer);
 
         void Answer(string? problem)
         {
@@ -163,10 +157,20 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
             var reply = problem is null ? refusal with { Status = ReplyStatus.Separate, Detail = "" } : refusal with { Detail = problem };
             refused.OnResult(new SmrResult<object?> { Value = reply });
         }
+    }
+
+    /// <summary>Starts a comparison unless it is running. The callback gets the reason against shared transactions, or null.</summary>
+    private void Compare(string region, List<string> others, Action<string?> onResult)
+    {
+        var (key, self) = (string.Join(' ', others.Prepend(region)), Self);
+        if (_comparing.TryAdd(key, [onResult]))
+            _ = Admit();
+        else
+            _comparing[key].Add(onResult);
 
         async Task Admit()
         {
-            var problem = await RestoreComparison.Admit(_system, refused.Region, others).ConfigureAwait(false);
+            var problem = await RestoreComparison.Admit(_system, region, others).ConfigureAwait(false);
             self.Tell(new Delayed(() => Finish(problem)), ActorRefs.NoSender);
         }
 
@@ -289,6 +293,9 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     /// <param name="Caller">Receives a <see cref="TransactionResult"/> as the value.</param>
     /// <param name="IsRead">True to take locks only if reading without them fails.</param>
     internal sealed record Run(TransactionRequest Request, RequestCompletion Caller, bool IsRead) : ILocalMessage;
+
+    /// <summary>Compares a restored region with another one, for a shard of this node that has refused their transaction.</summary>
+    internal sealed record CompareRegions(string Region, string Other) : ILocalMessage;
 
     /// <summary>Resolves overdue locks and records of a region.</summary>
     internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : ILocalMessage;

@@ -50,8 +50,10 @@ internal sealed partial class TransactionDecider
         if (slices.Clock.Restored is not null
             && message.RegionsOtherThan(options.Region).FirstOrDefault(slices.Clock.AwaitsComparisonWith) is { } other)
         {
-            return $"{TransactionReply.NotCompared} \"{options.Region}\" with \"{other}\". A node of version 1.2.0 or later does that "
-                + "when it sends a transaction of both.";
+            // A caller of version 1.1.0 does not start the comparison itself.
+            options.CompareWith(system, other);
+            return $"{TransactionReply.NotCompared} \"{options.Region}\" with \"{other}\". The comparison has started, so send the "
+                + $"transaction again. If it is still rejected, the leader of shard {options.Number} has logged the reason.";
         }
 
         var missing = message switch
