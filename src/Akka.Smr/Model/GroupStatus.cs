@@ -28,6 +28,11 @@ public sealed record GroupStatus
     public string? CopyWarning { get; init; }
 
     /// <summary>
+    /// For a shard: describes the parts of transactions that it has lost in a restore or a recovery, until that is accepted; null for none.
+    /// </summary>
+    public string? PartialTransactions { get; init; }
+
+    /// <summary>
     /// The replica's Raft role, or "Recovering" (reading its storage), "Founding" (bootstrapping), "Standby" (following the other site),
     /// "Resting" (waiting to restart after a fault) or "Stopped".
     /// </summary>

@@ -7,6 +7,8 @@ namespace Akka.Smr.Replicas;
 /// <summary>The current fault of a replica, if any. It is kept for status requests, and logged and published whenever it changes.</summary>
 internal sealed class ReplicaHealth(ReplicaContext host)
 {
+    private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
+
     public ReplicaFault Fault { get; private set; }
 
     /// <summary>A description of the fault; null if there is none.</summary>
@@ -29,6 +31,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 
     /// <summary>True while there is a <see cref="CopyWarning"/>. Thread-safe.</summary>
     public bool HasCopyWarning => host.Copies.HasWarning;
+
+    /// <summary>See <see cref="GroupStatus.PartialTransactions"/>. Thread-safe.</summary>
+    public string? PartialTransactions => _losses[host.Settings.Name];
 
     /// <summary>See <see cref="GroupStatus.UpgradeWarning"/>.</summary>
     public string? UpgradeWarning { get; set; }

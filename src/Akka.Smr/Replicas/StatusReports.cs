@@ -73,6 +73,7 @@ internal static class StatusReports
             Fault = health.Detail ?? health.StuckHandler,
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             CopyWarning = health.CopyWarning,
+            PartialTransactions = health.PartialTransactions,
             UpgradeWarning = health.UpgradeWarning,
             SnapshotFault = health.SnapshotFault,
             ScheduledWorkFault = health.BlockedWork,

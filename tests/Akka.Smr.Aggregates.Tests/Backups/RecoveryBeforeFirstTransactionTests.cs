@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Clients;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Backups.Application;
@@ -22,19 +24,7 @@ public sealed class RecoveryBeforeFirstTransactionTests
     [Fact]
     public void Recovery_on_a_node_without_the_other_region_finds_the_loss() => SimulatedWorld.Run(1, static world =>
     {
-        var members = Array.ConvertAll(Nodes, static node => $"\"{node}=akka.tcp://sim@{node}:2552\"");
-        var config = ConfigurationFactory.ParseString($$"""
-            akka.smr {
-              random-seed = "{{world.Seed}}"
-              region { shards = 1, beacon-interval = 1 s, away-after = 4 s, replace-after = 1 h }
-              regions.{{Orders}} { members = [{{string.Join(", ", members[..3])}}], replicas = 3 }
-              regions.{{Vault}} { members = [{{members[3]}}], replicas = 1 }
-            }
-            """).WithFallback(SimulatedGroup.NodeSettings);
-        foreach (var node in Nodes)
-            world.AddNode(node, ConfigurationFactory.ParseString($"akka.smr.node-name = {node}").WithFallback(config));
-        Array.ForEach(Nodes, Start);
-        world.RunFor(TimeSpan.FromSeconds(15));
+        StartNodes(world);
         world["n3"].Crash();
         world.RunFor(TimeSpan.FromSeconds(10));
         var both = Smr.Get(world["n4"].System).Transaction().Execute(Orders, "ann", new Deposit(1)).Execute(Vault, "bob", new Deposit(1));
@@ -72,12 +62,44 @@ public sealed class RecoveryBeforeFirstTransactionTests
         string? ReportedLoss()
         {
             world.RunFor(1.5 * PartialTransactionWatch.Interval);
-            return RegionExtension.Find(world["n3"].System, Orders)!.PartialTransactions;
+            var remote = Await(Smr.Get(world["n5"].System).Status($"{Orders}.1"));
+            Assert.Equal(RegionExtension.Find(world["n3"].System, Orders)!.PartialTransactions, remote.PartialTransactions);
+            return remote.PartialTransactions;
         }
 
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 
         void Start(string node) => StartRegions(world, node);
+    });
+
+    [Fact]
+    public void Shard_starts_the_comparison_for_a_caller_of_version_1_1_0() => SimulatedWorld.Run(1, static world =>
+    {
+        StartNodes(world);
+        world["n1"].Crash();
+        world["n2"].Crash();
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var region = Smr.Get(world["n3"].System).Region(Orders);
+        Await(region.Recover(Await(region.InspectSurvivors()), new RecoveryOptions { MissingMembersAreStopped = true }));
+
+        Assert.True(Prepare().AwaitsComparison);
+        world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(ReplyStatus.Done, Prepare().Status);
+
+        TransactionReply Prepare()
+        {
+            var caller = new TaskRequestCompletion<TransactionReply>(TaskCreationOptions.None);
+            Participant steps = new("ann", [new Step(0, StepKind.Command, new Deposit(1))]);
+            var prepare = new PrepareSteps([steps], new AggregateAddress(Vault, "bob"), TimeSpan.FromMinutes(1))
+            {
+                Attempt = new(world["n3"].Clock.UtcNow.UtcTicks, Nonce: 1),
+                Dependencies = [Dependency.OnRegion(Vault)],
+            };
+            RegionExtension.Of(world["n3"].System).Find(Orders)!.Region.Tell(new RouteUnordered(Slices.Of("ann"), prepare, caller));
+            return Await(caller.Result).Value!;
+        }
+
+        T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
     });
 
     /// <summary>Here n6 hosts "orders" too, so that each of the four nodes lacks a shard.</summary>
@@ -130,6 +152,23 @@ public sealed class RecoveryBeforeFirstTransactionTests
     private sealed class Steps : List<string>, IProgress<string>
     {
         public void Report(string value) => Add(value);
+    }
+
+    private static void StartNodes(SimulatedWorld world)
+    {
+        var members = Array.ConvertAll(Nodes, static node => $"\"{node}=akka.tcp://sim@{node}:2552\"");
+        var config = ConfigurationFactory.ParseString($$"""
+            akka.smr {
+              random-seed = "{{world.Seed}}"
+              region { shards = 1, beacon-interval = 1 s, away-after = 4 s, replace-after = 1 h }
+              regions.{{Orders}} { members = [{{string.Join(", ", members[..3])}}], replicas = 3 }
+              regions.{{Vault}} { members = [{{members[3]}}], replicas = 1 }
+            }
+            """).WithFallback(SimulatedGroup.NodeSettings);
+        foreach (var node in Nodes)
+            world.AddNode(node, ConfigurationFactory.ParseString($"akka.smr.node-name = {node}").WithFallback(config));
+        Array.ForEach(Nodes, node => StartRegions(world, node));
+        world.RunFor(TimeSpan.FromSeconds(15));
     }
 
     private static void StartRegions(SimulatedWorld world, string node)

@@ -46,6 +46,7 @@ public sealed class VerdictRules
     [InlineData("voter:en voter:en voter:de", "degraded 1 n3=warning")]
     [InlineData("voter:en voter witness:de", "healthy 1")]
     [InlineData("voter voter voter:restore-ignored", "degraded 1 n3=warning")]
+    [InlineData("voter voter voter:partly-lost", "degraded 1 n3=warning")]
     [InlineData("voter voter:apart voter:apart", "degraded 0 n3=broken_link")]
     [InlineData("voter voter:apart witness:apart", "degraded 0 n3=broken_link")]
     [InlineData("voter voter:apart voter:apart voter voter", "degraded 1 n3=broken_link")]
@@ -207,6 +208,7 @@ public sealed class VerdictRules
         "warning" => status with { SnapshotFault = "Full." },
         "en" or "de" => status with { Culture = condition },
         "restore-ignored" => status with { RestoreWarning = "Ignored." },
+        "partly-lost" => status with { PartialTransactions = "Lost." },
         "fetching" => status with { MissingEvents = 7 },
         _ => status,
     };

@@ -13,9 +13,8 @@ internal static class ReplicaConditions
 
     /// <summary>Returns the most urgent problem that leaves the replica in service but needs an operator; null if there is none.</summary>
     public static string? Warning(this GroupStatus status) =>
-        status.SnapshotFault is { } reason
-            ? $"The snapshot failed: {reason}"
-            : status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning;
+        status.PartialTransactions ?? (status.SnapshotFault is { } reason ? $"The snapshot failed: {reason}" : null)
+        ?? status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning;
 
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>
     public static bool Replicates(this GroupStatus status) =>

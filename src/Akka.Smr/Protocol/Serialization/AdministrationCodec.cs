@@ -46,6 +46,7 @@ internal static class AdministrationCodec
             OriginIndex = status.OriginIndex,
             RestoredFrom = status.RestoredFrom ?? "",
             RestoreWarning = status.RestoreWarning ?? "",
+            PartialTransactions = status.PartialTransactions ?? "",
             Lease = status.Lease?.ToProto(),
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
@@ -126,6 +127,7 @@ internal static class AdministrationCodec
             OriginIndex = message.OriginIndex,
             RestoredFrom = message.RestoredFrom.Length > 0 ? message.RestoredFrom : null,
             RestoreWarning = message.RestoreWarning.Length > 0 ? message.RestoreWarning : null,
+            PartialTransactions = message.PartialTransactions.Length > 0 ? message.PartialTransactions : null,
         });
     }
 

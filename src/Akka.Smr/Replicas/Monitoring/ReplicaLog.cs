@@ -140,6 +140,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "upgrade";
         if (health.HasCopyWarning)
             yield return "copy";
+        if (health.PartialTransactions is not null)
+            yield return "partial_transactions";
         if (_audit.WarningOf(RestoreTarget.Of(_host.Settings)) is not null)
             yield return "restore";
     }
