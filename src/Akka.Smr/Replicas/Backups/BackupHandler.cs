@@ -27,6 +27,9 @@ internal sealed class BackupHandler(
     private const string NoLeader =
         "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
         + "turning off BackupOptions.RequireLeader.";
+    private const string NoReceipts =
+        "Group {0}: a backup's pause has ended before the last commands had receipts, so a restore cannot check their results. If that "
+        + "recurs, raise backup.max-pause, which is {1} s.";
     private const string LeaderChanged = "The leader changed while the backup was started.";
 
     private readonly ReplicaContext _host = incarnation.Host;
@@ -48,7 +51,7 @@ internal sealed class BackupHandler(
                 Pause(request, requester);
                 break;
             case BackupStep.Cut:
-                Cut(request, requester);
+                CutAfterReceipts(request, requester);
                 break;
             case BackupStep.Renew:
                 if (_pins.OfCaller(request.Id) is { } renewed)
@@ -139,6 +142,32 @@ internal sealed class BackupHandler(
             : null;
         var limit = _host.Settings.Backup.MaxPause;
         requester.Tell(refusal is null ? EmptyPart with { Token = pauses.Start(request.Id, limit) } : Refusal(refusal), _host.Me);
+    }
+
+    /// <summary>
+    /// Prolongs the pause until the logged commands have receipts, with which a restore checks their results. Decisions need none. At the
+    /// pause's limit the cut is made without them, so that a slow handler prevents no backup.
+    /// </summary>
+    private void CutAfterReceipts(ReadBackup request, IActorRef requester)
+    {
+        if (requests.Switch.IsOn || _host.Settings.DigestIntervalEntries == 0 || !pauses.IsInForce(request.Id, request.Token))
+        {
+            Cut(request, requester);
+            return;
+        }
+
+        var isConfirmed = false;
+        pauses.BeforeEnd(request.Id, () =>
+        {
+            if (!isConfirmed)
+                _host.Log.Warning(NoReceipts, _host.Settings.Name, _host.Settings.Backup.MaxPause.TotalSeconds);
+            Cut(request, requester);
+        });
+        confirmations.WhenConfirmed(incarnation.Core.LastEntry.Index, index =>
+        {
+            isConfirmed = index is not null;
+            pauses.End(request.Id);
+        });
     }
 
     /// <summary>
