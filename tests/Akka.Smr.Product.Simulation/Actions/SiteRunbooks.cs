@@ -74,6 +74,7 @@ internal static class SiteRunbooks
         var second = run.BeginFork(ForkKind.Promotion, keptBefore);
         fleet.Wipe(fleet.Primaries);
         Promote(run, random, second, isHalted: true);
+        WipeSuperseded(run);
         FailBack(run, random, second);
         return true;
     }
@@ -167,6 +168,17 @@ internal static class SiteRunbooks
         run.Wait(10, () => writes.TrueForAll(static write => write.IsCompleted));
         var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
         run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
+    }
+
+    /// <summary>A halted node that has missed the promotion keeps its data, and can be added only with empty storage.</summary>
+    private static void WipeSuperseded(ProductRun run)
+    {
+        run.Faults.AwaitEnd();
+        run.Wait(6);
+        var missed = run.Fleet.Primaries.FindAll(server => run.Groups.Exists(group =>
+            run.Admin.Call("status", host => host.Smr.Status(group), null, [server]).FaultKind == ReplicaFault.Superseded));
+        run.Fleet.Wipe(missed);
+        run.Fleet.Start(missed);
     }
 
     private static void AwaitHalt(ProductRun run, List<Host> old)
