@@ -50,7 +50,7 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
         var (faults, changes) = (Subset(layout, ActionClass.Fault, 4), Subset(layout, ActionClass.Change, 2));
         List<ActionKind> runbooks = [.. Subset(layout, ActionClass.Runbook, 4), .. first.Where(kind => kind.Class == ActionClass.Runbook)];
         List<List<ActionKind>> choices = [];
-        for (var rounds = _random.Pick([0, 0, 1, 1, 1, 2]); rounds > 0; rounds--)
+        for (var rounds = _random.Pick([0, 0, 0, 0, 1, 2]); rounds > 0; rounds--)
         {
             for (var small = 1 + _random.Next(4); small > 0; small--)
                 choices.Add(_random.Chance(0.65) ? faults : changes);
