@@ -1,0 +1,22 @@
+using Xunit;
+
+namespace Akka.Smr.Raft.Tests.Docs;
+
+/// <summary>Compares the first example of a guide with a file that another test project compiles.</summary>
+public sealed class OpeningExampleTests
+{
+    [Theory]
+    [InlineData("split-and-merge.md", "Akka.Smr.Aggregates.Tests/Manual/Banking/Capacity.cs")]
+    [InlineData("serialization.md", "Akka.Smr.Aggregates.Tests/Manual/Banking/Payees.cs")]
+    [InlineData("changing-your-application.md", "Akka.Smr.Aggregates.Tests/Manual/Banking/Card.cs")]
+    [InlineData("coordination/overview.md", "Akka.Smr.Coordination.Tests/Manual/Greeter.cs")]
+    [InlineData("coordination/leases.md", "Akka.Smr.Hosting.Tests/Leases/Bank.cs")]
+    [InlineData("coordination/etcd.md", "Akka.Smr.Coordination.Etcd.Tests/Manual/EtcdHost.cs")]
+    public void Guide_opens_with_a_compiled_example(string guide, string file)
+    {
+        var code = Read($"tests/{file}").Split("namespace ", 2)[1].Split("\n\n", 2)[1];
+        Assert.Equal($"csharp\n{code}", Read($"docs/guides/{guide}").Split("```")[1]);
+    }
+
+    private static string Read(string path) => File.ReadAllText(Path.Combine(MarkdownPage.Root, path)).ReplaceLineEndings("\n");
+}
