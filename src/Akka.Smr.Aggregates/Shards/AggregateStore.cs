@@ -62,6 +62,16 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
         return record;
     }
 
+    /// <summary>
+    /// Finds an aggregate for the handlers of a logged command, which may change its state in place. A view keeps the earlier state.
+    /// </summary>
+    public AggregateRecord? FindToChange(string id)
+    {
+        if (SliceOf(id).GetValueOrDefault(id) is ActiveAggregate { IsInView: true } active)
+            (active.Record, active.IsInView) = (active.Record with { State = StateCopy.Of(active.Record.State) }, false);
+        return Find(id);
+    }
+
     /// <summary>Returns an aggregate's lock and commits without reading a state, whose upgrade may throw.</summary>
     public Transactions.OpenTransactions? TransactionsOf(string id) => SliceOf(id).GetValueOrDefault(id) switch
     {
@@ -140,7 +150,11 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
         foreach (var slice in found)
         {
             foreach (var (id, stored) in slice)
-                view[next++] = KeyValuePair.Create(id, stored is ActiveAggregate active ? active.Record : stored);
+            {
+                var active = stored as ActiveAggregate;
+                active?.IsInView = true;
+                view[next++] = KeyValuePair.Create(id, active?.Record ?? stored);
+            }
         }
 
         return view;
@@ -267,6 +281,9 @@ internal sealed partial class AggregateStore(AggregateRecordCodec codec, int max
 
         /// <summary>On disk, the index of the entry that last changed it; zero if its row is up to date.</summary>
         public long ChangedAt { get; set; }
+
+        /// <summary>True if a view may share its state.</summary>
+        public bool IsInView { get; set; }
 
         public ActiveAggregate? Newer { get; set; }
 

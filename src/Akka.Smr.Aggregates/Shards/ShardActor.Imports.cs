@@ -8,7 +8,7 @@ internal sealed partial class ShardActor
 {
     private object? Import(string id, ImportEvents import)
     {
-        var record = _store.Find(id);
+        var record = _store.FindToChange(id);
         var batch = ImportBatch.For(id, import, record, _aggregate);
         if (!batch.IsStored)
             return batch.Refusal is { } refusal ? Fail(refusal) : batch.Sequence;

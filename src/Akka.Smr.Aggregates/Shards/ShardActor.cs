@@ -170,7 +170,7 @@ internal sealed partial class ShardActor : StateMachineBase
         if (ImportBatch.Of(message) is { } import)
             return Import(id, import);
 
-        var record = _store.Find(id);
+        var record = _store.FindToChange(id);
         if (record is { Metadata.IsImporting: true })
             return Fail(ImportBatch.StillImporting(id));
         var metadata = record?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
