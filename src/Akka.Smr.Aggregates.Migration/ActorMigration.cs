@@ -27,11 +27,15 @@ public sealed class ActorMigration
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
     private readonly RetryLoop _retries;
+
+    // A state that is too large for a reply stays so, and that outcome must not be retried.
+    private readonly RetryLoop _inspections;
     private readonly ILoggingAdapter _log;
 
     // For each actor, the sequence number of the last event that its aggregate has imported.
     private readonly ConcurrentDictionary<string, long> _lastImported = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> _replacedUpTo = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _unmatched = new(StringComparer.Ordinal);
     private bool _hasWarnedOfSnapshots;
 
     /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
@@ -77,6 +81,7 @@ public sealed class ActorMigration
         _journal = new JournalReader(system, journal, journalPlugin ?? JournalPlugins.FindAdapting(system, journal));
         _snapshots = new SnapshotReader(system, snapshotPlugin);
         _retries = new RetryLoop(system, RetryDelay) { AlsoAfter = IsWorthRetrying };
+        _inspections = new RetryLoop(system, RetryDelay);
         _log = Logging.GetLogger(system, typeof(ActorMigration));
     }
 
@@ -98,6 +103,9 @@ public sealed class ActorMigration
     /// events that it has replaced.
     /// </summary>
     public IReadOnlyDictionary<string, long> ImportedSnapshots => _replacedUpTo;
+
+    /// <summary>By persistence id, the number of a snapshot whose state differs from the one that the copied events have given.</summary>
+    public IReadOnlyDictionary<string, long> UnmatchedSnapshots => _unmatched;
 
     /// <summary>
     /// If true, an import is finished with the copied state although the actor has deleted that data since. By default that throws
@@ -161,15 +169,13 @@ public sealed class ActorMigration
             return ended;
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
-        if (lastImported == 0)
-        {
-            var latest = await _snapshots.FindAfter(persistenceId, -1, cancellationToken).ConfigureAwait(false);
-            if (latest is { Metadata.SequenceNr: 0 })
-                await ThrowIfNotInitial(latest, id, cancellationToken).ConfigureAwait(false);
-            else if (!ImportAllEvents)
-                lastImported = await ImportSnapshot(latest, id, 0, cancellationToken).ConfigureAwait(false);
-        }
-
+        var latest = await _snapshots.FindAfter(persistenceId, lastImported - 1, cancellationToken).ConfigureAwait(false);
+        if (latest is { Metadata.SequenceNr: 0 })
+            await ThrowIfNotInitial(latest, id, cancellationToken).ConfigureAwait(false);
+        else if (lastImported == 0 && !ImportAllEvents)
+            lastImported = await ImportSnapshot(latest, id, 0, cancellationToken).ConfigureAwait(false);
+        else if (latest is not null)
+            lastImported = await ImportAndCompare(latest, id, lastImported, cancellationToken).ConfigureAwait(false);
         lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
         while (await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false) is { } found)
         {
@@ -246,8 +252,33 @@ public sealed class ActorMigration
         }
     }
 
+    /// <summary>Imports the events up to a snapshot, and reports it if its state differs. The actor would recover from it.</summary>
+    private async Task<long> ImportAndCompare(SelectedSnapshot found, string id, long lastImported, CancellationToken cancellationToken)
+    {
+        var (persistenceId, number) = (found.Metadata.PersistenceId, found.Metadata.SequenceNr);
+        lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken, upTo: number).ConfigureAwait(false);
+        try
+        {
+            var report = await Inspect(id, cancellationToken).ConfigureAwait(false);
+            if (report.Sequence != number || report.HasState(_adapter.State(found.Snapshot)) || !_unmatched.TryAdd(persistenceId, number))
+                return lastImported;
+            _log.Warning(
+                "The events of {0} up to {1} give {2} another state than its snapshot does. If the actor keeps state only in snapshots, "
+                + "correct the aggregate with a command after Finish. {3} lists all such actors.",
+                persistenceId, number, id, nameof(UnmatchedSnapshots));
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // The import itself needs neither a state that fits in a reply, nor an adapter that converts this snapshot.
+            _log.Warning("{0} cannot be compared with the snapshot {1} of {2}: {3}", id, number, persistenceId, failure.Message);
+        }
+
+        return lastImported;
+    }
+
     private Task<AggregateReport> Inspect(string id, CancellationToken cancellationToken) =>
-        AskWithRetry<AggregateReport>(id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken);
+        AskWithRetry<AggregateReport>(
+            id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken, _inspections);
 
     private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken)
     {
@@ -275,11 +306,15 @@ public sealed class ActorMigration
         return lastImported;
     }
 
-    private async Task<long> ImportJournalEvents(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)
+    private async Task<long> ImportJournalEvents(
+        string persistenceId, string id, long lastImported, CancellationToken cancellationToken, long upTo = long.MaxValue)
     {
         var events = new List<ImportedEvent>(MaxEventsPerCommand);
         await foreach (var envelope in _journal.ReadAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false))
         {
+            if (envelope.SequenceNr > upTo)
+                break;
+
             // A full batch is sent only now, when the reader has shown that the batch's last event has no further parts.
             if (events.Count == MaxEventsPerCommand)
                 lastImported = await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
@@ -345,8 +380,8 @@ public sealed class ActorMigration
     }
 
     /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
-    private Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken) =>
-        _retries.Run(() => _region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken), cancellationToken);
+    private Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken, RetryLoop? loop = null) =>
+        (loop ?? _retries).Run(() => _region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken), cancellationToken);
 
     private static bool IsWorthRetrying(Exception failure) =>
         failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NotYetHandled };

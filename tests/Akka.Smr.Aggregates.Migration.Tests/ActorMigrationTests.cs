@@ -134,6 +134,25 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task State_that_only_a_later_snapshot_has_is_reported()
+    {
+        var store = Akka.Persistence.Persistence.Instance.Apply(_old).SnapshotStoreFor("");
+        foreach (var (id, cents) in new[] { ("ann", 2), ("bob", 99) })
+        {
+            var actor = Start(id);
+            await PutIn(actor, times: 1);
+            await _migration.Copy($"account-{id}");
+            await PutIn(actor, times: 2);
+            var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", 2, DateTime.UnixEpoch), new SavedBalance(cents));
+            await store.Ask<SaveSnapshotSuccess>(save, Patience);
+
+            Assert.Equal(3, await _migration.Finish($"account-{id}"));
+        }
+
+        Assert.Equal(KeyValuePair.Create("account-bob", 2L), Assert.Single(_migration.UnmatchedSnapshots));
+    }
+
+    [Fact]
     public async Task What_is_persisted_after_the_cut_is_found_out()
     {
         var ann = Start("ann");
