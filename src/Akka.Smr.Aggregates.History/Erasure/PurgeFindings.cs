@@ -26,7 +26,7 @@ internal sealed class PurgeFindings
             Remains(
                 $"Shard {from} is handing slices over to shard {to}, and may keep a copy. Purge again when the region \"{region.Name}\" "
                 + "has no handover.");
-        if (after.Groups.Any(static group => group is { Number: > 0, HasMoved: true }))
+        if (after.Groups.Any(static group => group is { Number: > 0 } and ({ HasMoved: true } or { Leaving: not null })))
             _outOfReach.Add(
                 $"Replicas of the region \"{region.Name}\" have moved. A running node deletes a replica that has left it after "
                 + "erase-after. Purge again after that time, and wipe the disk of a node that was removed.");

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
+using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 using Akka.Streams;
@@ -95,7 +97,7 @@ internal sealed class ErasureWorkload : RegionWorkload
                 return false;
         }
 
-        if (!Clients.HasForkedSince(start) && CopiesOf(secret, isReachable: static (_, _) => true).Count == 0)
+        if (!Clients.HasForkedSince(start) && CopiesOf(secret).Count == 0)
             Run.Fail(Violations.Vacuous, $"The search does not find {secret} before its erasure.");
         await new Runtime.TaskClock(host.System).Delay(TimeSpan.FromMilliseconds(Clients.IsStopped ? 0 : Random.Next(4000)));
         await history.Erase(person.Name);
@@ -103,7 +105,15 @@ internal sealed class ErasureWorkload : RegionWorkload
         Run.Note($"The purge of {secret} through {host} leaves [{string.Join(' ', report.Remaining)}].");
         if (!report.IsComplete)
             return false;
-        var copies = CopiesOf(secret, RunsReplica);
+        var found = CopiesOf(secret).FindAll(RunsReplica);
+        if (found.Count > 0 && report.OutOfReach.Any(static sentence => sentence.Contains("have moved", StringComparison.Ordinal)))
+        {
+            if ((await host.Smr.Region(Region).Plan()).Value is not { } plan)
+                return false;
+            found.RemoveAll(copy => copy.Host.Site == host.Site && HasMovedAway(copy, plan));
+        }
+
+        var copies = found.ConvertAll(static copy => $"{copy.File} on {copy.Host}");
         foreach (var request in commands.Append(new ReadList(person.Name)))
         {
             if (await Ask(host, person, request) is { Lists: [{ } values] } && values.Contains(secret))
@@ -119,16 +129,16 @@ internal sealed class ErasureWorkload : RegionWorkload
     }
 
     // The report names former members as out of its reach.
-    private static bool RunsReplica(Host host, string file) => host.IsRunning
-        && host.Smr.Groups.Any(group => group.HasReplica && file.Contains(group.Name, StringComparison.Ordinal));
+    private static bool RunsReplica((Host Host, string File) copy) => copy.Host.IsRunning
+        && copy.Host.Smr.Groups.Any(group => group.HasReplica && copy.File.Contains(group.Name, StringComparison.Ordinal));
 
-    private List<string> CopiesOf(int secret, Func<Host, string, bool> isReachable) =>
-    [
-        .. from host in Run.Hosts
-           from file in DiskSearch.Find(host.Node.Disk, $"{secret}")
-           where isReachable(host, file)
-           select $"{file} on {host}",
-    ];
+    // A removed replica runs until its node has read the plan.
+    private static bool HasMovedAway((Host Host, string File) copy, RegionPlan plan) => plan.Groups.Any(shard =>
+        copy.File.Contains($"{Region}.{shard.Number}", StringComparison.Ordinal)
+        && (shard.Leaving == copy.Host.Name || shard.HasLeft(copy.Host.Name)));
+
+    private List<(Host Host, string File)> CopiesOf(int secret) =>
+        [.. from host in Run.Hosts from file in DiskSearch.Find(host.Node.Disk, $"{secret}") select (host, file)];
 
     private Source<ReadEvent, NotUsed> Events(Host host, object? last, bool acceptsTrimmed) =>
         host.Smr.History(Region).ReadJournal.AllEvents(((EventEnvelope?)last)?.Offset ?? Offset.NoOffset()).Select(read => new ReadEvent(
