@@ -23,11 +23,16 @@ public sealed class RepeatedMoveTests
             : new AddReplica(1, leader, SimulatedGroup.AddressOf(leader), others);
         var (system, replies) = (world["n1"].System, new List<object>());
 
-        system.ActorOf(ReplicaMoveExecutor.Props(RegionExtension.Of(system).GroupsOf("orders")))
-            .Tell(new EffectCall(effect, "key", Attempt: 2), system.ActorOf(Props.Create(() => new Recorder(replies))));
+        // A removal transfers leadership first, and its attempt can fail during that election.
+        for (var attempt = 1; attempt <= 2 && replies is [] or [Status.Failure]; attempt++)
+        {
+            system.ActorOf(ReplicaMoveExecutor.Props(RegionExtension.Of(system).GroupsOf("orders")))
+                .Tell(new EffectCall(effect, "key", attempt), system.ActorOf(Props.Create(() => new Recorder(replies))));
+            world.RunUntil(() => replies.Count == attempt, TimeSpan.FromMinutes(1));
+            world.RunFor(TimeSpan.FromMilliseconds(100));
+        }
 
-        world.RunUntil(() => replies.Count > 0, TimeSpan.FromMinutes(1));
-        Assert.Equal<object>(isGivenUp ? new ReplicaRemoved(1, leader) : new ReplicaAdded(1, leader), replies[0]);
+        Assert.Equal<object>(isGivenUp ? new ReplicaRemoved(1, leader) : new ReplicaAdded(1, leader), replies[^1]);
     });
 
     private sealed class Recorder(List<object> replies) : UntypedActor
