@@ -30,13 +30,13 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private readonly CutDriver _driver;
     private readonly InventoryKeeper _inventory;
     private readonly AgreementKeeper _agreement;
-    private readonly TimeSpan _startedAt = Now;
 
     // The state that is stored or is being stored; null until the store has been read.
     private SiteState? _state;
     private SiteCut? _nextCut;
     private bool _isRoleKnown;
     private bool _isLoading;
+    private TimeSpan _waitsSince;
     private bool _isNew;
     private TimeSpan? _disputedAt;
     private string? _fault;
@@ -146,7 +146,9 @@ internal sealed class SiteActor : TimerActor, IDisposable
         {
             if (!_isLoading)
                 _store.Load(OnLoaded);
-            _isLoading = true;
+
+            // A node can ask the other site only once it has read its own role.
+            (_isLoading, _waitsSince) = (true, Now);
             return;
         }
 
@@ -159,7 +161,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         }
 
         // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
-        if (Now - (_isNew ? _disputedAt ?? _startedAt : _startedAt) >= Settings.Timeout)
+        if (Now - (_isNew ? _disputedAt ?? _waitsSince : _waitsSince) >= Settings.Timeout)
             ConfirmRole(isOverdue: true);
         if (Now - _disputedAt >= Settings.Timeout)
             (_disputedAt, _fault) = (null, null);

@@ -42,6 +42,25 @@ public sealed class ReturningPrimaryTests
     });
 
     [Fact]
+    public void Slow_read_of_the_stored_role_does_not_use_up_the_wait_for_the_other_site() => Run(3, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        sites.Crash(East);
+        sites.Await(sites.Site("w1").Promote(Confirmed));
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(150))).Partition();
+        sites.Start("e1");
+        sites.World["e1"].Disk.Stall();
+        sites.World.RunFor(TimeSpan.FromSeconds(2.9));
+
+        sites.World["e1"].Disk.Resume();
+        sites.Link.Heal();
+
+        sites.World.RunUntil(() => sites.Site("e1").Role != SiteRole.Starting, Long);
+        Assert.Equal(SiteRole.Halted, sites.Site("e1").Role);
+    });
+
+    [Fact]
     public void Primary_that_starts_without_an_answer_warns_and_serves() => Run(2, sites =>
     {
         sites.Write("e1", 1, 1);
