@@ -69,6 +69,14 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
             _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Props.Create<Notebook>(), null, Effects));
     }
 
+    /// <summary>Starts a node that runs neither the region nor the journal.</summary>
+    public void StartWithoutGroups(string node)
+    {
+        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString(Overrides).WithFallback(ConfigurationOf(node)));
+        _running[node] = (system, ActorRefs.Nobody);
+        _ = Smr.Get(system).Site;
+    }
+
     /// <summary>Starts a further node that has only a proxy of the region, with HOCON that takes precedence.</summary>
     public ActorSystem StartProxy(string settings)
     {

@@ -77,6 +77,46 @@ public sealed class StandbyTests : IAsyncLifetime
 
         await _west.StopAll();
         Assert.Contains("The node n2 of the site west", Assert.Single((await _east.History.Purge(_east.Deadline)).Remaining));
+
+        // The node now answers as a standby, but has not started the replicas on its disk.
+        _west.StartWithoutGroups("n2");
+        IReadOnlyList<string> remaining;
+        do
+            remaining = (await _east.History.Purge(_east.Deadline)).Remaining;
+        while (remaining.Any(static text => !text.Contains("does not run all its replicas", StringComparison.Ordinal)));
+        Assert.NotEmpty(remaining);
+    }
+
+    [Fact]
+    public async Task Purge_after_a_rejoin_removes_the_lost_events_and_names_the_site()
+    {
+        _east.Start("n1");
+        _west.Start("n2");
+        await _east.Send("jane", new Write("first"));
+        await _west.All(_west.Smr.AggregateEvents(HistoryNodes.Region).Take(1));
+        await _west.StopAll();
+        for (var chunk = 0; chunk < 5; chunk++)
+            await _east.Send("jane", new Write(Secret + new string('x', 34_000)));
+        await _east.StopAll();
+        _west.Start("n2");
+        await _west.Retry(() => _west.Smr.Site.Promote(new PromotionOptions { OtherSiteIsStopped = true }, null, _west.Deadline));
+        await _west.Smr.Site.Resume(_west.Deadline);
+        await _west.Ask<int>("john", new Write("second"));
+        _east.Start("n1");
+        await _east.Retry(async () =>
+        {
+            await _east.Smr.Site.Rejoin(discardLostCommands: true, _east.Deadline);
+            return true;
+        });
+        await _west.History.Erase("jane", _west.Deadline);
+
+        PurgeReport report;
+        do
+            report = await _west.History.Purge(_west.Deadline);
+        while (!report.IsComplete);
+
+        Assert.Empty(_east.FilesWith(Secret));
+        Assert.Contains(report.OutOfReach, static text => text.StartsWith("The site east has rejoined", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -16,6 +16,11 @@ internal sealed class PurgeFindings
         $"The rows in {classes} are deleted, but that database may keep their bytes in its free space, its log and its backups. Remove "
         + "them with the database's own tools.");
 
+    /// <summary>Adds the shards that only a lost history had. No plan lists them, so no node erases them.</summary>
+    public void AddRejoinedSite(string site) => _outOfReach.Add(
+        $"The site {site} has rejoined after a fork. If that fork has lost a split, its nodes keep the data of the new shard. Unless "
+        + "they were wiped since, wipe them one at a time while the site is the standby.");
+
     /// <summary>Adds the copies that handovers and moves may have made, given a region's plans before and after the purge.</summary>
     public void AddPlacement(RegionSettings region, RegionPlan before, RegionPlan after)
     {

@@ -42,6 +42,9 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
                 (new GroupPurge(shard, region.Settings.Group.RequestTimeout, standby, _findings, cancellation), region)));
         }
 
+        var followed = groups.Where(static shard => shard.Region.Site.Role != SiteRole.None).Select(static shard => shard.Purge);
+        standby.ReportAbsent(followed.Append(journal).Select(static purge => purge.Group.Group), _findings);
+
         // A member that is down delays the purge only once.
         List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), journal];
         await Task.WhenAll(all.Select(static purge => purge.FindMembers())).ConfigureAwait(false);

@@ -18,7 +18,23 @@ internal sealed class StandbyReplicas(SiteStatus? sites, bool isComplete)
         var absent = sites.Nodes.Where(node => node.Site != sites.Site && node.Role != SiteRole.Standby).ToList();
         foreach (var node in absent)
             findings.Remains($"The node {node.Name} of the site {node.Site} keeps its old data. Purge again when it runs as a standby.");
+        foreach (var site in sites.Nodes.Select(static node => node.Site).Where(site => archive.Site.Record.DiscardEpochOf(site) > 0))
+            findings.AddRejoinedSite(site);
         return new StandbyReplicas(sites, absent.Count == 0);
+    }
+
+    /// <summary>Reports the groups with a replica that does not run although its node answers, as after a start or a rejoin.</summary>
+    public void ReportAbsent(IEnumerable<string> groups, PurgeFindings findings)
+    {
+        if (sites is null || !isComplete)
+            return;
+        var running = sites.Groups.Where(static copy => copy.FullReplicas.Count >= Math.Max(1, copy.ExpectedReplicas));
+        foreach (var group in groups.Except(running.Select(static copy => copy.Group)))
+        {
+            findings.Remains(
+                $"The standby does not run all its replicas of {group}, which may keep their old data. Purge again when they run. If the "
+                + "standby has no copy, list the region and its journal in akka.smr.site.local-groups.");
+        }
     }
 
     public IEnumerable<GroupMember> Of(string group)

@@ -129,6 +129,7 @@ internal sealed class SitePicture
             Lag = replicas.Min(static replica => replica.CurrentAt) ?? sinceCut,
             IsCopying = best.IsCopying || best.IsHolding,
             Replicas = [.. group.Select(static one => one.Node.Node)],
+            ExpectedReplicas = replicas.Max(static replica => replica.Expected),
             FullReplicas = [.. group.Where(static one => !one.Replica.IsWitness).Select(static one => one.Node.Node)],
         };
     }

@@ -69,4 +69,7 @@ public sealed record StandbyGroupStatus
 
     /// <summary>Those of <see cref="Replicas"/> that are no witnesses.</summary>
     internal IReadOnlyList<string> FullReplicas { get; init; } = [];
+
+    /// <summary>The number of <see cref="FullReplicas"/> that the standby's settings ask for; zero if they do not say.</summary>
+    internal int ExpectedReplicas { get; init; }
 }
