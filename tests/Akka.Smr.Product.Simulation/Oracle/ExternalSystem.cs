@@ -26,10 +26,14 @@ internal sealed class ExternalSystem(IRun run, ClientLog log)
     public void Check(IReadOnlyDictionary<ListId, int[]> final)
     {
         var forks = log.Histories().Forks;
-        var steps = log.Operations.SelectMany(static one => one.Steps).Where(step => step.HasFollowUp && final.ContainsKey(step.List));
-        foreach (var (list, values) in steps)
+        var steps = from operation in log.Operations
+                    from step in operation.Steps
+                    where step.HasFollowUp && final.ContainsKey(step.List)
+                    select (step.List, step.Values, operation.Attempts[0].SentAt);
+        foreach (var (list, values, sentAt) in steps)
         {
-            var count = _executed.Count(one => one.Value == values[0] && forks.All(fork => one.At < fork.KeptBefore));
+            var count = _executed.Count(one =>
+                one.Value == values[0] && forks.All(fork => one.At < fork.KeptBefore || fork.EndedAt <= sentAt));
             if (count > (final[list].Contains(values[0]) ? 1 : 0))
                 run.Fail(count > 1 ? Violations.AppliedTwice : Violations.RefusedButApplied, $"{values[0]} has caused {count} effects.");
         }

@@ -140,7 +140,7 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
         foreach (var (reader, at, list, values) in log.StaleReads)
         {
             // Only the last history is known to its end.
-            var isPossible = Enumerable.Range(0, _histories.LatestAt(at) + 1).Any(history =>
+            var isPossible = Enumerable.Range(0, _histories.LatestAt(at) + 1).Skip(_histories.EarliestAt(list.CreatedAt)).Any(history =>
                 !longest[history].TryGetValue(list, out var known)
                 || (history == _histories.Last ? known.AsSpan().StartsWith(values) : Agree(known, values)));
             if (!isPossible)

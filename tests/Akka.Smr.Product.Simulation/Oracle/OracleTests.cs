@@ -122,6 +122,28 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void Local_read_of_a_list_that_was_created_after_a_fork_is_judged()
+    {
+        Restore(TimeSpan.Zero);
+        var list = A with { CreatedAt = _run.Tick() };
+        Write(list, 1);
+        _run.Log.StaleReads.Add(new StaleRead("a follower", _run.Tick(), list, [2]));
+        Read(list, 1);
+        Assert.Equal(Violations.ImpossibleRead, Verdict());
+    }
+
+    [Fact]
+    public void Effect_of_a_write_that_was_refused_after_a_fork_fails()
+    {
+        var external = new ExternalSystem(_run, _run.Log);
+        Restore(TimeSpan.Zero);
+        Send(new Operation("charge", [new Step(A, 1) { HasFollowUp = true }]), SmrOutcome.Failed);
+        external.Call("key", Guid.Empty, 1);
+        external.Check(new Dictionary<ListId, int[]> { [A] = [] });
+        Assert.Equal(Violations.RefusedButApplied, _run.Failure);
+    }
+
+    [Fact]
     public void Timer_that_never_fires_fails()
     {
         Send(new Operation("timer", [new Step(A, 1) { HasFollowUp = true }]), SmrOutcome.Done);
@@ -149,6 +171,7 @@ public sealed class OracleTests
     [InlineData(new[] { 1, 2, 3 }, false, true)]
     [InlineData(new[] { 2, 3 }, true, true)]
     [InlineData(new[] { 2, 3 }, false, false)]
+    [InlineData(new int[0], true, false)]
     [InlineData(new[] { 1, 3 }, true, false)]
     [InlineData(new[] { 1, 3, 2 }, false, false)]
     [InlineData(new[] { 1, 2, 2, 3 }, false, false)]

@@ -24,7 +24,7 @@ internal sealed class ReadModel(IRun run, ClientLog log, string name, bool start
     public string? Difference(IEnumerable<KeyValuePair<ListId, int[]>> final) =>
         (from list in final
          let read = _lists.GetValueOrDefault(list.Key, [])
-         where !read.SequenceEqual(startsLate ? list.Value.TakeLast(read.Count) : list.Value)
+         where !read.SequenceEqual(startsLate && _lists.Count > 0 ? list.Value.TakeLast(read.Count) : list.Value)
          select $"{name} has {list.Key} = [{string.Join(' ', read)}], but the list is [{string.Join(' ', list.Value)}].").FirstOrDefault();
 
     /// <summary>Ends the model after an error. The events before the error must still be those of some history.</summary>

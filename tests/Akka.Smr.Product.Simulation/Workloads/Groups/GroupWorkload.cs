@@ -27,6 +27,7 @@ internal sealed class GroupWorkload : ListWorkload
         Projections.Add(new Projection(Clients, $"the feed of {group}", Events)
         {
             MayBeTrimmed = _trimsFeed,
+            IsAtLastEvent = true,
             Processed = (host, read) => _subscriber?.Processed(host, read),
         });
     }

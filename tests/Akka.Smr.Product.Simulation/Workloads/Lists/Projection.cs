@@ -29,6 +29,9 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
     /// <summary>True if the feed's retention is short enough to overtake the reader.</summary>
     public bool MayBeTrimmed { get; init; }
 
+    /// <summary>True if the reader's position is exactly its last event, so that the oracle can tell whether a fork has lost it.</summary>
+    public bool IsAtLastEvent { get; init; }
+
     /// <summary>Selects the lists whose events the stream has.</summary>
     public Func<ListId, bool> Covers { get; init; } = static _ => true;
 
@@ -96,10 +99,20 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         if (failure is SmrRejectedException)
             return;
         var isTrimmed = failure is SmrEventsGoneException && MayBeTrimmed;
-        var isLost = failure is SmrInvalidPositionException or SmrCommandFailedException && clients.Log.Histories().Last > 0;
+        var isLost = failure is SmrInvalidPositionException or SmrCommandFailedException && MayHaveLostPosition();
         if (!isTrimmed && !isLost)
             clients.Run.Fail(Violations.UnexpectedError, $"{name} has failed after {_last?.Position}: {failure}");
         _model.Discard();
         (_model, _last) = (new ReadModel(clients.Run, clients.Log, name, startsLate: isTrimmed), null);
+    }
+
+    // A second fork may lose the gap of the first, into which the reader has advanced.
+    private bool MayHaveLostPosition()
+    {
+        var histories = clients.Log.Histories();
+        if (histories.Last != 1 || !IsAtLastEvent || _last is not { Value: var value })
+            return histories.Last > 0;
+        var write = clients.Log.Operations.Find(one => one.Steps.Any(step => step.Values.Contains(value)))?.Attempts[0];
+        return write is not { Answer.IsDone: true } || !histories.Binds(write, histories.Last);
     }
 }
