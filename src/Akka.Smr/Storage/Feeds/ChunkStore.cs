@@ -35,6 +35,9 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     /// <summary>The chunks that the feed refers to and that are not stored locally.</summary>
     public IReadOnlyCollection<long> Missing => _missing;
 
+    /// <summary>Returns the highest number among <see cref="Missing"/> that is below a number; zero for none.</summary>
+    public long LastMissingBelow(long number) => _missing.GetViewBetween(0, number - 1).Max;
+
     /// <summary>Returns the persistence id of the list of missing chunks.</summary>
     public static string ListOf(string persistenceId) => persistenceId + "-missing";
 
@@ -77,12 +80,15 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     {
         var absent = feed.Closed.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
         _missing.UnionWith(absent);
-        var doubted = feed.Gaps.IsEmpty ? [] : feed.Closed.RemoveAll(chunk => _missing.Contains(chunk.Number));
+        var doubted = feed.Gaps.IsEmpty ? [] : feed.Closed;
         Compare(doubted.Count - 1, step: -1, () => Compare(0, step: 1, Record));
 
         void Compare(int at, int step, Action next)
         {
-            if (at < 0 || at >= doubted.Count || _missing.Contains(doubted[at].Number))
+            // A reader may find a chunk missing during the search, which must continue after that chunk.
+            while (at >= 0 && at < doubted.Count && _missing.Contains(doubted[at].Number))
+                at += step;
+            if (at < 0 || at >= doubted.Count)
             {
                 next();
                 return;
@@ -137,7 +143,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         else
             store.LoadHighest(persistenceId, LastNumberOf(number), OnLoaded);
 
-        // The stored copy differs if an operator has accepted changed results. The new copy must then get a higher sequence number.
+        // The stored copy differs after a fork, or if an operator has accepted changed results.
         void OnLoaded(StoreOutcome stored)
         {
             if (stored is { Failure: not null, IsCorrupt: false })
@@ -147,8 +153,18 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             else if (Matches(filled.Chunk, piece.Bytes.Span))
                 OnSaved(null);
             else
-                Save(Math.Clamp(stored.Number + 1, attempt, LastNumberOf(number)));
+                Replace(stored.Number);
         }
+
+        // A purge would not find the old copy below the new one.
+        void Replace(long old) => store.Delete(persistenceId, old, outcome =>
+        {
+            attempt = Math.Clamp(old + 1, attempt, LastNumberOf(number));
+            if (outcome.Failure is null)
+                store.LoadHighest(persistenceId, old - 1, OnLoaded);
+            else
+                End(outcome.Failure);
+        });
 
         void Save(long sequenceNumber) =>
             store.Save(persistenceId, sequenceNumber, new SnapshotPiece(filled.Events), outcome => OnSaved(outcome.Failure));
@@ -233,7 +249,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         void End(string? failure)
         {
             end(null);
-            done(failure);
+            done(failure ?? (feed.Gaps.IsEmpty || _missing.Count == 0 ? null : "it is still replacing those of a lost history."));
         }
     });
 
