@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients;
+using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -73,6 +74,16 @@ public sealed partial class SmrClient
     /// <returns>The subscription's last position.</returns>
     public Task<SmrResult<long>> Unsubscribe(string subscription, CancellationToken cancellationToken = default) =>
         ExecuteFeedCommand(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
+
+    /// <summary>
+    /// Gives up the published events that no member has, as after the promotion of a standby that had not copied them yet. It also deletes
+    /// all older events, at both sites and regardless of subscriptions. Their readers then get <see cref="SmrEventsGoneException"/>. The
+    /// call is rejected while a member is down or may still provide the events. It is safe to repeat.
+    /// </summary>
+    /// <param name="cancellationToken">Stops waiting. The events may still be discarded.</param>
+    /// <returns>The sequence number of the last discarded event; zero if no member lacks any.</returns>
+    public Task<SmrResult<long>> DiscardLostEvents(CancellationToken cancellationToken = default) =>
+        new LostEvents(this, cancellationToken).Discard();
 
     /// <summary>As <see cref="ReadEvents"/>, but also returns entries for unreadable events and for gaps.</summary>
     internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default) =>

@@ -141,6 +141,9 @@ public sealed record GroupStatus
     /// </summary>
     public long MissingEvents { get; init; }
 
+    /// <summary>The sequence number of the last of the <see cref="MissingEvents"/>, if there are any. Zero before version 1.2.0.</summary>
+    internal long LastMissingEvent { get; init; }
+
     /// <summary>
     /// True if <see cref="MissingEvents"/> may be temporarily too low, because the replica is reading a snapshot or checking which events
     /// it has. False if the member's version does not report it.

@@ -82,7 +82,7 @@ public sealed class FeedActorTests : SnapshotTest
         Store(other, update);
         var feed = Open();
         feed.Tell(update with { Closed = [], IsRestored = true });
-        Replica.ExpectMsg(new EventsMissing(update.State.Open.First - 1));
+        Replica.ExpectMsg(new EventsMissing(update.State.Open.First - 1, update.State.Open.First - 1));
         Replica.ExpectMsg<GetPeerReplicas>();
         Replica.ExpectMsg<EventsCounted>();
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3).Kind);

@@ -235,7 +235,11 @@ internal sealed class SurvivorSet
         }
 
         if (source.MissingEvents > 0)
-            yield return $"{name} lacks {source.MissingEvents} published events. They are lost unless another survivor has them.";
+        {
+            yield return $"{name} lacks {source.MissingEvents} published events. They are lost unless another survivor has them. If they "
+                + "stay missing after the recovery, call SmrClient.DiscardLostEvents.";
+        }
+
         if (Participants.FirstOrDefault(report => report.Fence.IsSuperseded && report.Fence.Epoch > Epoch) is { } superseded)
         {
             yield return $"{NameOf(superseded)} has met a successor with the epoch {superseded.Fence.Epoch}, and none of its members has "

@@ -44,7 +44,7 @@ internal sealed class FeedActor : TimerActor
 
     // The number of a fetched chunk that is being stored.
     private long _fetched;
-    private long _missing;
+    private EventsMissing _missing = new(0, 0);
 
     // Chunks that no replica had: the last one, after which fetching continues, and the highest one that a warning was logged for.
     private long _lastSkipped;
@@ -284,12 +284,15 @@ internal sealed class FeedActor : TimerActor
 
     private void FetchMissing()
     {
-        var missing = 0L;
-        foreach (var number in _chunks.Missing)
-            missing += _state.ChunkAt(number)?.Count ?? 0;
+        var last = _chunks.LastMissingBelow(_state.Open.Number);
+        var count = _chunks.Missing.Sum(number => _state.ChunkAt(number)?.Count ?? 0L);
+        var missing = new EventsMissing(count, _state.ChunkAt(last)?.Last ?? 0);
         if (missing != _missing)
-            _replica.Tell(new EventsMissing(_missing = missing));
-        foreach (var number in _chunks.Missing.SkipWhile(number => number <= _lastSkipped).Concat(_chunks.Missing))
+            _replica.Tell(_missing = missing);
+
+        // Each lost chunk takes seconds to give up, and many may follow. So the chunks after the loss are fetched from the end.
+        var next = _chunks.Missing.SkipWhile(number => number <= _lastSkipped).Concat(_chunks.Missing);
+        foreach (var number in _lastSkipped > 0 && last > _highestWarned ? next.Prepend(last) : next)
         {
             if (number == _fetched || _state.ChunkAt(number) is not { } chunk)
                 continue;
@@ -317,7 +320,8 @@ internal sealed class FeedActor : TimerActor
             _highestWarned = chunk.Number;
             _log.Warning(
                 "Group {0}: the events from {1} to {2} are missing on this node, and no reachable member has them so far. "
-                + "Readers of these events have to wait.",
+                + "Readers of these events have to wait. Start a member that has them. If there is none, give them up with "
+                + "SmrClient.DiscardLostEvents.",
                 _settings.Name, chunk.First, chunk.Last);
         }
 

@@ -37,8 +37,8 @@ internal sealed record GetPeerReplicas : ILocalMessage
     public static GetPeerReplicas Instance { get; } = new();
 }
 
-/// <summary>From <see cref="FeedActor"/>: the number of events that must be fetched from other replicas.</summary>
-internal sealed record EventsMissing(long Count) : ILocalMessage;
+/// <summary>From <see cref="FeedActor"/>: the number of events that must be fetched from other replicas, and the last one.</summary>
+internal sealed record EventsMissing(long Count, long Last) : ILocalMessage;
 
 /// <summary>
 /// From <see cref="FeedActor"/>, once for each feed state restored from a snapshot: any missing events have been reported.

@@ -33,6 +33,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     private TimeSpan _trimmedAt;
     private LogIndex _appliedUpTo;
     private int _uncounted;
+    private long _lastMissing;
 
     // The state machine reports the end of a restore before the restored feed, so its report takes effect with the next applied entries.
     private bool _reportedAwaitsBackup;
@@ -63,13 +64,14 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     public override void Register(ComponentRoutes routes)
     {
         routes.On<ReadEvents>(Read);
-        routes.From<EventsMissing>(IsFrom, missing => _host.Health.MissingEvents = missing.Count);
+        routes.From<EventsMissing>(IsFrom, missing => (_host.Health.MissingEvents, _lastMissing) = missing);
         routes.From<EventsCounted>(IsFrom, _ => _uncounted--);
         routes.From<GetPeerReplicas>(IsFrom, _ => SendPeerReplicas());
         routes.On<ChunksStored>(OnChunksStored, when: stored => IsFrom(_host.Sender) && !stored.IsForCheckpoint);
     }
 
-    public override GroupStatus AddStatus(GroupStatus status) => status with { IsCountingEvents = IsCounting };
+    public override GroupStatus AddStatus(GroupStatus status) =>
+        status with { IsCountingEvents = IsCounting, LastMissingEvent = _lastMissing };
 
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
