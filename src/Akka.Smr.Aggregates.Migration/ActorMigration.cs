@@ -247,8 +247,9 @@ public sealed class ActorMigration
         {
             throw new MissingPastException(
                 $"The latest snapshot of {found.Metadata.PersistenceId} has the sequence number 0, so it cannot be imported, and it "
-                + $"differs from the initial state of {id}. Let the actor persist an event and save a snapshot, or create {id} with a "
-                + "command. To do without this snapshot, let the adapter convert it to the initial state.");
+                + $"differs from the initial state of {id}, or a getter of that state throws. Let the actor persist an event and save a "
+                + $"snapshot, or create {id} with a command. To do without this snapshot, let the adapter convert it to the initial "
+                + "state.");
         }
     }
 

@@ -25,7 +25,8 @@ internal sealed record AggregateReport(
     public long Unpublished { get; init; }
 
     /// <summary>Returns true if a state is displayed like this one, apart from the notation of numbers and the order of members.</summary>
-    public bool HasState(object state) => JsonNode.DeepEquals(JsonNode.Parse(State), JsonNode.Parse(DisplayJson.Of(state)));
+    public bool HasState(object state) =>
+        !DisplayJson.IsFailure(State) && JsonNode.DeepEquals(JsonNode.Parse(State), JsonNode.Parse(DisplayJson.Of(state)));
 }
 
 /// <summary>A pending timer of an aggregate.</summary>
