@@ -8,6 +8,7 @@ namespace Akka.Smr.Raft.Log;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EntryKind(byte Value)
 {
+    private const byte TolerantOffset = 12;
     private const byte CheckedOffset = 16;
     private const byte StrictOffset = 20;
 
@@ -83,7 +84,16 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>
     /// True for the strict variants, 26 to 29, of the same kinds. They are checked too, and their outputs are stored with every member.
     /// </summary>
-    public bool IsStrict => Value is >= 6 + StrictOffset and <= 9 + StrictOffset;
+    public bool IsStrict => Value is >= 6 + StrictOffset and <= 9 + StrictOffset || IsTolerant;
+
+    /// <summary>
+    /// True for the tolerant variants, 18 to 21. They are strict too, but their outputs may lose a comparer. The leader's settings choose
+    /// them, so that no replica's own settings decide an outcome.
+    /// </summary>
+    public bool IsTolerant => Value is >= 6 + TolerantOffset and <= 9 + TolerantOffset;
+
+    /// <summary>The tolerant variant of this kind, or the kind itself if it has none.</summary>
+    public EntryKind Tolerant => Unchecked.Value is >= 6 and <= 9 ? new((byte)(Unchecked.Value + TolerantOffset)) : this;
 
     /// <summary>The strict variant of this kind, or the kind itself if it has none.</summary>
     public EntryKind Strict => Unchecked.Value is >= 6 and <= 9 ? new((byte)(Unchecked.Value + StrictOffset)) : this;
@@ -91,8 +101,9 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>The checked variant of this kind, or the kind itself if it has none.</summary>
     public EntryKind Checked => Value is >= 6 and <= 9 ? new((byte)(Value + CheckedOffset)) : this;
 
-    /// <summary>The kind of which this is the checked or strict variant, or the kind itself.</summary>
-    public EntryKind Unchecked => IsChecked ? new((byte)(Value - (IsStrict ? StrictOffset : CheckedOffset))) : this;
+    /// <summary>The kind of which this is a variant, or the kind itself.</summary>
+    public EntryKind Unchecked =>
+        IsChecked ? new((byte)(Value - (IsTolerant ? TolerantOffset : IsStrict ? StrictOffset : CheckedOffset))) : this;
 
     /// <summary>The first number that is free for hosts.</summary>
     public const byte FirstOfHost = 32;

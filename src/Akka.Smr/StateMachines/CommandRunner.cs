@@ -65,7 +65,7 @@ internal sealed class CommandRunner(
 
             var streamed = reply as IStreamedReply;
             byte[] bytes;
-            using (new PayloadCheckScope(entry.Kind.IsStrict ? definition.Losses.Replies : null))
+            using (new PayloadCheckScope(entry.Kind.IsStrict ? definition.Losses.RepliesTo(entry.Kind) : null))
                 bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked, entry.Kind);
             if (entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes))
                 _reply = (bytes, TryEncodeInThirdFormat(reply));

@@ -265,7 +265,7 @@ internal sealed class CommandAdmission
                 signature.IsSettled |= isVetted;
             var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
             if (isChecked)
-                proposal = proposal with { Kind = _isStrict ? proposal.Kind.Strict : proposal.Kind.Checked };
+                proposal = proposal with { Kind = _isStrict ? CommandKinds.StrictOf(proposal.Kind, _incarnation) : proposal.Kind.Checked };
 
             // The core refuses an oversized command.
             if (toDecide is not null && proposal.Payload.Length <= _host.Settings.Raft.MaxCommandBytes)

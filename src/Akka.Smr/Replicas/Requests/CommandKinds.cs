@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
@@ -42,5 +43,12 @@ internal static class CommandKinds
         : null;
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
-        AreStrict(leader) ? kind.Strict : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;
+        AreStrict(leader) ? StrictOf(kind, leader) : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;
+
+    /// <summary>Returns the strict variant that records whether this leader's settings tolerate a loss in the command's outputs.</summary>
+    public static EntryKind StrictOf(EntryKind kind, IReplicaIncarnation leader) =>
+        leader.Host.Settings.LossyState == LossyStateHandling.Warn
+        || UserJson.Of(leader.Host.Context.System.Serialization).HasLegacyDefaults
+            ? kind.Tolerant
+            : kind.Strict;
 }

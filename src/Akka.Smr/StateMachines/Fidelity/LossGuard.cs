@@ -16,11 +16,10 @@ namespace Akka.Smr.StateMachines.Fidelity;
 [ExtensionApi]
 internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivateLoss = null) : IPayloadCheck
 {
-    private const string HowToTolerate =
-        "To send it without this content, set lossy-state = warn. For the result of an actor's command, that changes the outcome: "
-        + "take a snapshot first, and do not send the command until all members have the setting.";
+    private const string HowToTolerate = "To send it without this content, set lossy-state = warn.";
 
     private static readonly LossGuard Strict = new(ComparisonRule.Output);
+    private static readonly LossGuard Replicated = new(ComparisonRule.Output) { IsReplicated = true };
     private static readonly LossGuard Tolerant = new(ComparisonRule.Output) { IsTolerant = true };
 
     /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
@@ -29,8 +28,12 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <summary>True to report a loss with <see cref="StateLoss.ChangesBehavior"/>, instead of refusing it.</summary>
     public bool IsTolerant { get; init; }
 
+    /// <summary>True if every replica must reach the same verdict, so that this node's <c>legacy-defaults</c> does not apply.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>Returns the guard for the replies of handlers and effects.</summary>
-    public static LossGuard ForReplies(bool isTolerant) => isTolerant ? Tolerant : Strict;
+    public static LossGuard ForReplies(bool isTolerant, bool isReplicated = false) =>
+        isTolerant ? Tolerant : isReplicated ? Replicated : Strict;
 
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
@@ -55,7 +58,7 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
         if (!loss.IsPrivate)
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
         var format = UserJson.Of(serialization);
-        if (loss.ChangesBehavior && !IsTolerant && !format.HasLegacyDefaults && UserPayload.HasAllMembers(payload.Span))
+        if (loss.ChangesBehavior && !IsTolerant && (IsReplicated || !format.HasLegacyDefaults) && UserPayload.HasAllMembers(payload.Span))
             throw new LossyStateException(loss with { Remedy = $"{loss.Remedy} {HowToTolerate}" });
         if (onPrivateLoss is not null)
             onPrivateLoss(loss);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Serialization;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -30,16 +31,20 @@ internal sealed class LossPolicy
     /// </summary>
     public bool IsChecked => _isGroupChecked && IsSourceChecked?.Invoke() != false;
 
-    /// <summary>The guard for replies.</summary>
-    public LossGuard Replies => LossGuard.ForReplies(ToleratesInMessages);
+    /// <summary>The guard for replies that only this replica computes: those of queries and decisions.</summary>
+    public LossGuard Replies => LossGuard.ForReplies(_handling == LossyStateHandling.Warn || !IsChecked);
 
-    // The replicas of a group of 1.0.0 may differ in private content, so it must not decide the result of a command there.
-    private bool ToleratesInMessages => _handling == LossyStateHandling.Warn || !IsChecked;
+    /// <summary>Returns the guard for the reply to a logged command.</summary>
+    public LossGuard RepliesTo(EntryKind kind) => LossGuard.ForReplies(Tolerates(kind), isReplicated: true);
 
-    /// <summary>Returns the guard for timer messages, events or effects, which reports what it does not refuse.</summary>
-    public LossGuard GuardFor(string purpose) => _guards.GetOrAdd(
-        (purpose, ToleratesInMessages),
-        static (key, self) => new(ComparisonRule.Output, loss => self.ReportMessage(loss, key.Purpose)) { IsTolerant = key.IsTolerant },
+    /// <summary>Returns the guard for its timer messages, events or effects, which reports what it does not refuse.</summary>
+    public LossGuard GuardFor(string purpose, EntryKind kind) => _guards.GetOrAdd(
+        (purpose, Tolerates(kind)),
+        static (key, self) => new(ComparisonRule.Output, loss => self.ReportMessage(loss, key.Purpose))
+        {
+            IsTolerant = key.IsTolerant,
+            IsReplicated = true,
+        },
         this);
 
     /// <summary>Reports that a message is stored in spite of a loss.</summary>
@@ -101,4 +106,7 @@ internal sealed class LossPolicy
         if (_report is not null && _reported.TryAdd(loss.Member + consequence, true))
             _report($"{loss.Description} {consequence} {loss.Remedy}");
     }
+
+    // The replicas of a group of 1.0.0 may differ in private content, so it must not decide the result of a command there.
+    private bool Tolerates(EntryKind kind) => kind.IsTolerant || !IsChecked;
 }

@@ -70,7 +70,8 @@ internal sealed partial class ScheduledWork
     {
         try
         {
-            using (new PayloadCheckScope(_isStrict ? Losses?.GuardFor(purpose) ?? LossGuard.ForReplies(isTolerant: false) : null))
+            var guard = Losses?.GuardFor(purpose, _kind) ?? LossGuard.ForReplies(_kind.IsTolerant, isReplicated: true);
+            using (new PayloadCheckScope(_kind.IsStrict ? guard : null))
                 return UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
         }
         catch (LossyStateException lossy)
@@ -84,7 +85,7 @@ internal sealed partial class ScheduledWork
     /// <summary>Keys and tags are stored as UTF-8. Earlier versions accept any text, so only a strict command fails.</summary>
     public void ThrowIfMalformed(string key, string kind = "timer key")
     {
-        if (_isStrict && _phase == Phase.Command)
+        if (_kind.IsStrict && _phase == Phase.Command)
             Identifiers.ThrowIfMalformed(key, kind);
     }
 

@@ -47,7 +47,7 @@ internal sealed partial class ScheduledWork
 
     // Reads back what the current command produces; null if its entry is not checked.
     private CommandReader? _checker;
-    private bool _isStrict;
+    private EntryKind _kind;
     private Phase _phase;
     private PayloadFormatVersion _formatVersion;
     private long _index;
@@ -96,7 +96,7 @@ internal sealed partial class ScheduledWork
         Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
         (_phase, _formatVersion, _serialization, _checker) = (Phase.Command, formatVersion, serialization, checker);
-        (_index, _nowTicks, _ordinal, _isStrict) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind.IsStrict);
+        (_index, _nowTicks, _ordinal, _kind) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind);
         _answers = null;
         Feed.Enter(entry);
     }
