@@ -186,6 +186,7 @@ internal sealed partial class ShardDecider
     /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
     private object ReadEvent(ReadOnlyMemory<byte> published)
     {
+        using var comparers = ComparerScope.Require();
         object @event;
         try
         {

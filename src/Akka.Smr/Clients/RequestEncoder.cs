@@ -16,11 +16,13 @@ internal sealed class RequestEncoder
 {
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly LossGuard _guard;
+    private readonly bool _hasLegacyDefaults;
 
     public RequestEncoder(GroupSettings group, IActorContext proxy)
     {
         var (log, reported) = (proxy.GetLogger(), new ConcurrentDictionary<string, bool>(StringComparer.Ordinal));
         _serialization = proxy.System.Serialization;
+        _hasLegacyDefaults = SmrSettings.HasLegacyDefaults(proxy.System.Settings.Config);
         _guard = new LossGuard(ComparisonRule.Request, loss =>
         {
             if (reported.TryAdd(loss.Member, true))
@@ -41,6 +43,8 @@ internal sealed class RequestEncoder
         (bytes, error) = ([], null);
         try
         {
+            // Version 1.0.0 did not require the replicas to have the class or the culture of a client's comparer.
+            using (ComparerScope.OmitNamedIf(_hasLegacyDefaults))
             using (new PayloadCheckScope(_guard))
                 bytes = UserPayload.EncodeAfter(reservedBytes, _serialization, message, PayloadUse.Request, format);
         }

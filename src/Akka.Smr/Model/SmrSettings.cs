@@ -120,6 +120,10 @@ public sealed record SmrSettings
     internal static bool HasLegacyDefaults(Config config) =>
         ValueText.Switch(ByteOrderMark.Recover(config).GetString("akka.smr.legacy-defaults") ?? "") == true;
 
+    /// <summary>Returns true if this node reads a reply or an event without a comparer that it lacks.</summary>
+    internal static bool ToleratesUnknownComparers(Config config) => HasLegacyDefaults(config)
+        || "warn".Equals(ByteOrderMark.Recover(config).GetString("akka.smr.group.lossy-state"), StringComparison.OrdinalIgnoreCase);
+
     private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
     {
         Directory = reader.FilePath("directory"),

@@ -72,6 +72,7 @@ internal sealed class CommandReader(
     /// </summary>
     public Handler ReadVetted(ReadOnlyMemory<byte> payload, out object command)
     {
+        using var comparers = ComparerScope.Require();
         string why;
         try
         {
@@ -91,6 +92,7 @@ internal sealed class CommandReader(
     /// </summary>
     private object? Decode(ReadOnlyMemory<byte> payload)
     {
+        using var comparers = ComparerScope.Require();
         try
         {
             return UserPayload.Decode(serialization, payload);

@@ -6,6 +6,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
@@ -119,8 +120,8 @@ public sealed class StoredComparerTests : ChangedTypesTest
     {
         var bytes = Write(new SortedSet<int>([1], new Descending()), 4);
 
-        Assert.Throws<SerializationException>(() => Read(Replace(bytes, nameof(Descending), "Missing")));
-        Assert.Throws<SerializationException>(() => Read(Replace(bytes, nameof(Descending), nameof(UpperCase))));
+        Assert.Throws<SerializationException>(() => Read(WithComparer(bytes, "Missing")));
+        Assert.Throws<SerializationException>(() => Read(WithComparer(bytes, nameof(UpperCase))));
         using var restriction = new AllowedTypes([], []).Enforce();
         Assert.Throws<UnknownMemberException>(() => Read(bytes));
         Assert.Contains(nameof(Descending), restriction.Violation, StringComparison.Ordinal);
@@ -130,7 +131,7 @@ public sealed class StoredComparerTests : ChangedTypesTest
     public void Legacy_defaults_tolerate_a_comparer_that_cannot_be_written_or_read()
     {
         using var legacy = ActorSystem.Create("legacy", "akka.loglevel = OFF\nakka.smr.legacy-defaults = on");
-        var unknown = Replace(Write(new SortedSet<int>([1], new Descending()), 4), nameof(Descending), "Missing");
+        var unknown = WithComparer(Write(new SortedSet<int>([1], new Descending()), 4), "Missing");
         using var check = new PayloadCheckScope(LossGuard.ForReplies(isTolerant: false));
 
         Assert.Single((SortedSet<int>)UserPayload.Decode(legacy.Serialization, unknown)!);
@@ -148,6 +149,28 @@ public sealed class StoredComparerTests : ChangedTypesTest
 
         Assert.Contains("Allows() reads it", refusal.Message, StringComparison.Ordinal);
         Assert.StartsWith("Rights._lengths", Assert.Single(WarningsOf(() => Encode(cached, PayloadUse.Reply))), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("legacy-defaults = on")]
+    [InlineData("group.lossy-state = warn")]
+    public void Unknown_comparer_is_tolerated_by_a_client_but_never_in_a_logged_command(string setting)
+    {
+        using var node = ActorSystem.Create("tolerant", $"akka.loglevel = OFF\nakka.smr.{setting}");
+        var unknown = WithComparer(Write(new SortedSet<int>([1], new Descending()), 4), "Missing");
+        var replica = new CommandReader(new HandlerTable(), node.Serialization, failureClassifier: null!);
+
+        var stop = Assert.Throws<UnknownCommandException>(() => replica.ReadVetted(unknown, out _));
+
+        Assert.Contains("cannot be rebuilt", stop.Message, StringComparison.Ordinal);
+        Assert.Single((SortedSet<int>)UserPayload.Decode(node.Serialization, unknown)!);
+    }
+
+    private static byte[] WithComparer(byte[] bytes, string name)
+    {
+        var id = new ComparerMarks(new UserTypeNames(null)).IdOf(new Descending())!;
+        var other = id.Replace(nameof(Descending), name, StringComparison.Ordinal);
+        return Replace(bytes, ComparerMarks.Join(id, null)!, ComparerMarks.Join(other, null)!);
     }
 
     private byte[] Encode(object message, PayloadUse use, bool isCompared = false, LossGuard? guard = null)

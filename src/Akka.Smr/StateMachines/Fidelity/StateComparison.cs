@@ -18,8 +18,8 @@ internal static class StateComparison
     private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
 
     private const string ComparerRemedy =
-        "A StringComparer, or a comparer class without fields, is stored once all members and all listed nodes of a standby run version "
-        + $"1.2.0. Use one of those, apply the comparer in the owner's constructor, or {BindSerializer}.";
+        "A StringComparer, or a comparer class without fields that the JSON binder allows, is stored once all members and all listed nodes "
+        + $"of a standby run version 1.2.0. Use one of those, apply the comparer in the owner's constructor, or {BindSerializer}.";
 
     /// <summary>Returns a sentence that names the first member that differs, or null if nothing is lost.</summary>
     public static string? FirstLoss(object? original, object? readBack) => Find(original, readBack)?.Description;

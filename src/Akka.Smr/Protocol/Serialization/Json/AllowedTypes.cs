@@ -40,6 +40,7 @@ internal sealed class AllowedTypes
 
     private readonly HashSet<Type> _declared = [];
     private readonly List<Type> _baseTypes = [];
+    private readonly HashSet<Assembly> _assemblies;
     private readonly IReadOnlyList<string> _names;
 
     /// <param name="declared">The state machine's message types.</param>
@@ -49,6 +50,7 @@ internal sealed class AllowedTypes
         _names = names;
         foreach (var type in declared)
             Declare(type);
+        _assemblies = [.. _declared.Where(static type => !IsFramework(type)).Select(static type => type.Assembly)];
     }
 
     /// <summary>True while this thread reads under a restriction.</summary>
@@ -56,6 +58,9 @@ internal sealed class AllowedTypes
 
     /// <summary>Throws if this thread reads under a restriction that excludes the type.</summary>
     public static void Check(Type type) => _current?.Check(type);
+
+    /// <summary>Like <see cref="Check"/>, for a comparer without fields, which may also be from a declared type's assembly.</summary>
+    public static void CheckComparer(Type type) => _current?.CheckComparer(type);
 
     /// <summary>Restricts deserialization on this thread to the allowed types until the result is disposed.</summary>
     public Restriction Enforce() => _current = new Restriction(this);
@@ -139,6 +144,9 @@ internal sealed class AllowedTypes
                 + "restricted. If the type is safe to deserialize, add it to akka.smr.allowed-payload-types.";
             throw new SerializationException(Violation);
         }
+
+        public void CheckComparer(Type type) =>
+            Array.ForEach(allowed._assemblies.Contains(type.Assembly) ? ArgumentsOf(type) : [type], Check);
 
         public void Dispose() => _current = null;
     }

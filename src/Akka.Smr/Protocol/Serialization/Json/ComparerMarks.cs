@@ -3,19 +3,22 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
+using System.Text;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Maps comparers to the marks that follow an array's opening bracket, and back. A mark is a tab and a number of spaces. For a culture or a
-/// type, a comment with the name follows. Earlier versions skip all of it.
+/// Maps comparers to the marks that follow an array's opening bracket, and back. A comparer's id is a digit, and a name for a culture or a
+/// type. Its mark is a tab and that many spaces, then a tab and the name's bytes in base 4. It is all white space, which earlier versions
+/// skip. A comment would reach the user's converters as a token.
 /// </summary>
 internal sealed class ComparerMarks(UserTypeNames names)
 {
-    private const string OfCulture = "\t     /*";
-    private const string OfType = "\t      /*";
-    private const string OfBoth = "\t       /*";
-    private const string End = "*/";
+    private const char OfCulture = '5';
+    private const char OfType = '6';
+    private const char OfBoth = '7';
+    private const string Digits = " \t\v\f";
+    private const int DigitsPerByte = 4;
 
     // The position plus one is the number of spaces.
     private static readonly StringComparer[] Standard =
@@ -30,74 +33,75 @@ internal sealed class ComparerMarks(UserTypeNames names)
     public static bool MayBeIn(ReadOnlySpan<byte> bytes) => bytes.IndexOf("[\t "u8) >= 0;
 
     /// <summary>Returns the mark that starts the text, or an empty string.</summary>
-    public static string At(ReadOnlySpan<char> text)
+    public static string At(ReadOnlySpan<char> text) => text is ['\t', ' ', ..] ? text[..^text.TrimStart(Digits).Length].ToString() : "";
+
+    /// <summary>Returns the JSON after a mark.</summary>
+    public static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> json) => json.TrimStart(" \t\v\f"u8);
+
+    /// <summary>Returns the name in an id.</summary>
+    public static string NameIn(string id) => id[1..];
+
+    /// <summary>Returns the mark for the ids of a key comparer and a value comparer; null if there is neither.</summary>
+    public static string? Join(string? keys, string? values)
     {
-        if (text is not ['\t', ' ', ..])
-            return "";
-        var rest = text[1..].TrimStart(' ');
-        if (rest is ['/', '*', .. var name] && name.IndexOf(End) is >= 0 and var end)
-            rest = name[(end + End.Length)..];
-        return text[..^rest.Length].ToString();
+        if ((values is null ? keys : $"{OfBoth}{keys}|{values}") is not { } id)
+            return null;
+        var mark = new StringBuilder("\t").Append(' ', id[0] - '0').Append(id.Length > 1 ? "\t" : "");
+        foreach (var one in Encoding.UTF8.GetBytes(NameIn(id)))
+            mark.Append(Digits[one >> 6]).Append(Digits[(one >> 4) & 3]).Append(Digits[(one >> 2) & 3]).Append(Digits[one & 3]);
+        return mark.ToString();
     }
 
-    /// <summary>Returns the JSON after a mark, given the JSON after the mark's tab.</summary>
-    public static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> json)
+    /// <summary>Reverses <see cref="Join"/>. A missing id is empty.</summary>
+    public static (string Keys, string Values) Split(string mark)
     {
-        var rest = json.TrimStart((byte)' ');
-        return rest.StartsWith("/*"u8) ? rest[(rest.IndexOf("*/"u8) + End.Length)..] : rest;
+        var rest = mark.AsSpan(1).TrimStart(' ');
+        var (kind, bytes) = ((char)('0' + mark.Length - 1 - rest.Length), new byte[(rest.Length - 1) / DigitsPerByte]);
+        for (var i = 0; i < bytes.Length * DigitsPerByte; i++)
+            bytes[i / DigitsPerByte] = (byte)((bytes[i / DigitsPerByte] << 2) | Digits.AsSpan().IndexOf(rest[i + 1]));
+        var name = Encoding.UTF8.GetString(bytes);
+        return kind == OfBoth && name.Split('|') is [var keys, var values] ? (keys, values) : (kind + name, "");
     }
 
-    /// <summary>Returns the name in a mark, for an error message.</summary>
-    public static string NameIn(string mark) => Uri.UnescapeDataString(mark.Trim().Trim('/', '*'));
-
-    /// <summary>Combines the marks of a dictionary's key comparer and value comparer.</summary>
-    public static string? Join(string? keys, string? values) => values is null ? keys : Named(OfBoth, $"{keys}|{values}");
-
-    /// <summary>Reverses <see cref="Join"/>. A missing mark is empty.</summary>
-    public static (string Keys, string Values) Split(string mark) =>
-        mark.StartsWith(OfBoth, StringComparison.Ordinal) && NameIn(mark).Split('|') is [var keys, var values]
-            ? (keys, values)
-            : (mark, "");
-
-    /// <summary>Returns the mark of a comparer; null if a reader could not rebuild the comparer.</summary>
-    public string? Of(object? comparer)
+    /// <summary>Returns the id of a comparer; null if a reader could not rebuild the comparer.</summary>
+    public string? IdOf(object? comparer)
     {
         if (comparer is null)
             return null;
         if (Array.IndexOf(Standard, comparer as StringComparer) is >= 0 and var position)
-            return "\t".PadRight(position + 2);
+            return (position + 1).ToString(CultureInfo.InvariantCulture);
+        if (ComparerScope.OmitsNamed)
+            return null;
         return comparer is StringComparer text && StringComparer.IsWellKnownCultureAwareComparer(text, out var culture, out var options)
-            ? Named(OfCulture, string.Create(CultureInfo.InvariantCulture, $"{(int)options}.{culture.Name}"))
+            ? string.Create(CultureInfo.InvariantCulture, $"{OfCulture}{(int)options}.{culture.Name}")
             : _ofTypes.GetOrAdd(comparer.GetType(), static (type, self) => self.OfComparerType(type), this);
     }
 
     /// <summary>Rebuilds a comparer. Throws if this process lacks its culture or type, or if it has none of the interfaces.</summary>
-    public object Rebuild(string mark, Type[] accepted)
+    public object Rebuild(string id, Type[] accepted)
     {
         object? comparer;
-        if (mark.StartsWith(OfType, StringComparison.Ordinal))
+        if (id[0] == OfType)
         {
             // A type without fields needs no constructor, so a payload cannot make this node run one.
-            var type = names.TypeOf(NameIn(mark));
+            var type = names.UnrestrictedTypeOf(NameIn(id));
+            AllowedTypes.CheckComparer(type);
             var isComparer = Array.Exists(accepted, type.IsAssignableTo) && HasNoFields(type);
             comparer = isComparer ? RuntimeHelpers.GetUninitializedObject(type) : null;
         }
-        else if (mark.StartsWith(OfCulture, StringComparison.Ordinal) && NameIn(mark).Split('.', 2) is [var options, var culture])
+        else if (id[0] == OfCulture && NameIn(id).Split('.', 2) is [var options, var culture])
         {
             comparer = CompareInfo.GetCompareInfo(culture).GetStringComparer(Enum.Parse<CompareOptions>(options));
         }
         else
         {
-            comparer = Standard.ElementAtOrDefault(mark.Length - 2);
+            comparer = Standard.ElementAtOrDefault(id[0] - '1');
         }
 
         return comparer is not null && Array.Exists(accepted, comparer.GetType().IsAssignableTo)
             ? comparer
             : throw new SerializationException($"It must implement {accepted[0]} and have no fields.");
     }
-
-    // The escaped name has none of the characters that structure JSON or end a comment.
-    private static string Named(string start, string name) => start + Uri.EscapeDataString(name) + End;
 
     private static bool HasNoFields(Type? type) => type is null
         || (type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is [] && HasNoFields(type.BaseType));
@@ -110,7 +114,7 @@ internal sealed class ComparerMarks(UserTypeNames names)
         try
         {
             var name = names.FullNameOf(type);
-            return names.TypeOf(name) == type ? Named(OfType, name) : null;
+            return names.UnrestrictedTypeOf(name) == type ? OfType + name : null;
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {

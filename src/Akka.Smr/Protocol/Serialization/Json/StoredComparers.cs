@@ -19,7 +19,7 @@ internal sealed class StoredComparers(ComparerMarks marks, bool toleratesUnknown
             return;
         contract.OnSerializingCallbacks.Add((collection, _) => PayloadWriter.ComparerMark = ComparerScope.Omits
             ? null
-            : ComparerMarks.Join(marks.Of(access.CustomComparer(collection)), marks.Of(access.SecondaryComparer(collection))));
+            : ComparerMarks.Join(marks.IdOf(access.CustomComparer(collection)), marks.IdOf(access.SecondaryComparer(collection))));
         contract.OnSerializedCallbacks.Add(static (_, _) => PayloadWriter.ComparerMark = null);
     }
 
@@ -84,20 +84,22 @@ internal sealed class StoredComparers(ComparerMarks marks, bool toleratesUnknown
         if (PayloadReader.Current is not { ComparerMark: { } both } reader)
             return null;
         var (ofKeys, ofValues) = ComparerMarks.Split(both);
-        if ((isOfValues ? ofValues : ofKeys) is not [_, ..] mark)
+        if ((isOfValues ? ofValues : ofKeys) is not [_, ..] id)
             return null;
         try
         {
-            return marks.Rebuild(mark, accepted);
+            return marks.Rebuild(id, accepted);
         }
         catch (Exception unknown) when (unknown is not OutOfMemoryException)
         {
-            var problem = $"The comparer \"{ComparerMarks.NameIn(mark)}\" of \"{reader.MemberPath}\" cannot be rebuilt on this node. "
+            var problem = $"The comparer \"{ComparerMarks.NameIn(id)}\" of \"{reader.MemberPath}\" cannot be rebuilt on this node. "
                 + $"{unknown.Message} Make its type or culture available here, and declare a renamed type with [FormerName].";
             if (reader.IsState || AllowedTypes.IsEnforced)
                 throw new UnknownMemberException(problem);
+            if (ComparerScope.Requires)
+                throw new SerializationException(problem);
             if (!toleratesUnknown)
-                throw new SerializationException($"{problem} With akka.smr.legacy-defaults = on, the message is read without it.");
+                throw new SerializationException($"{problem} With akka.smr.group.lossy-state = warn, the message is read without it.");
             reader.LostComparer ??= problem;
             return null;
         }

@@ -81,7 +81,8 @@ internal sealed class UserJson
             Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
         HasLegacyDefaults = SmrSettings.HasLegacyDefaults(system.Settings.Config);
-        var comparers = new StoredComparers(new ComparerMarks(new UserTypeNames(akka.Settings.SerializationBinder)), HasLegacyDefaults);
+        var marks = new ComparerMarks(new UserTypeNames(akka.Settings.SerializationBinder));
+        var comparers = new StoredComparers(marks, SmrSettings.ToleratesUnknownComparers(system.Settings.Config));
         JsonSerializerSettings Complete(bool isGraph, bool isCompared = false, bool reads = false) => Settings(
             akka.Settings, new CompleteContracts(system, converters, isGraph, isCompared) { Comparers = comparers, Reads = reads });
         _completeTrees = JsonSerializer.Create(Complete(isGraph: false));

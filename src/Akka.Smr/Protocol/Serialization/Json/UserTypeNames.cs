@@ -54,11 +54,11 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
         return name;
     }
 
-    public Type TypeOf(string name)
-    {
-        if (Short.TryGetValue(name, out var type))
-            return type;
+    public Type TypeOf(string name) => Short.TryGetValue(name, out var type) ? type : Checked(UnrestrictedTypeOf(name));
 
+    /// <summary>Resolves a full name, without regard to the <see cref="AllowedTypes"/>.</summary>
+    public Type UnrestrictedTypeOf(string name)
+    {
         // The assembly name follows the first comma outside brackets.
         var (depth, comma) = (0, -1);
         for (var i = 0; i < name.Length && comma < 0; i++)
@@ -68,16 +68,19 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
                 comma = i;
         }
 
-        return BindToType(comma < 0 ? null : name[(comma + 1)..].Trim(), comma < 0 ? name : name[..comma]);
+        return Bind(comma < 0 ? null : name[(comma + 1)..].Trim(), comma < 0 ? name : name[..comma]);
     }
 
     public void BindToName(Type serializedType, out string? assemblyName, out string? typeName) =>
         (assemblyName, typeName) = (null, FullNameOf(serializedType));
 
-    public Type BindToType(string? assemblyName, string typeName)
+    public Type BindToType(string? assemblyName, string typeName) => Checked(Bind(assemblyName, typeName));
+
+    private Type Bind(string? assemblyName, string typeName) =>
+        _binder.BindToType(assemblyName, typeName) ?? throw new SerializationException($"Cannot find the type {typeName}, {assemblyName}.");
+
+    private static Type Checked(Type type)
     {
-        var type = _binder.BindToType(assemblyName, typeName)
-            ?? throw new SerializationException($"Cannot find the type {typeName}, {assemblyName}.");
         AllowedTypes.Check(type);
         return type;
     }
