@@ -52,7 +52,7 @@ public abstract class StateMachineActor : StateMachineBase
     protected StateMachineActor()
         : base(new MachineDefinition())
     {
-        Definition.Add(new Handler<FeedCommand>(Definition.ScheduledWork.ExecuteFeedCommand, isQuery: false));
+        Definition.Add(new Handler<FeedCommand>(ExecuteFeedCommand, isQuery: false));
     }
 
     /// <summary>
@@ -131,4 +131,7 @@ public abstract class StateMachineActor : StateMachineBase
     /// regardless of their history, so sort unordered collections.
     /// </summary>
     protected void Digest(Action<IBufferWriter<byte>> write) => DeclareDigest(write);
+
+    // An earlier version gets the scheduled work of the newest one after its construction.
+    private object? ExecuteFeedCommand(FeedCommand command) => Definition.ScheduledWork.ExecuteFeedCommand(command);
 }

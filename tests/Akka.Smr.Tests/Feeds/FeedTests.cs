@@ -151,6 +151,29 @@ public sealed class FeedTests : MachineTest
         Assert.Contains(says, Text(outcome), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Code_of_a_later_version_runs_the_feed_commands_of_the_active_one()
+    {
+        var paper = Start(Props.Create<SecondEdition>());
+
+        Assert.Equal(0L, ApplyFeedCommand(paper, new FeedCommand(FeedAction.Subscribe, "reader", 0)));
+    }
+
+    private class FirstEdition : StateMachineActor
+    {
+        public FirstEdition()
+        {
+            Command<Print>(static print => print.Headline);
+            Snapshot(static () => 0L, static _ => { });
+        }
+    }
+
+    [StateMachineVersion(2)]
+    private sealed class SecondEdition : FirstEdition
+    {
+        public SecondEdition() => Upgrade<long>(Props.Create<FirstEdition>(), static _ => { });
+    }
+
     private sealed class Counter : StateMachineActor<long>
     {
         public Counter()
