@@ -18,8 +18,13 @@ internal sealed class PurgeFindings
 
     /// <summary>Adds the shards that only a lost history had. No plan lists them, so no node erases them.</summary>
     public void AddRejoinedSite(string site) => _outOfReach.Add(
-        $"The site {site} has rejoined after a fork. If that fork has lost a split, its nodes keep the data of the new shard. Unless "
-        + "they were wiped since, wipe them one at a time while the site is the standby.");
+        $"The site {site} has rejoined after a fork. If that fork has lost a split or a move to disk, its nodes keep the new shard or "
+        + "table file. Unless they were wiped since, wipe them one at a time while the site is the standby.");
+
+    /// <summary>Adds standby nodes that run no replica of a group, and of which no setting says whether they have one.</summary>
+    public void AddUnlistedReplicas(string group, IEnumerable<string> nodes) => _outOfReach.Add(
+        $"The standby lists no members of {group}, and runs no replica of it on {string.Join(", ", nodes)}. If such a node has stored "
+        + "one, start it and purge again.");
 
     /// <summary>Adds the copies that handovers and moves may have made, given a region's plans before and after the purge.</summary>
     public void AddPlacement(RegionSettings region, RegionPlan before, RegionPlan after)

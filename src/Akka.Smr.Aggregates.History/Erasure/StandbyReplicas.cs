@@ -35,6 +35,13 @@ internal sealed class StandbyReplicas(SiteStatus? sites, bool isComplete)
                 $"The standby does not run all its replicas of {group}, which may keep their old data. Purge again when they run. If the "
                 + "standby has no copy, list the region and its journal in akka.smr.site.local-groups.");
         }
+
+        var nodes = sites.Nodes.Where(node => node.Site != sites.Site).Select(static node => node.Name).ToList();
+        foreach (var copy in running.Where(copy => copy.ExpectedReplicas == 0 && groups.Contains(copy.Group)))
+        {
+            if (nodes.Except(copy.FullReplicas).ToList() is [_, ..] unlisted)
+                findings.AddUnlistedReplicas(copy.Group, unlisted);
+        }
     }
 
     public IEnumerable<GroupMember> Of(string group)
