@@ -12,7 +12,12 @@ internal static class DigestCheck
             var hosts = run.Fleet.Primaries.Where(host => group.Seen.Members.Any(member => member.Name == host.Name))
                 .Concat(run.Fleet.Standbys.Where(host => host.Smr.HasReplica(group.Name)))
                 .Where(host => group.Part.IsRegion || !run.Fleet[host].IsWitness).ToList();
-            var digests = run.Admin.Call("read digests", _ => Task.WhenAll(hosts.Select(host => host.Smr.Client(group.Name).Digest())));
+            var digests = run.Admin.Call(
+                "read digests",
+                _ => Task.WhenAll(hosts.Select(host => host.Smr.Client(group.Name).Digest())),
+                read => read.Length < 3 || read.DistinctBy(static digest => digest.AppliedIndex).Count() < read.Length
+                    ? null
+                    : $"No two replicas of {group.Name} are at one index.");
             var agree = digests.GroupBy(static digest => digest.AppliedIndex).All(static same => same.Distinct().Count() == 1);
             run.Require(agree, "digests differ", $"{group.Name}: {string.Join("; ", hosts.Zip(digests))}");
         }
