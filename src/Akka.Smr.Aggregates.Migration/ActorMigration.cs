@@ -251,6 +251,8 @@ public sealed class ActorMigration
                 + $"snapshot, or create {id} with a command. To do without this snapshot, let the adapter convert it to the initial "
                 + "state.");
         }
+
+        _log.Warning("The snapshot 0 of {0} is not imported. If it has private content, {1} lacks it.", found.Metadata.PersistenceId, id);
     }
 
     /// <summary>Imports the events up to a snapshot, and reports it if its state differs. The actor would recover from it.</summary>
