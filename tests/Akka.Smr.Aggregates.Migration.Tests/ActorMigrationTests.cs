@@ -395,15 +395,4 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
             journal.CurrentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr);
     }
-
-    private sealed class WordyPast(string remark) : IPastAdapter
-    {
-        private readonly AccountsPast _plain = new();
-
-        public string? AggregateIdOf(string persistenceId) => _plain.AggregateIdOf(persistenceId);
-
-        public object Event(object persisted) => (Deposited)_plain.Event(persisted) with { Remark = remark };
-
-        public object State(object snapshot) => (AccountState)_plain.State(snapshot) with { Remark = remark };
-    }
 }

@@ -140,7 +140,8 @@ public sealed class MistakeTests(OneSystem one)
         public Party(bool ignoresCase)
             : base(new Room(
                 new Guests(
-                    ImmutableSortedSet.Create<string>(ignoresCase ? Comparer<string>.Create(StringComparer.OrdinalIgnoreCase.Compare) : null),
+                    ImmutableSortedSet.Create<string>(
+                        ignoresCase ? Comparer<string>.Create(StringComparer.OrdinalIgnoreCase.Compare) : null),
                     ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1)) =>
             Query<Count>((state, _) => state.Size);
     }

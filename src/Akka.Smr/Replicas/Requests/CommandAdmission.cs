@@ -33,7 +33,7 @@ internal sealed class CommandAdmission
     private readonly CommandSupportTable _supportTable;
     private readonly DecodedCommandCache _decodedCommands = new();
     private readonly List<Proposal> _proposals = [];
-    private readonly List<Candidate> _candidates = [];
+    private readonly List<CommandCandidate> _candidates = [];
     private readonly List<Identity> _toAsk = [];
     private CommandReader? _reader;
     private bool _isStrict;
@@ -49,21 +49,6 @@ internal sealed class CommandAdmission
         _requests = requests;
         _supportTable = new CommandSupportTable(ReplyTimeout);
     }
-
-    /// <summary>A command that awaits admission.</summary>
-    /// <param name="Proposal">The proposal as it arrived.</param>
-    /// <param name="Command">The deserialized command; null if the proposal is not a command or cannot be read.</param>
-    /// <param name="Signature">The command's signature.</param>
-    /// <param name="Objection">The reason why this replica cannot run it.</param>
-    /// <param name="IsOutOfMemory">True if there was not enough memory to deserialize it.</param>
-    /// <param name="IsTypeForbidden">True if the objection is a type that the settings do not allow, so an upgrade does not help.</param>
-    private readonly record struct Candidate(
-        Proposal Proposal,
-        object? Command = null,
-        CommandSignature? Signature = null,
-        string? Objection = null,
-        bool IsOutOfMemory = false,
-        bool IsTypeForbidden = false);
 
     /// <summary>True while the leader holds back commands before a leadership transfer.</summary>
     public bool IsHeld { get; set; }
@@ -297,13 +282,13 @@ internal sealed class CommandAdmission
         : proposal.Kind == EntryKind.SessionCommand ? proposal with { Kind = EntryKind.VettedSessionCommand }
         : proposal;
 
-    private Candidate Read(in Proposal proposal, CommandReader reader)
+    private CommandCandidate Read(in Proposal proposal, CommandReader reader)
     {
         // The core refuses an oversized command, so there is no need to deserialize it.
         if (!IsCommand(proposal.Kind) || proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes)
-            return new Candidate(proposal);
+            return new CommandCandidate(proposal);
         if (BodyOf(proposal) is not { } body)
-            return new Candidate(proposal, Objection: $"The payload is not a valid {proposal.Kind}.");
+            return new CommandCandidate(proposal, Objection: $"The payload is not a valid {proposal.Kind}.");
         try
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
@@ -312,15 +297,15 @@ internal sealed class CommandAdmission
             using var scope = EarlierFormatScope.ForReading(
                 !_isStrict && !_requests.Decisions.IsActive && (isFromClient || ExtendedContent.IsIn(body.Span)));
             return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
-                ? new Candidate(
+                ? new CommandCandidate(
                     proposal,
                     Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}",
                     IsTypeForbidden: isTypeForbidden)
-                : new Candidate(proposal with { Payload = payload }, command, SignatureOf(command, body));
+                : new CommandCandidate(proposal with { Payload = payload }, command, SignatureOf(command, body));
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
-            return new Candidate(proposal, IsOutOfMemory: true);
+            return new CommandCandidate(proposal, IsOutOfMemory: true);
         }
     }
 

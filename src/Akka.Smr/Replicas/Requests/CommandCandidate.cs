@@ -1,0 +1,18 @@
+using Akka.Smr.Raft;
+
+namespace Akka.Smr.Replicas.Requests;
+
+/// <summary>A command that awaits admission.</summary>
+/// <param name="Proposal">The proposal as it arrived.</param>
+/// <param name="Command">The deserialized command; null if the proposal is not a command or cannot be read.</param>
+/// <param name="Signature">The command's signature.</param>
+/// <param name="Objection">The reason why this replica cannot run it.</param>
+/// <param name="IsOutOfMemory">True if there was not enough memory to deserialize it.</param>
+/// <param name="IsTypeForbidden">True if the objection is a type that the settings do not allow, so an upgrade does not help.</param>
+internal readonly record struct CommandCandidate(
+    Proposal Proposal,
+    object? Command = null,
+    CommandSignature? Signature = null,
+    string? Objection = null,
+    bool IsOutOfMemory = false,
+    bool IsTypeForbidden = false);
