@@ -40,6 +40,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private bool _isNew;
     private TimeSpan? _disputedAt;
     private string? _fault;
+    private string? _storeFault;
 
     public SiteActor(GroupSettings defaults, string node)
     {
@@ -153,6 +154,8 @@ internal sealed class SiteActor : TimerActor, IDisposable
         }
 
         _store.Retry();
+        if (!_store.HasFailed && _fault == _storeFault)
+            _fault = null;
         if (_site.View.Role == SiteRole.Standby && !_site.Replicas.IsEmpty && Settings.Nodes.All(node => node.Address != _peers.OwnAddress))
         {
             Report(
@@ -339,7 +342,8 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private void OnFault(string fault)
     {
         _isLoading = false;
-        Report($"{fault} This is retried. The store is {_defaults.SnapshotPluginId}; see akka.smr.site.snapshot-plugin-id.");
+        _storeFault = $"{fault} This is retried. The store is {_defaults.SnapshotPluginId}; see akka.smr.site.snapshot-plugin-id.";
+        Report(_storeFault);
     }
 
     private void Report(string fault)
