@@ -39,9 +39,9 @@ internal sealed class MembershipStatus(
     /// <summary>The log index of the active configuration.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
-    private bool IsLearner =>
+    private bool RequestsNoVotes =>
         incarnation.Core.Configuration is { } configuration && IsMemberOf(configuration)
-            && configuration.Find(incarnation.Self) is { IsVoter: false };
+            && configuration.Find(incarnation.Self) is { IsVoter: false } or { IsWitness: true };
 
     private ReplicaTimer ContactTimer => field ??= new(incarnation, CheckLeaderContact);
 
@@ -173,12 +173,12 @@ internal sealed class MembershipStatus(
             incarnation.Core.Group);
 
     /// <summary>
-    /// A learner never requests votes. If it has no contact with a leader, it sends a hello instead, and members reply if it has been
-    /// removed.
+    /// A learner or witness never requests votes. If it has no contact with a leader, it sends a hello instead. The members then learn its
+    /// address, and reply if it has been removed.
     /// </summary>
     private void CheckLeaderContact()
     {
-        if (IsLearner && !incarnation.Core.IsAsleep
+        if (RequestsNoVotes && !incarnation.Core.IsAsleep
             && _host.Clock - leaderFailureDetector.LastMessageAt >= _host.Settings.Raft.ElectionTimeoutMax)
             SendHellos();
         ScheduleLeaderContactCheck();
@@ -259,7 +259,7 @@ internal sealed class MembershipStatus(
 
     private void ScheduleLeaderContactCheck()
     {
-        if (IsLearner && !ContactTimer.IsActive)
+        if (RequestsNoVotes && !ContactTimer.IsActive)
             ContactTimer.Start(_host.Settings.Raft.ElectionTimeoutMax);
     }
 
