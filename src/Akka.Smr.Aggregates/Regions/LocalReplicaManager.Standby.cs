@@ -21,11 +21,12 @@ internal sealed partial class LocalReplicaManager
     public void LeavePlan(SiteView view, RegionPlan plan)
     {
         (_site, _isRegistered) = ((view, plan), false);
+        if (view is { Role: SiteRole.Starting or SiteRole.Halted } or { Role: SiteRole.Promoting, Record.HaltedEpoch: not null }
+            && view.Hosted.FirstOrDefault(one => one.Region == settings.Name) is { } hosted)
+            StartHalted(hosted);
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
         {
             _orphans.Track([], Now, TimeSpan.Zero);
-            if (view.Hosted.FirstOrDefault(one => one.Region == settings.Name) is { } hosted)
-                StartHalted(hosted);
             return;
         }
 

@@ -44,6 +44,12 @@ internal sealed class Takeover(SiteCalls calls)
             IsFinished = isOnlyStep,
             DiscardEpoch = record.DiscardEpochOf(Settings.OtherName),
             PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
+            HaltedEpoch = before.Role switch
+            {
+                SiteRole.Halted => before.Replicas.SelectMany(static group => group).Max(static one => (long?)one.Replica.Group.Epoch),
+                SiteRole.Promoting => record.HaltedEpoch,
+                _ => null,
+            },
         };
         return await Store(new SiteRequest(1, SiteStep.Update, next), before).ConfigureAwait(false);
     }

@@ -193,6 +193,28 @@ public sealed class PromotionTests
     });
 
     [Fact]
+    public void Halted_site_that_restarts_during_its_promotion_still_forks() => Run(10, sites =>
+    {
+        var options = Confirmed with { AcceptInconsistentCut = true };
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        sites.Await(sites.Site("w1").Promote(Confirmed));
+        var lost = sites.Write("w1", 2, 1);
+        sites.AwaitRole(East, SiteRole.Halted);
+        sites.Wipe(West);
+        _ = sites.Site("e1").Promote(options);
+        sites.AwaitRole(East, SiteRole.Promoting);
+
+        sites.Crash(East);
+        sites.Start(East);
+        sites.World.RunFor(TimeSpan.FromSeconds(10));
+        sites.Await(sites.Site("e2").Promote(options));
+
+        Assert.True(sites.Write("e1", 3, 1) > lost);
+        Assert.Equal([1, 3], sites.Read("e3"));
+    });
+
+    [Fact]
     public void Halted_site_can_be_promoted_again_if_the_new_primary_is_lost_too() => Run(10, sites =>
     {
         sites.Write("e1", 1, 2);

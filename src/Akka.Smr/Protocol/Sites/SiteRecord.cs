@@ -45,6 +45,13 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAgreed { get; init; }
 
+    /// <summary>
+    /// If a halted site is promoted, the highest epoch of its groups; otherwise null. Their members are all at that site, and must not
+    /// elect a leader before the promotion has forked them.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? HaltedEpoch { get; init; }
+
     public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true, IsFinished = true };
 
     public long DiscardEpochOf(string site) => site == Primary ? PrimaryDiscardEpoch : DiscardEpoch;
@@ -76,5 +83,6 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
             IsRejoined = IsRejoined || other.IsRejoined,
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
             PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),
+            HaltedEpoch = HaltedEpoch ?? other.HaltedEpoch,
         };
 }

@@ -119,18 +119,32 @@ internal sealed class ReplicaLifecycle
     {
         if (Host.Site is not { Role: SiteRole.Halted, Record.Primary: var primary })
             return false;
-        var log = stored is null ? LastLog : SurvivorReports.Of(stored, Host);
-        End(
-            ReplicaFault.Superseded,
+        Halt(
+            stored,
             $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
             + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin. "
-            + SiteInventory.DescribeRestore(Host.SiteSettings),
-            isPermanent: true);
+            + SiteInventory.DescribeRestore(Host.SiteSettings));
+        return true;
+    }
+
+    /// <summary>Keeps a replica halted that has restarted during its site's promotion, and is not forked yet.</summary>
+    private bool TryStayHalted(StartupResult stored)
+    {
+        if (Host.Site is not { Role: SiteRole.Promoting, Record.HaltedEpoch: { } halted }
+            || stored.Group == default || stored.Group.Epoch > halted)
+            return false;
+        Halt(stored, "This site has halted, and is being promoted. If that call was interrupted, call SiteClient.Promote again.");
+        return true;
+    }
+
+    private void Halt(StartupResult? stored, string detail)
+    {
+        var log = stored is null ? LastLog : SurvivorReports.Of(stored, Host);
+        End(ReplicaFault.Superseded, detail, isPermanent: true);
         (LastLog, Phase) = (LastLog ?? log, new ReplicaPhase.Stopped(IsSiteHalted: true));
         if (stored is not null)
             LastStatus = StatusReports.Of(LastLog!, Host.Settings);
         Site.ReportStoredLog(LastLog);
-        return true;
     }
 
     [MemberNotNull(nameof(Host), nameof(DuplicateGroups), nameof(CopyCheck))]
@@ -160,7 +174,7 @@ internal sealed class ReplicaLifecycle
             Host.ReportJoined();
         }
 
-        if (TryHalt(startup) || TryBecomeDormant(startup))
+        if (TryHalt(startup) || TryBecomeDormant(startup) || TryStayHalted(startup))
             return;
         startup = startup with { IsInvited = startup.IsInvited || startup.Group == Recovery.InvitedBy };
         DuplicateGroups.IsSuccessor = GroupEpochs.IsRecovered(startup.Group.Epoch);
