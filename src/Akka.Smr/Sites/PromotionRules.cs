@@ -147,11 +147,11 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
-        if (_picture.Role == SiteRole.Halted && Groups.Any(static group => group.Name != group.Owner)
-            && _picture.Own.All(static report => report.State.Inventory?.Hosted is null))
+        if (_picture.Role == SiteRole.Halted && Groups.Any(static group => group.Name != group.Owner))
         {
-            yield return "If these nodes were restarted while halted, the shards of regions run their timers and effects at once, and "
-                + $"{_settings.OtherName} must be wiped before it can follow them.";
+            yield return "After a restart, these nodes do not know a shard that began just before they stopped, or that ran only under "
+                + "version 1.1.0. A shard that this plan does not list is not forked: it runs its timers and effects at once, and "
+                + $"{_settings.OtherName} must be wiped before it can follow it.";
         }
 
         var promoted = Groups.Select(static group => group.Name).ToList();
