@@ -249,7 +249,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         void End(string? failure)
         {
             end(null);
-            done(failure ?? (feed.Gaps.IsEmpty || _missing.Count == 0 ? null : "it is still replacing those of a lost history."));
+            var isReplacing = !feed.Gaps.IsEmpty && LastMissingBelow(feed.Open.Number) > 0;
+            done(failure ?? (isReplacing ? "it is still replacing those of a lost history." : null));
         }
     });
 
@@ -296,6 +297,9 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     {
         for (; list.Length >= sizeof(long); list = list[sizeof(long)..])
             _missing.Add(BinaryPrimitives.ReadInt64LittleEndian(list));
+
+        // A trim does not rewrite the list, and may be known before the list has been read.
+        _missing.RemoveWhere(missing => missing < _deletedBelow);
     }
 
     private void Enqueue(Action<Action<string?>> job)
