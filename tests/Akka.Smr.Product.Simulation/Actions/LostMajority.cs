@@ -44,6 +44,7 @@ internal static class LostMajority
         fork.EndedAt = run.World.Now;
         run.Admin.Resume(random);
         Readmit(run, random, [.. lost.Except(replaced)]);
+        survivors.FindAll(host => fleet[host].SupersededInRegionAt > fork.StartedAt).ForEach(host => WipeFormerMember(run, host));
         SiteRunbooks.RejoinIfAdvised(run);
         run.CompleteFork(fork);
         return true;
@@ -101,6 +102,15 @@ internal static class LostMajority
         var report = run.Admin.Call("recover a group", host => host.Smr.Client(group).Recover(plan, Confirmed), null, survivors);
         fork.Kept[group] = (report.RecoveredIndex, report.RecoveredTerm);
         run.Faults.AwaitEnd();
+    }
+
+    /// <summary>A survivor may have a replica that had moved away. The recovery supersedes it, and the node must then be wiped.</summary>
+    private static void WipeFormerMember(ProductRun run, Host survivor)
+    {
+        run.Health.AwaitAllButSuperseded();
+        run.Fleet.Wipe(survivor);
+        run.Fleet.Start(survivor);
+        run.Admin.AddToGroups(survivor);
     }
 
     /// <summary>Lets one old member return with its data, which must halt it. Then wipes the old members, and adds all nodes.</summary>

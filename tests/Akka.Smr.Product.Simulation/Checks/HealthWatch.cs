@@ -31,6 +31,12 @@ internal sealed class HealthWatch(ProductRun run)
         return run.Admin.Call("become healthy", Survey, groups => groups.Select(ProblemOf).FirstOrDefault(problem => problem is not null));
     }
 
+    /// <summary>Waits until all groups are healthy, except those that wait for a superseded replica to join.</summary>
+    public void AwaitAllButSuperseded() => run.Admin.Call("become healthy", Survey, groups => groups
+        .Where(static group => !group.Seen.Statuses.Any(status =>
+            status.FaultKind == ReplicaFault.Superseded && status.Node == group.Seen.Placement?.Joining))
+        .Select(ProblemOf).FirstOrDefault(static problem => problem is not null));
+
     /// <summary>Waits until every replica of the primary has everything that was acknowledged before the returned time.</summary>
     public TimeSpan AwaitReplication()
     {

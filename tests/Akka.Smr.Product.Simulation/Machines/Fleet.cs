@@ -164,6 +164,8 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,
         };
+        if (fault.Kind == ReplicaFault.Superseded && !run.Groups.Contains(fault.Group))
+            this[host].SupersededInRegionAt = run.World.Now;
         run.Count($"replica fault {fault.Kind}");
         if (!isExplained)
             run.Fail($"unexpected {fault.Kind}", $"{fault.Group} on {host}: {fault.Detail}");
