@@ -36,6 +36,10 @@ internal sealed class PurgeFindings
             Remains(
                 $"Shard {from} is handing slices over to shard {to}, and may keep a copy. Purge again when the region \"{region.Name}\" "
                 + "has no handover.");
+
+        // A node that gets a shard back keeps its earlier replica, which is no member yet and will not be erased.
+        foreach (var shard in after.Groups.Where(static group => group is { Number: > 0, HasMoved: true, Joining: not null }))
+            Remains($"{shard.Joining} is joining {region.Name}.{shard.Number}, and may keep an earlier copy. Purge again after that move.");
         if (after.Groups.Any(static group => group is { Number: > 0 } and ({ HasMoved: true } or { Leaving: not null })))
             _outOfReach.Add(
                 $"Replicas of the region \"{region.Name}\" have moved. A running node deletes a replica that has left it after "
