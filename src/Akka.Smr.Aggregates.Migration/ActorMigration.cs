@@ -104,7 +104,7 @@ public sealed class ActorMigration
     /// </summary>
     public IReadOnlyDictionary<string, long> ImportedSnapshots => _replacedUpTo;
 
-    /// <summary>By persistence id, the number of a snapshot whose state differs from the one that the copied events have given.</summary>
+    /// <summary>By persistence id, the sequence number of a snapshot that differs from the state after the copied events.</summary>
     public IReadOnlyDictionary<string, long> UnmatchedSnapshots => _unmatched;
 
     /// <summary>
