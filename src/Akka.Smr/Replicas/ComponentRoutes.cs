@@ -19,7 +19,7 @@ internal sealed class ComponentRoutes(IReplicaIncarnation incarnation) : Message
 
     /// <summary>Registers an administrative request that only the leader serves. Any other replica redirects its sender.</summary>
     public void OnLeader<T>(Action<T> handle)
-        where T : class => On<T>(request =>
+        where T : ILeaderRequest => On<T>(request =>
     {
         if (incarnation.Role == RoleKind.Leader)
             handle(request);

@@ -10,7 +10,7 @@ internal class MessageRoutes
 
     /// <summary>Registers a handler. Throws if it could miss messages of its type, or take those of another handler.</summary>
     public void On<T>(Action<T> handle, Func<T, bool>? when = null)
-        where T : class
+        where T : notnull
     {
         if (!typeof(T).IsSealed)
             throw new InvalidOperationException($"Messages are routed by their exact type, so {typeof(T)} must be sealed.");

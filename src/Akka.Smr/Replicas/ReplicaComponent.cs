@@ -9,7 +9,10 @@ namespace Akka.Smr.Replicas;
 /// </remarks>
 internal abstract class ReplicaComponent
 {
-    /// <summary>Registers the messages that this component handles. Called once, before the core starts.</summary>
+    /// <summary>
+    /// Registers the messages that this component handles. Called once, before the core starts. A request that needs a reply even while no
+    /// component exists implements <see cref="Protocol.Messages.IReplicaRequest"/>.
+    /// </summary>
     public virtual void Register(ComponentRoutes routes)
     {
     }

@@ -17,9 +17,11 @@ internal sealed record GetStatus : ISmrMessage
 }
 
 /// <summary>Asks a replica for its <see cref="DigestAnswer"/> at its applied index.</summary>
-internal sealed record GetDigest : ISmrMessage
+internal sealed record GetDigest : ISmrMessage, IReplicaRequest
 {
     public static GetDigest Instance { get; } = new();
+
+    bool IReplicaRequest.NeedsState => true;
 }
 
 /// <summary>The answer to <see cref="GetStatus"/>.</summary>
@@ -29,20 +31,20 @@ internal sealed record StatusReport(GroupStatus Status) : ISmrMessage;
 internal sealed record DigestAnswer(StateDigest Digest) : ISmrMessage;
 
 /// <summary>Asks a replica to describe the entries that it still holds in a range, at most a thousand at a time.</summary>
-internal sealed record GetLog(LogIndex From, LogIndex To) : ISmrMessage;
+internal sealed record GetLog(LogIndex From, LogIndex To) : ISmrMessage, IReplicaRequest;
 
 /// <summary>The answer to <see cref="GetLog"/>.</summary>
 internal sealed record LogDescription(IReadOnlyList<LogLine> Lines) : ISmrMessage;
 
 /// <summary>Asks the leader to transfer leadership. <paramref name="To"/> is a member's name, or empty to let the leader choose.</summary>
-internal sealed record TransferLeadership(string To) : ISmrMessage
+internal sealed record TransferLeadership(string To) : ISmrMessage, ILeaderRequest
 {
     /// <summary>True if a region requests the transfer. Only an operator's transfer starts <c>leader-zone-pause</c>.</summary>
     public bool IsAutomatic { get; init; }
 }
 
 /// <summary>Asks a replica to take a snapshot now.</summary>
-internal sealed record DemandSnapshot : ISmrMessage
+internal sealed record DemandSnapshot : ISmrMessage, IReplicaRequest
 {
     public static DemandSnapshot Instance { get; } = new();
 
@@ -51,6 +53,8 @@ internal sealed record DemandSnapshot : ISmrMessage
     /// replies with <see cref="FilesPurged"/>. Version 1.1.0 ignores the index, which its ordinary reply reveals.
     /// </summary>
     public LogIndex? PurgeUpTo { get; init; }
+
+    bool IReplicaRequest.NeedsState => true;
 }
 
 /// <summary>The reply to <see cref="DemandSnapshot.PurgeUpTo"/>.</summary>
@@ -60,19 +64,19 @@ internal sealed record DemandSnapshot : ISmrMessage
 internal sealed record FilesPurged(string Obstacle, bool IsTransient, string OtherPlugins) : ISmrMessage;
 
 /// <summary>Asks a diverged replica to replace its state with the leader's.</summary>
-internal sealed record ReplaceState : ISmrMessage
+internal sealed record ReplaceState : ISmrMessage, IReplicaRequest
 {
     public static ReplaceState Instance { get; } = new();
 }
 
 /// <summary>Asks a diverged replica to make its results those of the group.</summary>
-internal sealed record AcceptResults : ISmrMessage
+internal sealed record AcceptResults : ISmrMessage, IReplicaRequest
 {
     public static AcceptResults Instance { get; } = new();
 }
 
 /// <summary>Asks the leader to change the membership.</summary>
-internal sealed record ChangeMembership(MembershipStep Step, string Name, string Address) : ISmrMessage
+internal sealed record ChangeMembership(MembershipStep Step, string Name, string Address) : ISmrMessage, ILeaderRequest
 {
     /// <summary>The new priority, for <see cref="MembershipStep.ChangePriority"/>.</summary>
     public long Priority { get; init; }
@@ -104,10 +108,10 @@ internal enum MembershipStep : byte
 }
 
 /// <summary>Asks the leader to change the parameters of lease reads. Null disables them.</summary>
-internal sealed record ChangeLease(LeaseTerms? Terms) : ISmrMessage;
+internal sealed record ChangeLease(LeaseTerms? Terms) : ISmrMessage, ILeaderRequest;
 
 /// <summary>Asks the leader to change the session limits.</summary>
-internal sealed record ChangeSessions(SessionOptions Limits) : ISmrMessage;
+internal sealed record ChangeSessions(SessionOptions Limits) : ISmrMessage, ILeaderRequest;
 
 /// <summary>The result of an administrative request.</summary>
 /// <param name="Succeeded">True if the request has taken effect.</param>
@@ -129,7 +133,7 @@ internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string
 internal sealed record DigestReport(string Member, LogIndex Applied, ReadOnlyMemory<byte> Chain) : ISmrMessage;
 
 /// <summary>Asks the leader of a restored group to resume timers and effects.</summary>
-internal sealed record ResumeScheduledWork : ISmrMessage
+internal sealed record ResumeScheduledWork : ISmrMessage, ILeaderRequest
 {
     public static ResumeScheduledWork Instance { get; } = new();
 }

@@ -5,7 +5,7 @@ namespace Akka.Smr.Protocol.Messages;
 /// Every step is idempotent. Version 1.0.0 sends and reads only the cursor.
 /// </summary>
 /// <param name="Cursor">The cursor that the previous part returned; empty for the first part.</param>
-internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage
+internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage, IReplicaRequest
 {
     public BackupStep Step { get; init; }
 
@@ -20,6 +20,12 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage
 
     /// <summary>True if the caller stores the parts after the events, which hold the tables of a state on disk.</summary>
     public bool WithTables { get; init; }
+
+    bool IReplicaRequest.NeedsState => Cursor.IsEmpty;
+
+    // Retryable, so that a group without a healthy member is backed up from a diverged replica's log.
+    void IReplicaRequest.Refuse(IRefusingReplica replica) =>
+        replica.Reply(new AdministrationDone(false, false, replica.Reason, null) { IsRetryable = replica.IsDiverged });
 }
 
 /// <summary>The steps of a backup. A group starts with <see cref="Read"/>, and a shard with <see cref="Prepare"/>.</summary>

@@ -9,7 +9,7 @@ namespace Akka.Smr.Protocol.Messages;
 /// The sequence number of the last event that the sender has; <see cref="FromOldest"/> to start at the oldest retained event.
 /// </param>
 /// <param name="Wait">The maximum time for which the replica waits if there are no events yet.</param>
-internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMessage
+internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMessage, IReplicaRequest
 {
     public const long FromOldest = -1;
 
@@ -24,6 +24,10 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
 
     /// <summary>If not empty, the answer is <see cref="EventsAnswer.NotSubscribed"/> unless this subscription exists.</summary>
     public string Subscription { get; init; } = "";
+
+    bool IReplicaRequest.NeedsState => true;
+
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(new EventsPage(Id, EventsAnswer.NotHere, 0, default));
 }
 
 /// <summary>The kinds of reply to <see cref="ReadEvents"/>.</summary>

@@ -23,7 +23,7 @@ internal sealed record ReadyToLeave : ILocalMessage
 /// <summary>
 /// Tells a replica that its node is about to stop, so that it saves its state. The reply is <see cref="AdministrationDone"/>.
 /// </summary>
-internal sealed record TakeFinalSnapshot : ILocalMessage
+internal sealed record TakeFinalSnapshot : ILocalMessage, IReplicaRequest
 {
     public static TakeFinalSnapshot Instance { get; } = new();
 }

@@ -17,7 +17,12 @@ internal interface ILongPollResponse : ISmrMessage
 /// <param name="Id">The correlation id.</param>
 /// <param name="After">An index of the log.</param>
 /// <param name="Wait">The maximum time for which the replica waits.</param>
-internal sealed record AwaitIndex(long Id, long After, TimeSpan Wait) : ISmrMessage;
+internal sealed record AwaitIndex(long Id, long After, TimeSpan Wait) : ISmrMessage, IReplicaRequest
+{
+    bool IReplicaRequest.NeedsState => true;
+
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(new IndexKnown(Id, 0));
+}
 
 /// <summary>The reply to <see cref="AwaitIndex"/>: subsequent queries on this replica see the log up to this index.</summary>
 /// <param name="Id">The correlation id of the request.</param>

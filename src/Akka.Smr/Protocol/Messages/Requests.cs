@@ -31,19 +31,27 @@ internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<
 /// Commands of one proxy, in order, sent to the replica that the proxy believes to be the leader. The sender receives one or more
 /// <see cref="ReplyBatch"/> messages.
 /// </summary>
-internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessage
+internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessage, IReplicaRequest
 {
     /// <summary>
     /// The trace spans of the requests by request id, in the W3C <c>traceparent</c> format; null if no request is traced.
     /// </summary>
     public IReadOnlyDictionary<long, string>? Spans { get; init; }
+
+    bool IReplicaRequest.NeedsState => true;
+
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.RefuseAll(Requests);
 }
 
 /// <summary>Queries of one proxy, to any replica; a linearizable one is confirmed through the leader.</summary>
-internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Request> Requests) : ISmrMessage
+internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Request> Requests) : ISmrMessage, IReplicaRequest
 {
     /// <summary>If true, bounded queries are answered immediately, with <see cref="ReplyKind.TooOld"/> if the state is too stale.</summary>
     public bool AnswerImmediately { get; init; }
+
+    bool IReplicaRequest.NeedsState => true;
+
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.RefuseAll(Requests);
 }
 
 /// <summary>Asks a replica for its <see cref="GroupDescription"/>.</summary>

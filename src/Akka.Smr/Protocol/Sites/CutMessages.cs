@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Protocol.Sites;
 
@@ -22,7 +23,14 @@ internal enum CutStep : byte
 /// <param name="Id">Identifies the cut.</param>
 /// <param name="Step">The step.</param>
 /// <param name="Token">The number of the pause; zero for a cut of one group, which needs none.</param>
-internal sealed record CutRequest(long Id, CutStep Step, long Token = 0) : ISmrMessage, IDeadLetterSuppression;
+internal sealed record CutRequest(long Id, CutStep Step, long Token = 0) : ISmrMessage, IDeadLetterSuppression, IReplicaRequest
+{
+    void IReplicaRequest.Refuse(IRefusingReplica replica)
+    {
+        if (Step != CutStep.Abort)
+            replica.Reply(new CutReply(Id, Step, replica.GroupName, IsDone: false));
+    }
+}
 
 /// <summary>The answer to a <see cref="CutRequest"/>.</summary>
 /// <param name="Id">Identifies the cut.</param>

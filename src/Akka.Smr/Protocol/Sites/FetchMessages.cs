@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -13,7 +14,7 @@ namespace Akka.Smr.Protocol.Sites;
 /// <param name="Id">The requester's number for the request.</param>
 /// <param name="From">The requester.</param>
 /// <param name="IsSibling">True if the requester is at the recipient's own site, and so expects a standby replica.</param>
-internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : ISmrMessage, IDeadLetterSuppression
+internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : ISmrMessage, IDeadLetterSuppression, IReplicaRequest
 {
     /// <summary>The group whose log the requester has. The default makes the request a probe, which is answered at once.</summary>
     public GroupId Group { get; init; }
@@ -35,6 +36,8 @@ internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : IS
 
     /// <summary>The offered snapshot for whose chunks the requester is ready; null for none.</summary>
     public TransferId? Staging { get; init; }
+
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(new FetchedEntries(Id, FetchAnswer.Unavailable, default));
 }
 
 /// <summary>The kinds of <see cref="FetchedEntries"/>.</summary>

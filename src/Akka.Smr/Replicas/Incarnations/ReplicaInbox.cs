@@ -21,8 +21,12 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
     /// <summary>Handles a message. Returns false if it is not for this incarnation.</summary>
     public bool Receive(object message)
     {
-        if (_host.Health.Divergence is not null && components.Divergence.TryRefuse(message))
+        if (_host.Health.Divergence is not null && message is IReplicaRequest { NeedsState: true } request)
+        {
+            request.Refuse(RefusingReplica.Diverged(_host));
             return true;
+        }
+
         switch (message)
         {
             // Of two epochs of one group, one has replaced the other. That is a matter of recovery.

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Replicas.Incarnations;
 using Akka.Smr.Runtime;
@@ -23,6 +24,7 @@ internal sealed class ReplicaActor : UntypedActor
         _replica = new ReplicaLifecycle(new ReplicaContext(Context, settings, effectExecutor), stateMachine);
         _replica.Register(_routes);
         new NodeEvents(_replica).Register(_routes);
+        new PhaseResponder(_replica).Register(_routes);
     }
 
     private ReplicaContext Host => _replica.Host;
@@ -62,11 +64,14 @@ internal sealed class ReplicaActor : UntypedActor
         var phase = _replica.Phase;
         if (phase.Receive(message))
             return;
-        var isHandled = (phase.Stage is { } stage && UnavailableReplies.TrySend(message, stage, Host, _replica.LastStatus))
-            || _routes.TryHandle(message);
+        if (message is IReplicaRequest request && phase.Stage is { } stage)
+        {
+            request.Refuse(RefusingReplica.WithoutCore(Host, stage));
+            return;
+        }
 
         // A known message may be meant for a past or future incarnation, or for another role. The sender retries if it needs a reply.
-        if (isHandled || message is ILocalMessage or ISmrMessage or DisassociatedEvent)
+        if (_routes.TryHandle(message) || message is ILocalMessage or ISmrMessage or DisassociatedEvent)
             return;
         Host.Metrics.Drop("unknown");
         Unhandled(message);

@@ -59,38 +59,6 @@ internal sealed class DivergenceHandler(
         Answer(new AdministrationDone(true, false, "", null));
     }
 
-    /// <summary>Refuses the current message if it needs the state. Returns false for any other message.</summary>
-    public bool TryRefuse(object message)
-    {
-        switch (message)
-        {
-            case CommandBatch batch:
-                _host.Replies.RefuseAll(batch.Requests);
-                return true;
-            case QueryBatch batch:
-                _host.Replies.RefuseAll(batch.Requests);
-                return true;
-            case PastQuery request:
-                _host.Replies.RefuseAll([request.Request]);
-                return true;
-            case ReadEvents request:
-                _host.Sender.Tell(new EventsPage(request.Id, EventsAnswer.NotHere, 0, default), _host.Me);
-                return true;
-            case AwaitIndex request:
-                _host.Sender.Tell(new IndexKnown(request.Id, 0), _host.Me);
-                return true;
-            case ReadBackup { Cursor.IsEmpty: true }:
-                // Retryable, so that a group without a healthy member is backed up from this replica's log.
-                _host.Sender.Tell(new AdministrationDone(false, false, _host.Health.Divergence!, null) { IsRetryable = true }, _host.Me);
-                return true;
-            case DemandSnapshot or GetDigest:
-                _host.Sender.Tell(new AdministrationDone(false, false, _host.Health.Divergence!, null), _host.Me);
-                return true;
-            default:
-                return false;
-        }
-    }
-
     /// <summary>Called when the incarnation ends. The next one finds the divergence again if it still exists.</summary>
     public override void Stop()
     {
