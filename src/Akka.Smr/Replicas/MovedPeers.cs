@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
@@ -157,14 +156,14 @@ internal sealed class MovedPeers(ReplicaContext host)
 
     private void ScheduleProbe()
     {
-        if (_claims.Count > 0 && !host.Timers.IsTimerActive(ProbeDue.Instance))
-            host.Timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(host.Settings));
+        if (_claims.Count > 0 && !host.Timers.IsTimerActive(Signal.ProbeDue))
+            host.Timers.StartSingleTimer(Signal.ProbeDue, AddressProbes.Interval(host.Settings));
     }
 
     /// <summary>The next round of probes is due.</summary>
-    internal sealed record ProbeDue : ILocalMessage
+    internal enum Signal
     {
-        public static ProbeDue Instance { get; } = new();
+        ProbeDue,
     }
 
     /// <summary>A sender that names a member which this replica knows at another address.</summary>

@@ -102,13 +102,13 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             case GroupExists { MemberAt: { } memberAt } notice:
                 OnRefused(notice, memberAt);
                 return true;
-            case ProbeDue:
+            case Signal.ProbeDue:
                 Probe();
                 return true;
             case SnapshotStoreCall.Answered answer:
                 _refusal.OnAnswered(answer);
                 return true;
-            case MovedPeers.ProbeDue:
+            case MovedPeers.Signal.ProbeDue:
                 host.MovedPeers.Probe();
                 return true;
             default:
@@ -165,7 +165,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         foreach (var address in _asked)
             host.Peers.RefAt(address).Tell(new GetIdentity(host.Settings.Name) { IsAddressCheck = true }, host.Me);
         if (_asked.Count > 0)
-            host.Timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, AddressProbes.Interval(host.Settings));
+            host.Timers.StartSingleTimer(Signal.ProbeDue, AddressProbes.Interval(host.Settings));
     }
 
     /// <summary>Answers in every state, because a member that is restarting or has a fault has not moved.</summary>
@@ -262,11 +262,11 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
                 host.Peers.RefAt(address).Tell(report, host.Me);
         }
 
-        host.Timers.StartSingleTimer(ProbeDue.Instance, ProbeDue.Instance, host.Settings.Raft.ElectionTimeoutMax);
+        host.Timers.StartSingleTimer(Signal.ProbeDue, host.Settings.Raft.ElectionTimeoutMax);
     }
 
-    private sealed record ProbeDue : ILocalMessage
+    private enum Signal
     {
-        public static ProbeDue Instance { get; } = new();
+        ProbeDue,
     }
 }

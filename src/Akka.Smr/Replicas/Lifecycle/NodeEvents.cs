@@ -20,7 +20,7 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
     public void Register(MessageRoutes routes)
     {
         routes.On<ClusterNodesKnown>(known => replica.DuplicateGroups.OnNodesKnown(known, replica.Incarnation?.Core.Configuration));
-        routes.On<DuplicateGroupDetector.ProbeDue>(_ => replica.DuplicateGroups.ProbeDueNodes(OwnGroup));
+        routes.On<DuplicateGroupDetector.Signal>(_ => replica.DuplicateGroups.ProbeDueNodes(OwnGroup));
         routes.On<GetGroupId>(OnGetGroupId, when: request => request.GroupName == Host.Settings.Name);
         routes.On<GroupIdResponse>(OnGroupId, when: answer => answer.GroupName == Host.Settings.Name);
         routes.On<ThisActorSystemQuarantinedEvent>(quarantined => OnQuarantinedBy(quarantined.RemoteAddress));

@@ -73,6 +73,10 @@ internal sealed class ReplicaActor : UntypedActor
         // A known message may be meant for a past or future incarnation, or for another role. The sender retries if it needs a reply.
         if (_routes.TryHandle(message) || message is ILocalMessage or ISmrMessage or DisassociatedEvent)
             return;
+
+        // The signal of a timer that an earlier phase has started.
+        if (message is Enum && Sender.Equals(Self))
+            return;
         Host.Metrics.Drop("unknown");
         Unhandled(message);
     }

@@ -63,7 +63,7 @@ internal sealed class ReplicaLifecycle
     public void Register(MessageRoutes routes)
     {
         routes.On<ExpectedMembersKnown>(known => Expect(known.Members));
-        routes.On<RestartDue>(_ => EndDelay(), when: _ => Phase is ReplicaPhase.BackingOff);
+        routes.On<Signal>(_ => EndDelay(), when: _ => Phase is ReplicaPhase.BackingOff);
         routes.On<DeactivateReplica>(_ => Deactivate());
         routes.On<ReactivateReplica>(request => Reactivate(request.Settings));
         Children.Register(routes);
@@ -234,7 +234,7 @@ internal sealed class ReplicaLifecycle
 
     private void BackOff(TimeSpan delay)
     {
-        Host.Timers.StartSingleTimer(this, new RestartDue(), delay);
+        Host.Timers.StartSingleTimer(Signal.RestartDue, delay);
         Phase = new ReplicaPhase.BackingOff();
     }
 
@@ -285,5 +285,8 @@ internal sealed class ReplicaLifecycle
         EndDelay();
     }
 
-    private sealed record RestartDue : ILocalMessage;
+    private enum Signal
+    {
+        RestartDue,
+    }
 }

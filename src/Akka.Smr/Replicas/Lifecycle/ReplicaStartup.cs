@@ -127,7 +127,7 @@ internal sealed class ReplicaStartup
         var group = _host.Settings.Name;
         switch (message)
         {
-            case ResendHello when !_host.Site.TakesCommands:
+            case Signal.ResendHello when !_host.Site.TakesCommands:
                 AskPrimary();
                 return true;
             case FetchedEntries { Kind: FetchAnswer.Described } found when _host.Site.HasCopies && _restoreCheck.RefusesToCopy(found.Group):
@@ -136,7 +136,7 @@ internal sealed class ReplicaStartup
                 _ownerCheck.AcceptOtherOwners();
                 Complete(bootstrap, found.Group, RecoveredState.Blank());
                 return true;
-            case ResendHello:
+            case Signal.ResendHello:
                 ReportIfBootstrapForbidden();
                 SendHello(bootstrap);
                 return true;
@@ -228,16 +228,14 @@ internal sealed class ReplicaStartup
         _host.ReportToSite(_host.ProgressOf(default) with { IsCopying = true, Problem = problem });
         if (_host.Site.HasCopies)
             SourceSelector.ProbePrimary(_host, _self, asksAll: true);
-        var again = ResendHello.Instance;
-        _host.Timers.StartSingleTimer(again, again, _host.SiteSettings.HeartbeatInterval);
+        _host.Timers.StartSingleTimer(Signal.ResendHello, _host.SiteSettings.HeartbeatInterval);
     }
 
     private void SendHello(BootstrapProtocol bootstrap)
     {
         foreach (var peer in bootstrap.Peers.Select(_host.Peers.ContactAddressOf).OfType<Address>())
             MessageBatcher.Of(_host.Context.System).Tell(_host.Peers.RefAt(peer), bootstrap.CreateHello(), _host.Me);
-        var again = ResendHello.Instance;
-        _host.Timers.StartSingleTimer(again, again, _host.Settings.IntroductionInterval);
+        _host.Timers.StartSingleTimer(Signal.ResendHello, _host.Settings.IntroductionInterval);
         TryBootstrap(bootstrap);
     }
 
@@ -284,7 +282,7 @@ internal sealed class ReplicaStartup
     private void Complete(
         BootstrapProtocol bootstrap, GroupId group, RecoveredState state, bool isInvited = false, FoundingOrder? restore = null)
     {
-        _host.Timers.Cancel(ResendHello.Instance);
+        _host.Timers.Cancel(Signal.ResendHello);
         _restoreCheck.WarnIfIgnored(group);
         _onStarted(new StartupResult(bootstrap.Self.Identity, group, state, _journal, _recordsActor, _ownerCheck)
         {
@@ -306,8 +304,8 @@ internal sealed class ReplicaStartup
                 + $"{ownerDescription} To discard the old data, wipe the journal, the snapshots and any table files.");
     }
 
-    private sealed record ResendHello : ILocalMessage
+    private enum Signal
     {
-        public static ResendHello Instance { get; } = new();
+        ResendHello,
     }
 }

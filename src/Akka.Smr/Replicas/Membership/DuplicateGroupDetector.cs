@@ -94,13 +94,15 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
 
     private void ScheduleProbe()
     {
-        var signal = new ProbeDue();
         if (_schedule.NextDue is { } due)
-            host.Timers.StartSingleTimer(signal, signal, due - host.Clock);
+            host.Timers.StartSingleTimer(Signal.ProbeDue, due - host.Clock);
         else
-            host.Timers.Cancel(signal);
+            host.Timers.Cancel(Signal.ProbeDue);
     }
 
     /// <summary>The message of the timer for <see cref="ProbeDueNodes"/>.</summary>
-    public sealed record ProbeDue : ILocalMessage;
+    internal enum Signal
+    {
+        ProbeDue,
+    }
 }

@@ -114,7 +114,7 @@ internal sealed class DormantReplica(
             case RecordWritten written when host.Sender.Equals(stored.Journal) && _writing?.Record.Number == written.Number:
                 OnWritten(_writing);
                 return true;
-            case WriteOverdue when IsWriting:
+            case Signal.WriteOverdue when IsWriting:
                 fail(ReplicaFault.DiskFault, $"The journal has not answered for {host.Settings.JournalWriteTimeout.TotalSeconds} s.");
                 return true;
             case JournalFailed failed when host.Sender.Equals(stored.Journal):
@@ -146,8 +146,7 @@ internal sealed class DormantReplica(
             MayBeClone = host.MayBeClone,
         };
         stored.Recorder.Tell(_writing, host.Me);
-        var timeout = new WriteOverdue();
-        host.Timers.StartSingleTimer(timeout, timeout, host.Settings.JournalWriteTimeout);
+        host.Timers.StartSingleTimer(Signal.WriteOverdue, host.Settings.JournalWriteTimeout);
     }
 
     private void OnWritten(WriteRecord written)
@@ -175,5 +174,8 @@ internal sealed class DormantReplica(
             fail(ReplicaFault.RestoreFailed, $"The group can't be restored from \"{host.Settings.RestoreFrom}\": {reason}");
     }
 
-    private sealed record WriteOverdue : ILocalMessage;
+    private enum Signal
+    {
+        WriteOverdue,
+    }
 }

@@ -125,9 +125,9 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             if (outcome.Failure is { } failure)
                 Fail($"The snapshot store failed: {failure}");
             else
-                Self.Tell(StepDone.Instance);
+                EndStep();
         });
-        yield return static message => message is StepDone;
+        yield return IsEndOfStep;
 
         var snapshot = backup.Header.Snapshot;
         if (snapshot.Length == 0)
@@ -158,8 +158,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
                     + $"Set restore-at to an index from {index} to {backup.Header.Last}.");
             }
 
-            Self.Tell(StepDone.Instance);
-            yield return static message => message is StepDone;
+            EndStep();
+            yield return IsEndOfStep;
         }
     }
 
@@ -246,8 +246,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         foreach (var filled in chunks)
             _chunks.Put(filled, () => _restoredChunks.Add(filled.Chunk.Number));
-        _chunks.Await(() => Self.Tell(StepDone.Instance));
-        return static message => message is StepDone;
+        _chunks.Await(EndStep);
+        return IsEndOfStep;
     }
 
     private static bool IsBookkeeping(EntryKind kind) =>
@@ -294,8 +294,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         Context.Stop(Self);
     }
 
-    private sealed record StepDone : ILocalMessage
-    {
-        public static StepDone Instance { get; } = new();
-    }
+    private void EndStep() => Self.Tell(Done.Instance, Self);
+
+    private bool IsEndOfStep(object message) => message is Done && Sender.Equals(Self);
 }

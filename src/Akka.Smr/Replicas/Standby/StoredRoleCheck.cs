@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Replicas.Standby;
@@ -38,7 +37,7 @@ internal sealed class StoredRoleCheck(ReplicaContext host, Action<string> fail)
     /// <summary>Handles a message of a pending check. Returns false for any other message.</summary>
     public bool Receive(object message)
     {
-        if (_proceed is null || message is not (CheckDue or StoredRoleReader.Result))
+        if (_proceed is null || message is not (Signal.CheckDue or StoredRoleReader.Result))
             return false;
         if (message is StoredRoleReader.Result result)
             Finish(RefusalWithoutSites(result));
@@ -73,7 +72,7 @@ internal sealed class StoredRoleCheck(ReplicaContext host, Action<string> fail)
         }
         else
         {
-            host.Timers.StartSingleTimer(new CheckDue(), new CheckDue(), host.Settings.IntroductionInterval);
+            host.Timers.StartSingleTimer(Signal.CheckDue, host.Settings.IntroductionInterval);
         }
     }
 
@@ -87,5 +86,8 @@ internal sealed class StoredRoleCheck(ReplicaContext host, Action<string> fail)
             fail(refusal);
     }
 
-    private sealed record CheckDue : ILocalMessage;
+    private enum Signal
+    {
+        CheckDue,
+    }
 }
