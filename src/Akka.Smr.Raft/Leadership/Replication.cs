@@ -191,7 +191,9 @@ internal sealed class Replication(RaftState state, Followers followers)
         follower.HeldUntil = null;
         if (follower.IsSelf || follower.State == ProgressState.Snapshot)
             return;
-        if (IsSpareWitness(follower) && follower.Match >= LastSendableIndex(follower))
+        var isSpare = IsSpareWitness(follower);
+        var limit = LastSendableIndex(follower, isSpare);
+        if (isSpare && follower.Match >= limit)
             return;
         if (follower.Next <= state.Log.Base.Index)
         {
@@ -203,32 +205,32 @@ internal sealed class Replication(RaftState state, Followers followers)
 
         if (follower.State == ProgressState.Probe)
         {
-            Probe(follower);
+            Probe(follower, limit);
             return;
         }
 
-        while (follower.Next <= LastSendableIndex(follower) && follower.Window.HasRoom)
+        while (follower.Next <= limit && follower.Window.HasRoom)
         {
-            follower.HeldUntil = mayHold ? AppendPacing.HoldUntil(state, follower, LastSendableIndex(follower)) : null;
+            follower.HeldUntil = mayHold ? AppendPacing.HoldUntil(state, follower, limit) : null;
             if (follower.HeldUntil is not null)
                 return;
-            SendEntries(follower);
+            SendEntries(follower, limit);
         }
     }
 
-    private void Probe(Progress follower)
+    private void Probe(Progress follower, LogIndex limit)
     {
         if (follower.IsPaused)
             return;
-        var entries = follower.HasProbed ? ReadOnlyMemory<Entry>.Empty : EntriesFor(follower);
+        var entries = follower.HasProbed ? ReadOnlyMemory<Entry>.Empty : EntriesFor(follower, limit);
         SendAppend(follower, follower.Next.Previous, entries);
         var last = new LogIndex(follower.Next.Previous.Value + entries.Length);
         follower.OnProbeSent(last, entries.Length, BytesOf(entries), state.Now.Monotonic);
     }
 
-    private void SendEntries(Progress follower)
+    private void SendEntries(Progress follower, LogIndex limit)
     {
-        var entries = EntriesFor(follower);
+        var entries = EntriesFor(follower, limit);
         SendAppend(follower, follower.Next.Previous, entries);
         var last = entries.Span[^1].Index;
         follower.CommitSent = LogIndex.Max(follower.CommitSent, LogIndex.Min(state.Commit, last));
@@ -257,11 +259,11 @@ internal sealed class Replication(RaftState state, Followers followers)
     /// storage can be lost, so a voting witness gets an entry last, when only witnesses are missing for commitment. Every entry that it has
     /// is then on (quorum - witnesses) full members (§11.7.2).
     /// </summary>
-    private LogIndex LastSendableIndex(Progress follower)
+    private LogIndex LastSendableIndex(Progress follower, bool isSpareWitness)
     {
         if (!follower.Member.IsWitness)
             return state.Log.Last.Index;
-        if (IsSpareWitness(follower))
+        if (isSpareWitness)
             return LogIndex.Min(state.Storage.Durable, state.Configurations.AsOf(state.Commit).Index);
         return follower.Member.IsVoter ? LogIndex.Min(state.Storage.Durable, followers.MatchIgnoringWitnesses()) : state.Storage.Durable;
     }
@@ -279,11 +281,11 @@ internal sealed class Replication(RaftState state, Followers followers)
             SendAppend(follower, verified, ReadOnlyMemory<Entry>.Empty);
     }
 
-    private ReadOnlyMemory<Entry> EntriesFor(Progress follower)
+    private ReadOnlyMemory<Entry> EntriesFor(Progress follower, LogIndex limit)
     {
         var entries = state.Log.Slice(
             follower.Next,
-            LastSendableIndex(follower),
+            limit,
             Math.Min(state.Options.MaxAppendEntries, follower.Window.RoomEntries),
             Math.Min(state.Options.MaxAppendBytes, follower.Window.RoomBytes));
         if (!follower.Member.IsWitness)
