@@ -44,7 +44,7 @@ internal interface IReplicaIncarnation
     /// <summary>The replica from which it copies; null for none.</summary>
     Actor.IActorRef? CopySource { get; }
 
-    /// <summary>Passes an input to the core and executes the resulting effects. Must not be called while effects are executed.</summary>
+    /// <summary>Passes an input to the core and executes the resulting effects. Throws if called while effects are executed.</summary>
     void Step(in Input input);
 
     /// <summary>Starts a <see cref="ReplicaTimer"/> for one of many items. Cancel it by its key in the host's timers.</summary>

@@ -4,9 +4,6 @@ namespace Akka.Smr.Replicas;
 /// One feature of a running replica. It registers its own messages, owns its <see cref="ReplicaTimer"/>s, and lives as long as one
 /// incarnation. All its code runs in the replica's actor. It gets the components that it uses as constructor arguments.
 /// </summary>
-/// <remarks>
-/// Changes of leadership are reported while the core's effects are executed. Use <see cref="ReplicaTimer.Post"/> to step the core later.
-/// </remarks>
 internal abstract class ReplicaComponent
 {
     /// <summary>
@@ -22,12 +19,15 @@ internal abstract class ReplicaComponent
     {
     }
 
-    /// <summary>Called when this replica leads, and has applied the entries of earlier terms.</summary>
+    /// <summary>Called when this replica leads, and has applied the entries of earlier terms. It may step the core.</summary>
     public virtual void OnLeaderReady()
     {
     }
 
-    /// <summary>Called when this replica has lost its leadership.</summary>
+    /// <summary>
+    /// Called when this replica has lost its leadership, while the core's effects are executed. Use <see cref="ReplicaTimer.Post"/> to step
+    /// the core afterwards.
+    /// </summary>
     public virtual void OnLeadershipLost()
     {
     }

@@ -23,6 +23,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     private readonly ReplicaComponents _components;
     private readonly ReplicaTimer _deadline;
     private Identity _lastLeader;
+    private bool _isExecutingEffects;
+    private bool _hasBecomeReady;
     private (HaltReason Reason, string Detail)? _halted;
 
     /// <param name="host">The state that outlives the incarnation.</param>
@@ -90,8 +92,9 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
             _components.ReceiptWriter.StartBefore(input.Proposals.Span);
         if (HasEnded)
             return;
-        foreach (ref readonly var effect in Core.Step(input, Host.Now))
-            Execute(effect);
+        StepCore(input);
+        if (_hasBecomeReady)
+            AnnounceLeaderReady();
         _components.Membership.Check();
         _components.Quiescence.ReportChanges();
         SendAnswers();
@@ -161,6 +164,31 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         return isAdmitted;
     }
 
+    private void StepCore(in Input input)
+    {
+        // The core reuses its buffer, so a nested step would overwrite the effects that are still to be executed.
+        if (_isExecutingEffects)
+            throw new InvalidOperationException($"Cannot process the input {input.Kind} while the effects of another input are executed.");
+        _isExecutingEffects = true;
+        try
+        {
+            foreach (ref readonly var effect in Core.Step(input, Host.Now))
+                Execute(effect);
+        }
+        finally
+        {
+            _isExecutingEffects = false;
+        }
+    }
+
+    /// <summary>Runs after the step's effects, so that components can propose at once. Any step can end the leadership.</summary>
+    private void AnnounceLeaderReady()
+    {
+        _hasBecomeReady = false;
+        foreach (var component in _components.All.TakeWhile(_ => Role == RoleKind.Leader && !HasEnded))
+            component.OnLeaderReady();
+    }
+
     /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>
     private void Execute(in Effect effect)
     {
@@ -192,8 +220,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
                 _components.Membership.OnConfigurationChanged(effect.Configuration, effect.Index);
                 break;
             case EffectKind.LeaderReady:
-                foreach (var component in _components.All)
-                    component.OnLeaderReady();
+                _hasBecomeReady = true;
                 break;
             case EffectKind.LeadershipLost:
                 foreach (var component in _components.All)
