@@ -24,28 +24,28 @@ internal sealed class Invariants
         Require(state.Term >= _term, "the term never decreases");
         Require(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never withdrawn");
         Require(state.Commit >= _commit, "the commit index never decreases");
-        Require(state.ApplyIssued >= _issued, "no entry is applied twice");
+        Require(state.Machine.Issued >= _issued, "no entry is applied twice");
         Require(
             role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
 
         // Invariants of every state.
         Require(state.Log.Base.Index <= state.Commit, "only committed entries are compacted");
         Require(state.Commit <= state.Log.Last.Index, "committed entries are in the log");
-        Require(state.ApplyIssued <= state.Commit, "applied entries are committed");
-        Require(state.ApplyIssued <= state.Storage.Durable, "applied entries are locally durable");
-        Require(state.Applied <= state.ApplyIssued, "applied entries were issued to the host");
+        Require(state.Machine.Issued <= state.Commit, "applied entries are committed");
+        Require(state.Machine.Issued <= state.Storage.Durable, "applied entries are locally durable");
+        Require(state.Machine.Applied <= state.Machine.Issued, "applied entries were issued to the host");
         Require(state.Storage.Durable <= state.Log.Last.Index, "durable entries are in the log");
         Require(state.Log.Last.Term <= state.Term, "the log holds no entry of a later term");
         Require(state.Configurations.LatestIndex <= state.Log.Last.Index, "the active configuration is in the log");
         Require((role is Leader) == (state.Leader == state.Self), "a replica names itself as leader exactly when it has the leader role");
         Require(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "a candidate or leader has voted for itself");
         Require(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness never campaigns or leads");
-        Require(role is Follower || !state.IsDiverged, "a diverged member never campaigns or leads");
+        Require(role is Follower || !state.Divergence.IsDiverged, "a diverged member never campaigns or leads");
 
         _term = state.Term;
         _vote = state.Hard.Vote;
         _commit = state.Commit;
-        _issued = state.ApplyIssued;
+        _issued = state.Machine.Issued;
         _last = state.Log.Last.Index;
         _role = role;
     }

@@ -21,7 +21,7 @@ public sealed partial class RaftReplica
     internal void Encode(IStateWriter writer)
     {
         writer.Write((long)Role);
-        _state.Encode(writer, _role?.IsSticky ?? false);
+        StateEncoding.Encode(_state, writer, _role?.IsSticky ?? false);
         if (!_isHalted)
             _role?.Encode(writer);
     }

@@ -22,7 +22,7 @@ public sealed partial class RaftReplica
     public TransferId? Staging => _state.Staging?.Transfer;
 
     /// <summary>The lowest index of a snapshot that can replace a diverged state; zero if none is wanted.</summary>
-    public LogIndex WantedSnapshot => _state.WantedSnapshot;
+    public LogIndex WantedSnapshot => _state.Divergence.WantedSnapshot;
 
     /// <summary>Returns the id of a retained entry, or of the entry before the first one; null for any other index.</summary>
     public EntryId? IdAt(LogIndex index) => _state.Log.TermAt(index) is { } term ? new EntryId(index, term) : null;
@@ -31,7 +31,7 @@ public sealed partial class RaftReplica
     /// Returns the cluster time of the entry that <see cref="IdAt"/> identifies, in ticks. Unlike the entry's hash, a snapshot keeps it.
     /// </summary>
     public long? ClusterTimeTicksAt(LogIndex index) =>
-        index == LogBase.Index ? _state.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
+        index == LogBase.Index ? _state.Compaction.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
 
     /// <summary>The entry at <see cref="CopiedIndex"/>.</summary>
     public EntryFingerprint LastCommitted => _state.LastCommitted;
@@ -69,7 +69,7 @@ public sealed partial class RaftReplica
                 _state.Released = (EntryId)input.Body!;
                 break;
             case InputKind.Retained:
-                _state.RetainedAfter = input.Number < 0 ? null : new LogIndex(input.Number);
+                _state.Compaction.RetainedAfter = input.Number < 0 ? null : new LogIndex(input.Number);
                 return true;
             default:
                 return false;
@@ -107,7 +107,7 @@ public sealed partial class RaftReplica
         if (!fresh.IsEmpty && WantedSnapshot == LogIndex.Zero)
             _state.Staging = null;
         if (_state.Log.Bytes > _state.Options.MaxLogBytes)
-            _state.FreeLogSpace();
+            _state.Compaction.FreeLogSpace();
     }
 
     private void OnCopyOffered(Identity from, SnapshotMeta snapshot)

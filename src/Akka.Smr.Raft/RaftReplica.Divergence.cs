@@ -6,7 +6,7 @@ namespace Akka.Smr.Raft;
 public sealed partial class RaftReplica
 {
     /// <summary>True from <see cref="Input.Diverged"/> until a snapshot replaces the state.</summary>
-    public bool IsDiverged => _state.IsDiverged;
+    public bool IsDiverged => _state.Divergence.IsDiverged;
 
     private void DispatchResultInput(in Input input)
     {
@@ -16,10 +16,10 @@ public sealed partial class RaftReplica
                 Diverge();
                 break;
             case InputKind.ReplacementWanted:
-                _state.RequestReplacement();
+                _state.Divergence.RequestReplacement();
                 break;
             case InputKind.SnapshotAwaitsEntries:
-                _state.OnSnapshotAwaitsEntries();
+                _state.Snapshots.OnAwaitsEntries();
                 break;
             case InputKind.VersionUsed:
                 _state.OnVersionUsed((int)input.Number);
@@ -38,7 +38,7 @@ public sealed partial class RaftReplica
 
     private void Diverge()
     {
-        if (!_state.TryDiverge())
+        if (!_state.Divergence.TryDiverge())
             return;
 
         // Every role reacts as it does to a stalled storage: it becomes a follower, and a leader hands over first.

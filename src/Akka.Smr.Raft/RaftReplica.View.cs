@@ -45,10 +45,10 @@ public sealed partial class RaftReplica
     public long LogBytes => _state.Log.Bytes;
 
     /// <summary>The highest index that the host has reported as applied.</summary>
-    public LogIndex AppliedIndex => _state.Applied;
+    public LogIndex AppliedIndex => _state.Machine.Applied;
 
     /// <summary>True while the state machine loads a snapshot. After a start, <see cref="AppliedIndex"/> already includes it.</summary>
-    public bool IsInstallingSnapshot => _state.Installing > LogIndex.Zero;
+    public bool IsInstallingSnapshot => _state.Machine.Installing > LogIndex.Zero;
 
     /// <summary>The last entry that a durable snapshot covers.</summary>
     public EntryId SnapshotId => _state.Snapshot?.Id ?? EntryId.Zero;

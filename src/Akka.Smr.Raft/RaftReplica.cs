@@ -143,24 +143,24 @@ public sealed partial class RaftReplica
                 _state.IsStalled = false;
                 break;
             case InputKind.Applied:
-                _state.OnApplied(new LogIndex(input.Number));
+                _state.Machine.OnApplied(new LogIndex(input.Number));
                 Become(_role!.OnApplied());
                 break;
             case InputKind.SnapshotTaken:
-                _state.AddSnapshot((SnapshotMeta)input.Body!);
+                _state.Snapshots.OnTaken((SnapshotMeta)input.Body!);
                 break;
             case InputKind.SnapshotNotTaken:
-                _state.OnSnapshotFailed();
+                _state.Snapshots.OnFailed();
                 Become(_role!.OnSnapshotNotTaken());
                 break;
             case InputKind.SnapshotDamaged:
-                _state.OnSnapshotCorrupt((TransferId)input.Body!);
+                _state.Snapshots.OnCorrupt((TransferId)input.Body!);
                 break;
             case InputKind.SnapshotWanted when input.Flag != 0:
-                _state.RequestOptionalSnapshot();
+                _state.Snapshots.RequestOptional();
                 break;
             case InputKind.SnapshotWanted:
-                _state.RequestSnapshot();
+                _state.Snapshots.Request();
                 break;
             case InputKind.SnapshotStaged:
                 Become(_role!.OnSnapshotStaged((TransferId)input.Body!));
@@ -208,7 +208,7 @@ public sealed partial class RaftReplica
         if (_state.Configurations.Latest is { } configuration)
             _state.Effects.Add(Effect.ConfigurationInForce(configuration, _state.Configurations.LatestIndex));
         if (_state.Snapshot is { } state && state.Id.Index > LogIndex.Zero && Kind == MemberKind.Full)
-            _state.IssueInstall(state);
+            _state.Machine.IssueInstall(state);
     }
 
     private void OnPersisted(long number)
@@ -319,7 +319,7 @@ public sealed partial class RaftReplica
         if (_isHalted || !CheckMemberKind())
             return;
         Become(_role!.OnStepEnd());
-        _state.ConsiderSnapshot();
+        _state.Snapshots.TakeIfDue();
         if (_state.Storage.Next(_state.Log, _state.Hard, _state.Copied) is { } record)
             _state.Effects.Add(Effect.Persist(record));
         _invariants.CheckStep(_state, _role);

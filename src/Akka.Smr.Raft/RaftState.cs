@@ -11,9 +11,10 @@ namespace Akka.Smr.Raft;
 /// The state that a member has in every role (§3.4, figure 3.1). Role-specific state lives in the role object and is discarded with it. The
 /// operations here are those that keep several fields consistent.
 /// </summary>
-internal sealed partial class RaftState
+internal sealed class RaftState
 {
     private (Term Term, Configuration? Configuration, CampaignOrder Turn) _order;
+    private LogIndex _copied;
 
     // Kept in memory only. After a restart of all members, cluster time resumes from the last log entry.
     private long _reportedClusterTime;
@@ -39,11 +40,12 @@ internal sealed partial class RaftState
         foreach (var entry in recovered.Entries)
             Append(entry);
         Storage = new RecordWriter(recovered.LastRecord, Log.Last.Index, options.MaxRecordEntries, options.MaxRecordBytes);
-        ClusterTimeAtBase = recovered.Snapshot?.ClusterTimeTicks ?? 0;
         Commit = start.Index;
         Copied = recovered.Committed;
-        ApplyIssued = start.Index;
-        Applied = start.Index;
+        Machine = new MachineProgress(this, start.Index);
+        Snapshots = new SnapshotSchedule(this);
+        Compaction = new LogCompaction(this, recovered.Snapshot?.ClusterTimeTicks ?? 0);
+        Divergence = new Divergence(this);
     }
 
     /// <summary>The member and its storage id.</summary>
@@ -68,6 +70,14 @@ internal sealed partial class RaftState
 
     public ConfigurationHistory Configurations { get; private set; }
 
+    public MachineProgress Machine { get; private set; }
+
+    public SnapshotSchedule Snapshots { get; private set; }
+
+    public LogCompaction Compaction { get; private set; }
+
+    public Divergence Divergence { get; private set; }
+
     /// <summary>The time of this step.</summary>
     public Instant Now { get; set; }
 
@@ -78,15 +88,29 @@ internal sealed partial class RaftState
     public LogIndex Commit { get; private set; }
 
     /// <summary>
-    /// The highest index issued to the state machine. Invariant: never exceeds the committed and locally durable index (§10.2.1).
+    /// The index up to which the log holds committed entries. Unlike the commit index it survives a restart, because records store it.
+    /// Invariant: from the commit index to the last log index.
     /// </summary>
-    public LogIndex ApplyIssued { get; private set; }
+    public LogIndex Copied
+    {
+        get => LogIndex.Max(_copied, Commit);
+        set => _copied = LogIndex.Max(_copied, value);
+    }
 
-    /// <summary>The highest index that the state machine has applied.</summary>
-    public LogIndex Applied { get; private set; }
+    /// <summary>The entry at <see cref="Copied"/>.</summary>
+    public EntryFingerprint LastCommitted => Log.Lineage.FingerprintOf(new EntryId(Copied, Log.TermAt(Copied)!.Value));
+
+    /// <summary>The evidence of a second history while it is being stored, and otherwise null; see <see cref="HaltedReplica"/>.</summary>
+    public string? Conflict { get; set; }
+
+    /// <summary>A committed entry up to which a standby may apply its log.</summary>
+    public EntryId Released { get; set; }
 
     /// <summary>The latest snapshot that a durable record refers to, or null for a member that has not joined a group yet.</summary>
     public SnapshotMeta? Snapshot { get; private set; }
+
+    /// <summary>The last index that <see cref="Snapshot"/> covers.</summary>
+    public LogIndex SavedUpTo => Snapshot?.Id.Index ?? LogIndex.Zero;
 
     /// <summary>The snapshot being received, or null.</summary>
     public SnapshotMeta? Staging { get; set; }
@@ -155,7 +179,7 @@ internal sealed partial class RaftState
     public long ClusterTime =>
         Math.Max(
             _reportedInTerm < Log.Last.Term ? 0 : _reportedClusterTime,
-            Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
+            Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : Compaction.ClusterTimeAtBase);
 
     /// <summary>Sends a message in the current term. A leader adds the start of its term; see <see cref="HistoryRule"/>.</summary>
     public void Send(Identity to, Message body)
@@ -273,5 +297,60 @@ internal sealed partial class RaftState
         if (index > Log.Last.Index)
             throw new InvariantException($"Cannot commit index {index}: the log ends at {Log.Last}.");
         Commit = index;
+    }
+
+    /// <summary>Commits the copied entries that are released. A log that contains the released entry has all earlier ones (§3.5).</summary>
+    public void CommitReleased()
+    {
+        if (Log.Contains(Released))
+            Copied = Released.Index;
+        CommitTo(LogIndex.Min(Copied, Released.Index));
+    }
+
+    /// <summary>Records that entries of this version were in the log before it was compacted.</summary>
+    public void OnVersionUsed(int version) => VersionSeen = Math.Max(VersionSeen, version);
+
+    /// <summary>Replaces the log with a snapshot whose last entry it does not contain (§5.3).</summary>
+    public void InstallSnapshot(SnapshotMeta meta)
+    {
+        var committed = Commit;
+        Log.Reset(meta.Id, meta.Lineage);
+        Configurations.Reset(meta.Configuration, meta.ConfigurationIndex);
+        Storage.Replace(meta, committed);
+        Commit = meta.Id.Index;
+        Snapshots.Abandon();
+        Compaction.OnLogReplaced(meta);
+        Effects.Add(Effect.ConfigurationInForce(meta.Configuration, meta.ConfigurationIndex));
+    }
+
+    /// <summary>
+    /// Handles a durable record that refers to a snapshot: the state machine may now install it, and the log may be compacted.
+    /// </summary>
+    public void OnSnapshotDurable(SnapshotMeta meta)
+    {
+        Snapshot = meta;
+        if (meta.Id.Index > Machine.Issued || Divergence.EndsWith(meta))
+        {
+            Divergence.End();
+            Machine.SkipTo(meta);
+        }
+
+        Snapshots.OnDurable(meta.Id.Index);
+        Compaction.OnSnapshotDurable();
+    }
+
+    public RaftState Clone()
+    {
+        var clone = (RaftState)MemberwiseClone();
+        clone.Effects = new EffectBuffer();
+        clone.Outbox = Outbox.Clone(clone.Effects);
+        clone.Log = Log.Clone();
+        clone.Storage = Storage.Clone();
+        clone.Configurations = Configurations.Clone();
+        clone.Machine = Machine.Clone(clone);
+        clone.Snapshots = Snapshots.Clone(clone);
+        clone.Compaction = Compaction.Clone(clone);
+        clone.Divergence = Divergence.Clone(clone);
+        return clone;
     }
 }

@@ -17,7 +17,7 @@ internal static class Campaign
         state.Configurations.WasVoterSince(state.Commit, state.Self)
         && state.Kind == MemberKind.Full
         && !state.IsStalled
-        && !state.IsDiverged
+        && !state.Divergence.IsDiverged
         && state.Storage.DurableHard is not null
         && state.Now.Monotonic >= state.WithholdVotesUntil;
 

@@ -10,7 +10,7 @@ internal static class QuiescenceRule
     public static bool Allows(RaftState state, Followers followers, long round)
     {
         if (state.Options.SleepAfter == TimeSpan.Zero
-            || state.Applied != state.Log.Last.Index
+            || state.Machine.Applied != state.Log.Last.Index
             || state.Configurations.Latest is not { IsJoint: false, Intent: null })
             return false;
 

@@ -71,7 +71,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             && follower.TransferSentAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic)
         {
             follower.TransferSentAt = null;
-            if (state.Snapshot?.Transfer == transfer.Transfer && !state.IsSnapshotCorrupt)
+            if (state.Snapshot?.Transfer == transfer.Transfer && !state.Snapshots.IsLatestCorrupt)
             {
                 state.Effects.Add(Effect.SendSnapshot(follower.Identity, transfer));
                 return;
@@ -153,7 +153,7 @@ internal sealed class Replication(RaftState state, Followers followers)
                 pinned = pinned is { } other ? LogIndex.Min(other, transfer.Id.Index) : transfer.Id.Index;
         }
 
-        state.PinnedAt = pinned;
+        state.Compaction.PinnedAt = pinned;
     }
 
     private void OnAcknowledged(Progress follower, LogIndex index)
@@ -304,7 +304,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             return;
 
         // A witness needs no snapshot data. Other followers wait until the corrupt snapshot has been replaced.
-        if (state.IsSnapshotCorrupt && !follower.Member.IsWitness)
+        if (state.Snapshots.IsLatestCorrupt && !follower.Member.IsWitness)
             return;
         StateReplacement.Cancel(state, follower);
         follower.BecomeSnapshot(snapshot);

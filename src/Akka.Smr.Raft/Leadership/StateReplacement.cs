@@ -13,7 +13,7 @@ internal static class StateReplacement
     public static void OnHeartbeatResponse(RaftState state, Progress follower, HeartbeatResponse message)
     {
         if (message.IsDiverged && !follower.IsDiverged)
-            state.RequestOptionalSnapshot();
+            state.Snapshots.RequestOptional();
         follower.IsDiverged = message.IsDiverged;
 
         // A follower that still asks long after the transfer has lost the chunks, or never got them all.
@@ -28,10 +28,10 @@ internal static class StateReplacement
             return;
         }
 
-        if (state.Snapshot is not { } snapshot || snapshot.Id.Index < message.WantedSnapshot || state.IsSnapshotCorrupt)
+        if (state.Snapshot is not { } snapshot || snapshot.Id.Index < message.WantedSnapshot || state.Snapshots.IsLatestCorrupt)
         {
-            if (state.TakingSnapshot is null)
-                state.RequestOptionalSnapshot();
+            if (state.Snapshots.InProgressAt is null)
+                state.Snapshots.RequestOptional();
             return;
         }
 

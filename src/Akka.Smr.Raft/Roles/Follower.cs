@@ -201,8 +201,8 @@ internal sealed class Follower : Role
             {
                 MayWait = message.MayWait,
                 MaySleep = State.Options.SleepAfter > TimeSpan.Zero,
-                IsDiverged = State.IsDiverged,
-                WantedSnapshot = State.WantedSnapshot,
+                IsDiverged = State.Divergence.IsDiverged,
+                WantedSnapshot = State.Divergence.WantedSnapshot,
             });
         }
 
@@ -241,7 +241,7 @@ internal sealed class Follower : Role
                     from,
                     new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous)));
             else
-                State.FreeLogSpace();
+                State.Compaction.FreeLogSpace();
             return this;
         }
 
@@ -303,7 +303,7 @@ internal sealed class Follower : Role
     /// appends, because any response would make the leader send a full window of entries, only to be refused again. A snapshot
     /// that needs later entries lifts the limit, or it would never free anything.
     /// </summary>
-    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasUnsavedEntries && !State.SnapshotAwaitsEntries;
+    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.Snapshots.HasUnsavedEntries && !State.Snapshots.AwaitsEntries;
 
     /// <summary>The highest index that may be acknowledged: verified against this leader, and durable (§10.2.1).</summary>
     private LogIndex Acknowledgeable => LogIndex.Min(Verified, State.Storage.Durable);
@@ -333,7 +333,7 @@ internal sealed class Follower : Role
 
         if (IsFull)
         {
-            State.FreeLogSpace();
+            State.Compaction.FreeLogSpace();
             fresh = default;
         }
 

@@ -202,7 +202,7 @@ internal sealed partial class Leader : Role
 
     public override Role OnApplied()
     {
-        if (_isReady || State.Applied < _noop.Index)
+        if (_isReady || State.Machine.Applied < _noop.Index)
             return this;
         _isReady = true;
         State.Effects.Add(Effect.LeaderReady(_noop));
@@ -235,7 +235,7 @@ internal sealed partial class Leader : Role
     /// </summary>
     public override Role OnSnapshotNotTaken()
     {
-        if (State.IsSnapshotCorrupt && !_transfer.IsInProgress && _transfer.HasTargetWithEntry(State.Snapshot!.Id.Index))
+        if (State.Snapshots.IsLatestCorrupt && !_transfer.IsInProgress && _transfer.HasTargetWithEntry(State.Snapshot!.Id.Index))
             _transfer.Start(null, MemberId.None);
         return this;
     }
@@ -284,7 +284,7 @@ internal sealed partial class Leader : Role
         _transfer.OnLeadershipLost(_noop.Term);
         foreach (var follower in _followers.All)
             _replication.Stop(follower);
-        State.PinnedAt = null;
+        State.Compaction.PinnedAt = null;
         State.ObserveClusterTime(_clock.Read(State.Now), _noop.Term);
         if (_isReady)
             State.Effects.Add(Effect.LeadershipLost(_noop.Term));
@@ -324,7 +324,7 @@ internal sealed partial class Leader : Role
             return RefusalReason.Overloaded;
         if (State.Log.Bytes == 0 || State.Log.Bytes + bytes <= State.Options.MaxLogBytes)
             return RefusalReason.None;
-        State.FreeLogSpace();
+        State.Compaction.FreeLogSpace();
         return RefusalReason.Overloaded;
     }
 
@@ -374,7 +374,7 @@ internal sealed partial class Leader : Role
         for (var index = State.Commit.Next; index <= commit; index = index.Next)
             _uncommittedBytes -= State.Log[index].Size;
         State.CommitTo(commit);
-        State.IssueApplies(_dequeueWaiters);
+        State.Machine.IssueApplies(_dequeueWaiters);
     }
 
     /// <summary>Transfers leadership before a leader that has removed itself steps down (§4.2.2).</summary>

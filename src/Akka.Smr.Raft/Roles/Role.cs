@@ -103,7 +103,7 @@ internal abstract class Role(RaftState state)
     /// <summary>Called at the end of every step after which this role is still current.</summary>
     public virtual Role OnStepEnd()
     {
-        State.IssueApplies();
+        State.Machine.IssueApplies();
         return this;
     }
 

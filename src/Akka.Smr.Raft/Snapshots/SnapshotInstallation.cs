@@ -17,7 +17,7 @@ internal static class SnapshotInstallation
     /// <summary>Handles an offer from the leader of the current term.</summary>
     public static OfferResult OnOffer(RaftState state, Identity from, SnapshotMeta meta)
     {
-        if (IsCovered(state, meta) && !state.IsReplacement(meta))
+        if (IsCovered(state, meta) && !state.Divergence.IsReplacement(meta))
         {
             CancelStaging(state, meta);
             return OfferResult.Covered;
@@ -46,8 +46,8 @@ internal static class SnapshotInstallation
     public static bool TryInstall(RaftState state, SnapshotMeta meta)
     {
         // A replacement that is ahead of the durable log is offered again later.
-        if (state.IsReplacement(meta) && IsCovered(state, meta) && meta.Id.Index <= state.Storage.Durable)
-            state.Replace(meta);
+        if (state.Divergence.IsReplacement(meta) && IsCovered(state, meta) && meta.Id.Index <= state.Storage.Durable)
+            state.Divergence.Replace(meta);
         if (IsCovered(state, meta))
             return false;
         state.InstallSnapshot(meta);

@@ -155,7 +155,7 @@ public sealed class CopyRules
             for (var i = 0; i < count; i++)
             {
                 Commit(group, new string('x', 60));
-                foreach (var member in group.Members.Where(static member => member.State.TakingSnapshot is not null))
+                foreach (var member in group.Members.Where(static member => member.State.Snapshots.InProgressAt is not null))
                     SnapshotRules.FinishSnapshot(member);
             }
         }

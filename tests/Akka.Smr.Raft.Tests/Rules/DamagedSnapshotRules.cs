@@ -103,7 +103,7 @@ public sealed class DamagedSnapshotRules
         group[1].Step(Input.SnapshotDamaged(damaged.Transfer with { Digest = 1 }));
 
         Assert.Empty(group[1].EffectsOf(EffectKind.TakeSnapshot));
-        Assert.False(group[1].State.IsSnapshotCorrupt);
+        Assert.False(group[1].State.Snapshots.IsLatestCorrupt);
     }
 
     /// <summary>Returns a group of three: member 1 leads, member 2 is up to date, and member 3 is being sent the snapshot.</summary>

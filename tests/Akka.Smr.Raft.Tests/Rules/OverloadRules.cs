@@ -104,7 +104,7 @@ public sealed class OverloadRules
         group.Propose(group[1], "y");
         group.Propose(group[1], "z");
 
-        Assert.NotNull(group[1].State.PinnedAt);
+        Assert.NotNull(group[1].State.Compaction.PinnedAt);
         Assert.NotEmpty(group[1].EffectsOf(EffectKind.Admitted));
     }
 

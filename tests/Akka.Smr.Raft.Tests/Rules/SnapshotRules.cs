@@ -334,7 +334,7 @@ public sealed class SnapshotRules
 
         single[1].Step(
             Input.SnapshotSendEnded(new MemberId(2), single[1].EffectsOf(EffectKind.SendSnapshot).First().Snapshot.Transfer, false));
-        Assert.Null(single[1].State.PinnedAt);
+        Assert.Null(single[1].State.Compaction.PinnedAt);
     }
 
     [Fact]
@@ -352,7 +352,7 @@ public sealed class SnapshotRules
         group.Run(TimeSpan.FromSeconds(4));
 
         Assert.Single(group[1].EffectsOf(EffectKind.CancelSnapshot));
-        Assert.Null(group[1].State.PinnedAt);
+        Assert.Null(group[1].State.Compaction.PinnedAt);
     }
 
     /// <summary>Reports the most recently requested snapshot as durable.</summary>

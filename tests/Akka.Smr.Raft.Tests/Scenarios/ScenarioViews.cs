@@ -53,7 +53,7 @@ internal static class ScenarioViews
         for (var index = state.Log.Base.Index.Next; index <= state.Log.Last.Index; index = index.Next)
             log.Add($"{index}@{state.Log[index].Term}");
         var start = state.Log.Base.Index == LogIndex.Zero ? "" : $" after {state.Log.Base}";
-        return $"{role}, term {state.Term}, commit {state.Commit}, applied {state.Applied}, log{start} [{string.Join(' ', log)}]";
+        return $"{role}, term {state.Term}, commit {state.Commit}, applied {state.Machine.Applied}, log{start} [{string.Join(' ', log)}]";
     }
 
     private static string Disk(ScenarioMember member)
