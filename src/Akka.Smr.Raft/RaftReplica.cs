@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Election;
+using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
@@ -15,19 +16,11 @@ namespace Akka.Smr.Raft;
 /// <see cref="Sessions.SessionOptions"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RaftReplica
+public sealed class RaftReplica
 {
     private readonly RaftState _state;
-    private readonly Invariants _invariants;
-    private readonly bool _isNew;
-    private readonly string? _storedConflict;
-    private Role? _role;
-    private bool _isHalted;
-
-    // The configuration against which the member's kind was last checked. Most steps do not change it, so each is checked once.
-    private Configuration? _kindCheckedIn;
-    private TimeSpan? _armed;
-    private (RoleKind Role, Term Term, Identity Leader)? _reportedRole;
+    private readonly ActiveRole _role;
+    private readonly InputProcessor _inputs;
 
     /// <summary>Creates a replica from its stored state. Its first input must be <see cref="InputKind.Started"/>.</summary>
     /// <param name="self">The member and its storage id.</param>
@@ -41,8 +34,6 @@ public sealed partial class RaftReplica
         ArgumentNullException.ThrowIfNull(recovered);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        (_isNew, _storedConflict) = (recovered.LastRecord == 0, recovered.Conflict);
-        _invariants = new Invariants();
         try
         {
             _state = new RaftState(self, group, kind, recovered, options);
@@ -51,332 +42,193 @@ public sealed partial class RaftReplica
         {
             throw new InvalidDataException(corruption.Message, corruption);
         }
+
+        _role = new ActiveRole(_state);
+        _inputs = new InputProcessor(_state, _role, new Invariants(), isNew: recovered.LastRecord == 0, recovered.Conflict);
     }
+
+    private RaftReplica(RaftReplica other)
+    {
+        _state = other._state.Clone();
+        _role = other._role.Clone(_state);
+        _inputs = other._inputs.Clone(_state, _role);
+    }
+
+    /// <summary>The member and its storage id.</summary>
+    public Identity Self => _state.Self;
+
+    /// <summary>The group.</summary>
+    public GroupId Group => _state.Group;
+
+    /// <summary>Full member or witness.</summary>
+    public MemberKind Kind => _state.Kind;
+
+    /// <summary>The current role.</summary>
+    public RoleKind Role => _role.Kind;
+
+    /// <summary>
+    /// True if the replica is quiesced: it sends no messages and expects none until the group gets a request. See
+    /// <see cref="RaftOptions.SleepAfter"/>.
+    /// </summary>
+    public bool IsAsleep => !_role.IsHalted && CurrentRole is { IsQuiesced: true };
+
+    /// <summary>The current term.</summary>
+    public Term Term => _state.Term;
+
+    /// <summary>The leader of the current term, if known.</summary>
+    public Identity Leader => _state.Leader;
+
+    /// <summary>The highest index that is known to be committed.</summary>
+    public LogIndex CommitIndex => _state.Commit;
+
+    /// <summary>The last entry of the log.</summary>
+    public EntryId LastEntry => _state.Log.Last;
+
+    /// <summary>The entry before the first retained one.</summary>
+    public EntryId LogBase => _state.Log.Base;
+
+    /// <summary>The total size of the retained entries.</summary>
+    public long LogBytes => _state.Log.Bytes;
+
+    /// <summary>The highest index that the host has reported as applied.</summary>
+    public LogIndex AppliedIndex => _state.Machine.Applied;
+
+    /// <summary>True while the state machine loads a snapshot. After a start, <see cref="AppliedIndex"/> already includes it.</summary>
+    public bool IsInstallingSnapshot => _state.Machine.Installing > LogIndex.Zero;
+
+    /// <summary>The last entry that a durable snapshot covers.</summary>
+    public EntryId SnapshotId => _state.Snapshot?.Id ?? EntryId.Zero;
+
+    /// <summary>The size of the latest durable snapshot, or zero if there is none.</summary>
+    public long SnapshotBytes => _state.Snapshot?.Length ?? 0;
+
+    /// <summary>The active configuration, or null for a member that has not joined a group yet.</summary>
+    public Configuration? Configuration => _state.Configurations.Latest;
+
+    /// <summary>
+    /// On the leader: the newest entry version that all members can read, or null if a member has not reported its version in this term and
+    /// the log does not reveal it either (<c>tests/HAZARDS.md</c>, 60). Null in other roles.
+    /// </summary>
+    public int? CommonVersion => CurrentRole is Leader leader ? VersionRule.CommonVersion(_state, leader.Followers) : null;
+
+    /// <summary>The newest entry version that this replica knows to have been in its log.</summary>
+    public int VersionSeen => _state.VersionSeen;
+
+    /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
+    public long DroppedMessages => _state.Dropped;
+
+    /// <summary>The index up to which the log is known to hold committed entries, whether or not they may be applied.</summary>
+    public LogIndex CopiedIndex => _state.Copied;
+
+    /// <summary>The index up to which the log is durable.</summary>
+    public LogIndex DurableIndex => _state.Storage.Durable;
+
+    /// <summary>The snapshot that is being received, or null.</summary>
+    public TransferId? Staging => _state.Staging?.Transfer;
+
+    /// <summary>The lowest index of a snapshot that can replace a diverged state; zero if none is wanted.</summary>
+    public LogIndex WantedSnapshot => _state.Divergence.WantedSnapshot;
+
+    /// <summary>The entry at <see cref="CopiedIndex"/>.</summary>
+    public EntryFingerprint LastCommitted => _state.LastCommitted;
+
+    /// <summary>The terms of the log, including compacted ones.</summary>
+    public LogLineage Lineage => _state.Log.Lineage;
+
+    /// <summary>True from <see cref="Input.Diverged"/> until a snapshot replaces the state.</summary>
+    public bool IsDiverged => _state.Divergence.IsDiverged;
+
+    /// <summary>The full state, for checkers, which must not modify it.</summary>
+    internal RaftState State => _state;
+
+    /// <summary>The object of the current role, for checkers.</summary>
+    internal Role? CurrentRole => _role.HasStarted ? _role.Current : null;
+
+    /// <summary>The time at which the replica's timer is due, or null.</summary>
+    internal TimeSpan? Deadline => _role.IsHalted ? null : CurrentRole?.Deadline;
 
     /// <summary>
     /// Processes one input and returns the effects to execute, in order. Time never moves backwards: an earlier value is treated as the
     /// previous one. The effects are valid until the next step.
     /// </summary>
-    public ReadOnlySpan<Effect> Step(in Input input, Instant now)
+    public ReadOnlySpan<Effect> Step(in Input input, Instant now) => _inputs.Step(input, now);
+
+    /// <summary>True if a member has last reported an earlier entry version to this leader, even if that member is down now.</summary>
+    public bool HasMemberBefore(int version)
     {
-        _state.Effects.Clear();
-        if (now.Monotonic > _state.Now.Monotonic)
-            _state.Now = now;
-        else
-            _state.Now = now with { Monotonic = _state.Now.Monotonic };
-
-        if (_isHalted)
-        {
-            HaltedReplica.OnInput(_state, input);
-            return _state.Effects.All;
-        }
-
-        try
-        {
-            Dispatch(input);
-            FinishStep();
-        }
-        catch (InvariantException broken)
-        {
-            _state.Effects.KeepOnlyReplies();
-            Halt(HaltReason.InvariantBroken, broken.Message);
-        }
-        catch (CorruptDataException corruption)
-        {
-            _state.Effects.KeepOnlyReplies();
-            Halt(HaltReason.Damaged, corruption.Message);
-        }
-        catch (TwoHistoriesException conflict)
-        {
-            _state.Effects.KeepOnlyReplies();
-            _state.Conflict = conflict.Message;
-            LeaveRole();
-            HaltedReplica.StoreConflict(_state);
-        }
-
-        return _state.Effects.All;
-    }
-
-    private void Dispatch(in Input input)
-    {
-        if (_role is null && input.Kind != InputKind.Started)
-            throw new InvalidOperationException($"The replica's first input must be {InputKind.Started}, but was {input.Kind}.");
-
-        if (input.Kind is InputKind.Proposed or InputKind.ReadRequested or InputKind.ChangeRequested or InputKind.TransferRequested)
-            _role!.OnActivity();
-
-        switch (input.Kind)
-        {
-            case InputKind.Started:
-                Start(isWithOthers: input.Flag != 0);
-                break;
-            case InputKind.TimerFired:
-                _armed = null;
-                Become(_role!.OnTimer());
-                break;
-            case InputKind.Received:
-                Receive(input.Envelope);
-                break;
-            case InputKind.Proposed:
-                Become(_role!.OnProposed(input.Proposals));
-                break;
-            case InputKind.ReadRequested:
-                Become(_role!.OnReadRequested(input.Waiters, (ReadMode)input.Flag));
-                break;
-            case InputKind.ChangeRequested:
-                Become(_role!.OnChangeRequested(input.Number, (MembershipIntent)input.Body!, force: input.Flag == 1));
-                break;
-            case InputKind.TransferRequested:
-                Become(_role!.OnTransferRequested(input.Number, (MemberId)input.Body!));
-                break;
-            case InputKind.Persisted:
-                OnPersisted(input.Number);
-                break;
-            case InputKind.StorageFailed:
-                Halt(HaltReason.StorageFailed, $"The write of record {input.Number} failed, or its outcome is unknown.");
-                break;
-            case InputKind.StorageStalled:
-                _state.IsStalled = true;
-                Become(_role!.OnStorageStalled());
-                break;
-            case InputKind.StorageResumed:
-                _state.IsStalled = false;
-                break;
-            case InputKind.Applied:
-                _state.Machine.OnApplied(new LogIndex(input.Number));
-                Become(_role!.OnApplied());
-                break;
-            case InputKind.SnapshotTaken:
-                _state.Snapshots.OnTaken((SnapshotMeta)input.Body!);
-                break;
-            case InputKind.SnapshotNotTaken:
-                _state.Snapshots.OnFailed();
-                Become(_role!.OnSnapshotNotTaken());
-                break;
-            case InputKind.SnapshotDamaged:
-                _state.Snapshots.OnCorrupt((TransferId)input.Body!);
-                break;
-            case InputKind.SnapshotWanted when input.Flag != 0:
-                _state.Snapshots.RequestOptional();
-                break;
-            case InputKind.SnapshotWanted:
-                _state.Snapshots.Request();
-                break;
-            case InputKind.SnapshotStaged:
-                Become(_role!.OnSnapshotStaged((TransferId)input.Body!));
-                break;
-            case InputKind.SnapshotSendEnded:
-                Become(_role!.OnSnapshotSendEnded(new MemberId(input.Number), (TransferId)input.Body!, input.Flag != 0));
-                break;
-            case InputKind.PeerHint:
-                Become(_role!.OnPeerHint(new MemberId(input.Number), (PeerHintKind)input.Flag));
-                break;
-            default:
-                if (!TryDispatchCopyInput(input))
-                    DispatchResultInput(input);
-                break;
-        }
-    }
-
-    private void Start(bool isWithOthers)
-    {
-        if (_role is not null)
-            throw new InvalidOperationException("The replica has already been started.");
-        var role = new Follower(_state);
-        _role = role;
-        _state.Incarnation = _state.Storage.LastNumber + 1;
-        if (_state.Snapshot is { } snapshot && snapshot.Group != Group)
-        {
-            Halt(HaltReason.WrongIdentity, $"The storage belongs to group {snapshot.Group}, not to {Group}.");
-            return;
-        }
-
-        if (_storedConflict is not null)
-            Halt(HaltReason.TwoHistories, _storedConflict);
-        if (_storedConflict is not null || !CheckMemberKind())
-            return;
-
-        // The lease promise of an earlier incarnation is lost, so assume that one was made and honour it (§6.4.1).
-        if (!_isNew && _state.Lease is { } lease)
-            _state.WithholdVotesUntil = _state.Now.Monotonic + VoteRule.StickyFor(_state.Options, lease);
-        if (isWithOthers && _state.Lease is null)
-            role.OnStartedWithOthers();
-
-        // The initial configuration is part of the first record, so the member cannot campaign before it is durable.
-        if (_isNew && _state.Snapshot is { } founding)
-            _state.Storage.Add(founding);
-        if (_state.Configurations.Latest is { } configuration)
-            _state.Effects.Add(Effect.ConfigurationInForce(configuration, _state.Configurations.LatestIndex));
-        if (_state.Snapshot is { } state && state.Id.Index > LogIndex.Zero && Kind == MemberKind.Full)
-            _state.Machine.IssueInstall(state);
-    }
-
-    private void OnPersisted(long number)
-    {
-        var storage = _state.Storage;
-        if (number > storage.LastNumber)
-            throw new InvariantException($"Record {number} was reported as durable, but the last record issued is {storage.LastNumber}.");
-        if (number != storage.InFlight)
-            return;
-
-        var snapshot = storage.Complete();
-        _state.Outbox.Release(_state.Hard, storage);
-        if (snapshot is not null)
-            _state.OnSnapshotDurable(snapshot);
-        Become(_role!.OnPersisted());
-    }
-
-    /// <summary>
-    /// Applies the term rule (§3.3) with all of its exceptions. This is the only place where a member adopts a later term from a message.
-    /// </summary>
-    private void Receive(Envelope envelope)
-    {
-        if (envelope.Group != Group || envelope.To != Self || envelope.From == Self || envelope.Term < Term.Zero
-            || envelope.Term > Term.Latest)
-        {
-            _state.Dropped++;
-            return;
-        }
-
-        HistoryRule.CheckSender(_state, envelope, hasLeader: envelope.Term < Term && _role!.IsSticky);
-
-        // A member that requests votes has no contact with a leader.
-        if (envelope.Body is PreVote or RequestVote or ReadIndexRequest)
-            _role!.OnActivity();
-
-        if (envelope.Term < Term)
-        {
-            RejectStaleTerm(envelope);
-            return;
-        }
-
-        if (envelope.Term > Term)
-        {
-            switch (envelope.Body)
-            {
-                // A pre-vote carries a term that no member has entered yet, and a granted response echoes it (§9.6).
-                case PreVote:
-                case PreVoteResponse { Granted: true }:
-                    break;
-
-                // A member in contact with its leader, or a leader in contact with a quorum, does not even adopt the term (§4.2.3).
-                case RequestVote { Force: false } when _role!.IsSticky:
-                    return;
-
-                default:
-                    _state.EnterTerm(envelope.Term, Identity.None);
-                    Become(Follower.InNewTerm(_state, _role!));
-                    break;
-            }
-        }
-
-        Become(_role!.OnMessage(envelope));
-    }
-
-    /// <summary>
-    /// Rejects a request from an earlier term with the current term; otherwise a member with a later term could never be led again. Drops a
-    /// response from an earlier term as stale.
-    /// </summary>
-    private void RejectStaleTerm(Envelope envelope)
-    {
-        switch (envelope.Body)
-        {
-            case AppendEntries append:
-                _state.Send(envelope.From, new AppendResponse(append.Session, false, append.Previous.Index, EntryId.Zero));
-                break;
-            case Heartbeat heartbeat:
-                _state.Send(envelope.From, new HeartbeatResponse(heartbeat.Session, heartbeat.Round, LogIndex.Zero, 0, EntryCodec.Version));
-                break;
-            case InstallSnapshot install:
-                _state.Send(envelope.From, new InstallSnapshotResponse(install.Session, install.Meta.Transfer, false, LogIndex.Zero));
-                break;
-            case PreVote:
-                _state.Send(envelope.From, new PreVoteResponse(false));
-                break;
-            case RequestVote:
-                _state.Send(envelope.From, new RequestVoteResponse(false));
-                break;
-            case ReadIndexRequest read:
-                _state.Send(envelope.From, new ReadIndexResponse(read.Incarnation, read.Context, false, LogIndex.Zero));
-                break;
-            default:
-                _state.Dropped++;
-                break;
-        }
-    }
-
-    private void Become(Role next)
-    {
-        if (ReferenceEquals(next, _role))
-            return;
-        var before = _role!;
-        _role = next;
-        before.OnExit();
-    }
-
-    private void FinishStep()
-    {
-        if (_isHalted || !CheckMemberKind())
-            return;
-        Become(_role!.OnStepEnd());
-        _state.Snapshots.TakeIfDue();
-        if (_state.Storage.Next(_state.Log, _state.Hard, _state.Copied) is { } record)
-            _state.Effects.Add(Effect.Persist(record));
-        _invariants.CheckStep(_state, _role);
-        ReportRoleChange();
-        ArmTimer();
-    }
-
-    /// <summary>
-    /// Checks that the active configuration lists this member with its actual kind (§11.7.2), and halts if not. A full member listed as a
-    /// witness would be sent entries without payloads, and a witness listed as a full member would be assumed to have them. The replica
-    /// halts before it writes or sends anything under that configuration.
-    /// </summary>
-    private bool CheckMemberKind()
-    {
-        var configuration = _state.Configurations.Latest;
-        if (ReferenceEquals(configuration, _kindCheckedIn))
-            return true;
-        if (configuration?.Find(Self) is { } own && own.Kind != Kind)
-        {
-            _state.Effects.KeepOnlyReplies();
-            Halt(HaltReason.WrongIdentity, $"The configuration lists this member as {own.Kind}, but it was started as {Kind}.");
+        if (CurrentRole is not Leader leader)
             return false;
+        foreach (var follower in leader.Followers.All)
+        {
+            if (follower.SupportedVersion > 0 && follower.SupportedVersion < version)
+                return true;
         }
 
-        _kindCheckedIn = configuration;
-        return true;
+        return false;
     }
 
-    private void ReportRoleChange()
+    /// <summary>
+    /// On the leader: the newest entry version that a member has reported it can read. Zero if the member has not responded in this term,
+    /// or not within an election timeout.
+    /// </summary>
+    public int VersionReadBy(Identity member) =>
+        (CurrentRole as Leader)?.Followers.Find(member) is { } follower
+            && follower.ContactAt + _state.Options.ElectionTimeoutMin > _state.Now.Monotonic
+            ? follower.SupportedVersion
+            : 0;
+
+    /// <summary>
+    /// On the leader: true unless the member has been silent, or has owed an acknowledgement, for an election timeout. False
+    /// in other roles.
+    /// </summary>
+    public bool IsLive(Identity member) =>
+        (CurrentRole as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
+
+    /// <summary>On the leader: the highest index that another member has acknowledged in this term. Zero in other roles.</summary>
+    public LogIndex MatchOf(Identity member) => (CurrentRole as Leader)?.Followers.Find(member)?.Match ?? LogIndex.Zero;
+
+    /// <summary>
+    /// Returns the replicated time (§6.3): the current value on the leader, and the last known value in other roles. It pauses while there
+    /// is no leader, and resumes from the last log entry after all members were restarted.
+    /// </summary>
+    public TimeSpan ClusterTimeAt(Instant now) => new((CurrentRole as Leader)?.ClusterTimeAt(now) ?? _state.ClusterTime);
+
+    /// <summary>Returns the retained entries between two indexes, inclusive, but no more than <paramref name="maxEntries"/>.</summary>
+    public ReadOnlyMemory<Entry> Read(LogIndex from, LogIndex to, int maxEntries)
     {
-        var current = (_role!.Kind, _state.Term, _state.Leader);
-        if (_reportedRole == current)
-            return;
-        _reportedRole = current;
-        _state.Effects.Add(Effect.RoleChanged(current.Kind, current.Term, current.Leader));
+        var first = LogIndex.Max(from, LogBase.Index.Next);
+        var last = LogIndex.Min(to, LastEntry.Index);
+        return first > last || maxEntries <= 0 ? default : _state.Log.Slice(first, last, maxEntries, long.MaxValue);
     }
 
-    private void ArmTimer()
+    /// <summary>Returns the id of a retained entry, or of the entry before the first one; null for any other index.</summary>
+    public EntryId? IdAt(LogIndex index) => _state.Log.TermAt(index) is { } term ? new EntryId(index, term) : null;
+
+    /// <summary>
+    /// Returns the cluster time of the entry that <see cref="IdAt"/> identifies, in ticks. Unlike the entry's hash, a snapshot keeps it.
+    /// </summary>
+    public long? ClusterTimeTicksAt(LogIndex index) =>
+        index == LogBase.Index ? _state.Compaction.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
+
+    /// <summary>Describes how another replica's committed entry contradicts this log. Returns null if it does not.</summary>
+    public string? FindConflict(EntryFingerprint committed) => HistoryRule.FindConflict(_state, committed);
+
+    /// <summary>Describes how another replica's snapshot contradicts this log. Returns null if it does not.</summary>
+    public string? FindConflict(SnapshotMeta snapshot)
     {
-        // A postponed deadline needs no new timer: the old one fires early and finds nothing due.
-        var deadline = _role!.Deadline;
-        if (_armed <= deadline || deadline == TimeSpan.MaxValue)
-            return;
-        _armed = deadline;
-        _state.Effects.Add(Effect.SetTimer(deadline));
+        ArgumentNullException.ThrowIfNull(snapshot);
+        return HistoryRule.FindConflict(_state, snapshot);
     }
 
-    private void Halt(HaltReason reason, string detail)
-    {
-        LeaveRole();
-        _state.Effects.Add(Effect.Halt(reason, detail));
-    }
+    /// <summary>Returns an independent replica with the same state, from which a model checker can branch.</summary>
+    internal RaftReplica Clone() => new(this);
 
-    private void LeaveRole()
+    /// <summary>Writes all state that can affect future protocol behaviour.</summary>
+    internal void Encode(IStateWriter writer)
     {
-        _isHalted = true;
-        _role?.OnExit();
-        _state.Effects.Add(Effect.RoleChanged(RoleKind.Halted, _state.Term, Identity.None));
+        writer.Write((long)Role);
+        StateEncoding.Encode(_state, writer, CurrentRole?.IsSticky ?? false);
+        if (!_role.IsHalted)
+            CurrentRole?.Encode(writer);
     }
 }
