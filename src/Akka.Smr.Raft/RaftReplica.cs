@@ -1,8 +1,6 @@
-using Akka.Smr.Raft.Election;
 using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Roles;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
@@ -207,8 +205,9 @@ public sealed class RaftReplica
     /// <summary>
     /// Returns the cluster time of the entry that <see cref="IdAt"/> identifies, in ticks. Unlike the entry's hash, a snapshot keeps it.
     /// </summary>
-    public long? ClusterTimeTicksAt(LogIndex index) =>
-        index == LogBase.Index ? _state.Compaction.ClusterTimeAtBase : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
+    public long? ClusterTimeTicksAt(LogIndex index) => index == LogBase.Index
+        ? _state.Compaction.ClusterTimeAtBase
+        : Read(index, index, 1).Span is [var entry] ? entry.ClusterTimeTicks : null;
 
     /// <summary>Describes how another replica's committed entry contradicts this log. Returns null if it does not.</summary>
     public string? FindConflict(EntryFingerprint committed) => HistoryRule.FindConflict(_state, committed);

@@ -2,6 +2,7 @@ using Akka.Smr.Raft.Election;
 using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft.Roles;
@@ -10,7 +11,7 @@ namespace Akka.Smr.Raft.Roles;
 /// The leader of a term (§3.5). Handlers only record new information. Its consequences, from commitment to the next append, are processed
 /// once at the end of the step, in a fixed order.
 /// </summary>
-internal sealed partial class Leader : Role
+internal sealed class Leader : Role
 {
     private readonly Followers _followers;
     private readonly ClusterClock _clock;
@@ -19,18 +20,11 @@ internal sealed partial class Leader : Role
     private readonly ReadIndex _reads;
     private readonly LeadershipTransfer _transfer;
     private readonly ChangeDriver _change;
-    private readonly WaiterQueue _waiters;
-    private readonly Func<LogIndex, int, ReadOnlyMemory<long>> _dequeueWaiters;
+    private readonly LeaderLog _log;
+    private readonly FollowerResponses _responses;
+    private readonly HeartbeatSchedule _heartbeats;
     private readonly EntryId _noop;
-    private TimeSpan _nextTick;
-
-    // The time at which followers are sent a commit index that no append has carried. MaxValue while there is none to send.
-    private TimeSpan _commitNotificationDue = TimeSpan.MaxValue;
-    private long _uncommittedBytes;
     private bool _isReady;
-
-    // Rounds up to this one were answered under different lease parameters.
-    private long _leaseAfterRound;
 
     private Leader(RaftState state)
         : base(state)
@@ -44,11 +38,9 @@ internal sealed partial class Leader : Role
         _transfer = new LeadershipTransfer(state, _followers);
         _change = new ChangeDriver(state, _followers, _rounds);
         _noop = new EntryId(state.Log.Last.Index.Next, state.Term);
-        _lastActivityAt = state.Now.Monotonic;
-        _waiters = new WaiterQueue(_noop.Index);
-        _dequeueWaiters = _waiters.Dequeue;
-        for (var index = state.Commit.Next; index <= state.Log.Last.Index; index = index.Next)
-            _uncommittedBytes += state.Log[index].Size;
+        _log = new LeaderLog(state, _followers, _clock);
+        _responses = new FollowerResponses(state, _followers, _rounds, _replication);
+        _heartbeats = new HeartbeatSchedule(state, _followers, _rounds);
     }
 
     private Leader(Leader other, RaftState state)
@@ -61,22 +53,18 @@ internal sealed partial class Leader : Role
         _reads = other._reads.Clone(state, _followers, _rounds);
         _transfer = other._transfer.Clone(state, _followers);
         _change = other._change.Clone(state, _followers, _rounds);
-        _waiters = other._waiters.Clone();
-        _dequeueWaiters = _waiters.Dequeue;
+        _log = other._log.Clone(state, _followers);
+        _responses = other._responses.Clone(state, _followers, _rounds, _replication);
+        _heartbeats = other._heartbeats.Clone(state, _followers, _rounds);
         _noop = other._noop;
-        _nextTick = other._nextTick;
-        _commitNotificationDue = other._commitNotificationDue;
-        _uncommittedBytes = other._uncommittedBytes;
         _isReady = other._isReady;
-        _leaseAfterRound = other._leaseAfterRound;
-        _lastActivityAt = other._lastActivityAt;
-        _quiescedSince = other._quiescedSince;
     }
 
     public override RoleKind Kind => RoleKind.Leader;
 
-    public override TimeSpan Deadline => IsQuiesced ? TimeSpan.MaxValue
-        : _replication.DeadlineBefore(_commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick);
+    public override TimeSpan Deadline => IsQuiesced ? TimeSpan.MaxValue : _replication.DeadlineBefore(_heartbeats.Deadline);
+
+    public override bool IsQuiesced => _heartbeats.IsQuiesced;
 
     /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
     public override bool IsSticky => QuorumCheck.IsInContact(State, _followers) || base.IsSticky;
@@ -98,6 +86,8 @@ internal sealed partial class Leader : Role
 
     private bool HasCommittedInTerm => State.Commit >= _noop.Index;
 
+    private bool HasWorkInProgress => !_isReady || _transfer.IsInProgress || !_reads.IsIdle || _change.IsConfirming;
+
     /// <summary>
     /// Starts the term with a no-op entry, so that entries of earlier terms can be committed (§3.6.2, §6.4). In a group that was
     /// bootstrapped with session limits, the initial configuration replaces the no-op once. A member that catches up through the log alone
@@ -110,22 +100,19 @@ internal sealed partial class Leader : Role
         if (state.Configurations is { Latest: { Sessions: not null } founding, LatestIndex.Value: 0 })
             leader.AppendConfiguration(founding);
         else
-            leader.Append(EntryKind.Noop, ReadOnlyMemory<byte>.Empty, waiter: null);
-        leader.Tick();
+            leader._log.Append(EntryKind.Noop, ReadOnlyMemory<byte>.Empty, waiter: null);
+        leader._heartbeats.Tick();
         return leader;
     }
+
+    public override void OnActivity() => _heartbeats.OnActivity();
 
     public override Role OnTimer()
     {
         if (IsQuiesced)
             return this;
-        if (_commitNotificationDue <= State.Now.Monotonic)
-        {
-            _commitNotificationDue = TimeSpan.MaxValue;
-            _rounds.NotifyCommit();
-        }
-
-        if (State.Now.Monotonic < _nextTick)
+        _heartbeats.NotifyCommitIfDue();
+        if (!_heartbeats.IsTickDue)
             return this;
         if (HasLostQuorum)
             return StepDown();
@@ -133,8 +120,8 @@ internal sealed partial class Leader : Role
             return StepDown();
 
         _reads.OnTick();
-        if (!TryQuiesce())
-            Tick();
+        if (HasWorkInProgress || !_heartbeats.TryQuiesce())
+            _heartbeats.Tick();
         _replication.OnTick();
         return this;
     }
@@ -149,24 +136,7 @@ internal sealed partial class Leader : Role
             return this;
         }
 
-        var start = 0;
-        for (var i = 0; i < proposals.Length; i++)
-        {
-            var reason = Validate(proposals.Span[i]);
-            if (reason == RefusalReason.None)
-            {
-                Append(proposals.Span[i].Kind, proposals.Span[i].Payload, proposals.Span[i].Waiter);
-                continue;
-            }
-
-            Admit(proposals[start..i]);
-            var end = reason == RefusalReason.Overloaded ? proposals.Length : i + 1;
-            State.Effects.Add(Effect.Refused(proposals[i..end], reason, State.Self));
-            start = end;
-            i = end - 1;
-        }
-
-        Admit(proposals[start..]);
+        _log.Propose(proposals);
         return this;
     }
 
@@ -251,12 +221,12 @@ internal sealed partial class Leader : Role
 
     public override Role OnStepEnd()
     {
-        AdvanceCommit();
+        _log.AdvanceCommit();
         if (_change.Next(HasCommittedInTerm) is { } next)
         {
             // On leaving the joint configuration, the new half may already have entries that the old half had not acknowledged (§4.3).
             AppendConfiguration(next);
-            AdvanceCommit();
+            _log.AdvanceCommit();
         }
 
         if (_change.Confirm(HasCommittedInTerm, _transfer.IsInProgress) is { } first)
@@ -267,18 +237,13 @@ internal sealed partial class Leader : Role
         _transfer.Advance();
         _reads.Advance(HasCommittedInTerm);
         _replication.PushAll(mayHold: !_transfer.IsInProgress);
-        if (State.Options.CommitNewsDelay == TimeSpan.Zero)
-            _rounds.NotifyCommit();
-        else if (!_rounds.HasUnsentCommit())
-            _commitNotificationDue = TimeSpan.MaxValue;
-        else if (_commitNotificationDue == TimeSpan.MaxValue)
-            _commitNotificationDue = State.Now.Monotonic + State.Options.CommitNewsDelay;
+        _heartbeats.ScheduleCommitNotification();
         return this;
     }
 
     public override void OnExit()
     {
-        _waiters.ReportAllLost(State.Effects, _noop.Term);
+        _log.Waiters.ReportAllLost(State.Effects, _noop.Term);
         _reads.FailAll();
         _change.OnLeadershipLost();
         _transfer.OnLeadershipLost(_noop.Term);
@@ -295,54 +260,49 @@ internal sealed partial class Leader : Role
     public override void Encode(IStateWriter writer)
     {
         writer.Write(_noop.Index.Value);
-        writer.Write(
-            (_isReady ? 1 : 0) + (_nextTick <= State.Now.Monotonic ? 2 : 0) + (_commitNotificationDue <= State.Now.Monotonic ? 4 : 0)
-                + (_commitNotificationDue < TimeSpan.MaxValue ? 8 : 0) + (IsQuiesced ? 16 : 0) + (IsIdleLongEnough ? 32 : 0));
+        writer.Write(_isReady ? 1 : 0);
+        _heartbeats.Encode(writer);
         writer.Write(_rounds.Current);
-        writer.Write(_leaseAfterRound);
+        _responses.Encode(writer);
         foreach (var follower in _followers.All)
             follower.Encode(writer, State.Now.Monotonic, State.Options, _rounds.Current);
         _reads.Encode(writer);
         _transfer.Encode(writer);
         _change.Encode(writer);
-        _waiters.Encode(writer);
+        _log.Waiters.Encode(writer);
     }
 
-    private RefusalReason Validate(in Proposal proposal)
+    protected override Role OnAppendResponse(Identity from, AppendResponse message)
     {
-        if (proposal.Kind == EntryKind.Noop || proposal.Kind == EntryKind.Configuration
-            || !VersionRule.Allows(proposal.Kind, State, _followers))
-            return RefusalReason.Invalid;
-        if (proposal.Payload.Length > State.Options.MaxCommandBytes)
-            return RefusalReason.TooLarge;
-        if (proposal.Kind == EntryKind.Receipt)
-            return RefusalReason.None; // Snapshots wait for receipts, so a full log must accept them.
-
-        var bytes = EntryCodec.HeaderBytes + proposal.Payload.Length;
-        if (State.Log.Last.Index.Value - State.Commit.Value >= State.Options.MaxUncommittedEntries
-            || (_uncommittedBytes > 0 && _uncommittedBytes + bytes > State.Options.MaxUncommittedBytes))
-            return RefusalReason.Overloaded;
-        if (State.Log.Bytes == 0 || State.Log.Bytes + bytes <= State.Options.MaxLogBytes)
-            return RefusalReason.None;
-        State.Compaction.FreeLogSpace();
-        return RefusalReason.Overloaded;
+        _responses.OnAppendResponse(from, message);
+        return this;
     }
 
-    private void Append(EntryKind kind, ReadOnlyMemory<byte> payload, long? waiter)
+    protected override Role OnHeartbeatResponse(Identity from, HeartbeatResponse message)
     {
-        var id = new EntryId(State.Log.Last.Index.Next, State.Term);
-        var entry = new Entry(id, kind, _clock.Read(State.Now), State.Now.UtcTicks, payload);
-        State.Append(entry);
-        _waiters.Add(waiter);
-        _uncommittedBytes += entry.Size;
+        _responses.OnHeartbeatResponse(from, message);
+        return this;
     }
 
-    private void Admit(ReadOnlyMemory<Proposal> proposals)
+    protected override Role OnInstallSnapshotResponse(Identity from, InstallSnapshotResponse message)
     {
-        if (proposals.IsEmpty)
-            return;
-        var first = new LogIndex(State.Log.Last.Index.Value - proposals.Length + 1);
-        State.Effects.Add(Effect.Admitted(proposals, new EntryId(first, State.Term)));
+        _responses.OnInstallSnapshotResponse(from, message);
+        return this;
+    }
+
+    /// <summary>
+    /// The request proves as much as a response to a heartbeat round: its sender was still in this term after its reads had arrived (§6.4),
+    /// and so is the leader now. If the two form a quorum, as among three voters, no later term had a leader when the reads arrived, and no
+    /// round is needed.
+    /// </summary>
+    protected override Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
+    {
+        _followers.Find(from)?.ReadAt = State.Now.Monotonic;
+        if ((HasCommittedInTerm && _followers.IsQuorumWith(from)) || (message.Lease && HoldsLease))
+            _reads.Serve(from, message);
+        else
+            _reads.Add(from, message);
+        return this;
     }
 
     /// <summary>Appends a configuration, which becomes active immediately (§4.1).</summary>
@@ -354,27 +314,12 @@ internal sealed partial class Leader : Role
                 _replication.Stop(follower);
         }
 
-        // Promises made under different lease parameters no longer count (§6.4.1).
         if (configuration.Lease != State.Lease)
-        {
-            foreach (var follower in _followers.All)
-                follower.LeaseUntil = TimeSpan.Zero;
-            _leaseAfterRound = _rounds.Current;
-        }
-
-        Append(EntryKind.Configuration, ConfigurationCodec.Encode(configuration), waiter: null);
+            _responses.OnLeaseChanged();
+        _log.Append(EntryKind.Configuration, ConfigurationCodec.Encode(configuration), waiter: null);
         _followers.ApplyConfiguration();
         _change.RestartCatchUp();
         _replication.PinLog();
-    }
-
-    private void AdvanceCommit()
-    {
-        var commit = CommitRule.Next(State.Log, State.Term, State.Commit, _followers.Match());
-        for (var index = State.Commit.Next; index <= commit; index = index.Next)
-            _uncommittedBytes -= State.Log[index].Size;
-        State.CommitTo(commit);
-        State.Machine.IssueApplies(_dequeueWaiters);
     }
 
     /// <summary>Transfers leadership before a leader that has removed itself steps down (§4.2.2).</summary>
@@ -384,12 +329,6 @@ internal sealed partial class Leader : Role
             return StepDown();
         _transfer.Advance();
         return _transfer.IsTimeoutNowSent ? StepDown() : null;
-    }
-
-    private void Tick()
-    {
-        _nextTick = State.Now.Monotonic + State.Options.HeartbeatInterval;
-        _rounds.Send(isTick: true);
     }
 
     private Follower StepDown()
