@@ -2,13 +2,10 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Clients.Recovery;
-using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Clients;
 
@@ -18,64 +15,40 @@ namespace Akka.Smr.Clients;
 /// with the reply or with what is known about the outcome.
 /// </summary>
 /// <remarks>
-/// The actor owns the requests and the session. <see cref="ProxyRouting"/> tracks replicas and leader, <see cref="GroupDescriptionCache"/>
-/// the handled types and limits, and <see cref="ProxyShutdown"/> the shutdown of the node.
+/// A request passes through <see cref="RequestIntake"/>, <see cref="ProxyQueues"/>, <see cref="BatchSender"/> and
+/// <see cref="ReplyHandler"/>. <see cref="BatchRetries"/> returns it to its queue, and <see cref="RequestTracker"/> completes it.
 /// </remarks>
-internal sealed partial class GroupProxy : TimerActor
+internal sealed class GroupProxy : TimerActor
 {
     private readonly GroupSettings _settings;
-    private readonly ProxyRouting _routing;
-    private readonly GroupDescriptionCache _description;
-    private readonly ShardNameCheck _shardName;
-    private readonly ProxyShutdown _shutdown;
-    private readonly ProxySession _session;
-    private readonly PendingTable _pending;
-    private readonly InflightTable _inflight = new();
-    private readonly CommandQueue _commands;
-    private readonly RequestQueue[] _queries;
-
-    // Bounded queries that the nearest replica should answer immediately. Queries that wait for a leader cannot block this queue.
-    private readonly RequestQueue _immediateQueries;
-
-    // The other bounded queries. On a node without a zone, this is the queue of the linearizable queries.
-    private readonly RequestQueue _boundedQueries;
-    private readonly RequestQueue[] _queues;
-
-    // Requests that arrived before the state machine's handled types were known, in order.
-    private readonly Queue<PendingRequest> _undescribed = new();
-    private readonly GroupMetrics _metrics;
-    private readonly RequestEncoder _encoder;
-    private readonly SiteGate _siteGate;
+    private readonly ProxyContext _proxy;
+    private readonly ProxyQueues _queues;
+    private readonly RequestTracker _tracker;
+    private readonly RequestIntake _intake;
+    private readonly BatchSender _batches;
+    private readonly BatchRetries _retries;
+    private readonly ReplyHandler _replies;
     private IActorRef? _longPollClient;
-    private long _lastArrival;
+    private bool _isFlushScheduled;
+    private TimeSpan _tickDue;
 
     // The span in which the current message was sent; the default if tracing is off.
     private ActivityContext _callersSpan;
 
     public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
     {
+        var batcher = MessageBatcher.Of(Context.System);
         _settings = settings;
-        _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
-        _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
-        _encoder = new RequestEncoder(settings, Context);
-        _siteGate = new SiteGate(Context.System, settings.Owner);
-        random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
-        _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
-        _description = new GroupDescriptionCache(settings, _routing, NewBackoff(), UserJson.Of(Context.System.Serialization).BoundNameOf);
-        _shutdown = new ProxyShutdown(settings, Self);
-        _shardName = new ShardNameCheck(settings, _routing, Context.System.Log);
-        _pending = new PendingTable(settings.MaxPendingRequests, settings.MaxPendingBytes);
-        _session = new ProxySession(settings.Sessions.WindowCommands);
-        _commands = new CommandQueue(NewBackoff(), _session);
-        _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new RequestQueue(NewBackoff(), consistency))];
-        _immediateQueries = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable) { PrefersNearby = true };
-        _boundedQueries = settings.Zone.Length == 0
-            ? _queries[(int)ReadConsistency.Linearizable]
-            : new RequestQueue(NewBackoff(), ReadConsistency.Linearizable) { PrefersNearby = true, WaitsForBound = true };
-        _queues = [_commands, .. _queries.Union([_boundedQueries]), _immediateQueries];
-
-        Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, random);
+        _proxy = new ProxyContext(Context, settings, localReplica, resolve, random);
+        _queues = new ProxyQueues(_proxy);
+        _tracker = new RequestTracker(_proxy, _queues.Commands);
+        _intake = new RequestIntake(_proxy, _tracker, _queues);
+        _batches = new BatchSender(_proxy, _queues, batcher);
+        _retries = new BatchRetries(_proxy, _queues);
+        _replies = new ReplyHandler(_proxy, _tracker, _queues, _retries);
     }
+
+    private ProxyRouting Routing => _proxy.Routing;
 
     /// <summary>Creates the proxy of a group, with this node's replica if it has one.</summary>
     public static Props Props(GroupSettings settings, IActorRef? localReplica) =>
@@ -85,15 +58,11 @@ internal sealed partial class GroupProxy : TimerActor
     public static Props Props(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random) =>
         Actor.Props.Create(() => new GroupProxy(settings, localReplica, resolve, random));
 
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    private static TimeSpan PreciseNow => Context.System.Scheduler.HighResMonotonicClock;
-
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
-        _routing.SubscribeToLeaders();
-        _description.RefreshIfDue(Now);
+        Routing.SubscribeToLeaders();
+        _proxy.Description.RefreshIfDue(_proxy.Now);
     }
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -118,62 +87,62 @@ internal sealed partial class GroupProxy : TimerActor
                 ProcessDueWork();
                 break;
             case ReplyBatch batch:
-                OnReplies(batch);
+                _replies.OnReplies(batch);
                 ProcessDueWork();
                 break;
             case GroupDescription description:
-                OnDescribed(description);
+                _intake.OnDescribed(description);
                 ProcessDueWork();
                 break;
             case LeaderKnown notification:
-                OnLeaderKnown(notification);
+                _retries.OnLeaderKnown(notification);
                 ProcessDueWork();
                 break;
             case DisassociatedEvent lost:
-                OnConnectionLost(lost.RemoteAddress.ToString());
+                _retries.OnConnectionLost(lost.RemoteAddress.ToString());
                 ProcessDueWork();
                 break;
             case NodesKnown known:
-                if (_routing.OnNodesKnown(known))
-                    _description.Refresh(Now);
+                if (Routing.OnNodesKnown(known))
+                    _proxy.Description.Refresh(_proxy.Now);
                 break;
             case MembersKnown known:
-                _routing.Finder.UpdateMembers(known.Addresses, leader: null);
+                Routing.Finder.UpdateMembers(known.Addresses, leader: null);
                 break;
             case AddressesExcluded excluded:
-                _routing.Exclude(excluded.Addresses);
+                Routing.Exclude(excluded.Addresses);
                 break;
             case ReplicaMoved moved:
-                _routing.OnReplicaMoved(moved);
-                _description.Refresh(Now);
+                Routing.OnReplicaMoved(moved);
+                _proxy.Description.Refresh(_proxy.Now);
                 ProcessDueWork();
                 break;
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
                 break;
-            case AdministrationRequest request when _siteGate.RefusalOf(request) is { } refusal:
-                Refuse(request.Caller, SmrRejection.NotPrimary, refusal);
+            case AdministrationRequest request when _proxy.SiteGate.RefusalOf(request) is { } refusal:
+                _tracker.Refuse(request.Caller, SmrRejection.NotPrimary, refusal);
                 break;
             case AdministrationRequest request:
                 Context.ActorOnSameDispatcher(AdministrationCall.Props(
-                    request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
+                    request, _settings, Routing.AddressesFor(request), Routing.Finder.Candidates, Routing.Replicas));
                 break;
             case SurveyRequest request:
-                Context.ActorOnSameDispatcher(SurveyCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas));
+                Context.ActorOnSameDispatcher(SurveyCall.Props(request, _settings, Routing.Finder.Candidates, Routing.Replicas));
                 break;
             case HistoricalQueryRequest request:
                 Context.ActorOnSameDispatcher(
-                    HistoricalQueryCall.Props(request, _settings, _routing.NearestFirst(Now), _routing.Replicas, _encoder));
+                    HistoricalQueryCall.Props(request, _settings, Routing.NearestFirst(_proxy.Now), Routing.Replicas, _proxy.Encoder));
                 break;
             case LongPollRequest request:
                 _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
-                _longPollClient.Tell(_routing.Route(request, Now));
+                _longPollClient.Tell(Routing.Route(request, _proxy.Now));
                 break;
             case NearbyReplicaSilent silent:
-                _routing.OnSilent(silent.Address);
+                Routing.OnSilent(silent.Address);
                 break;
             case PrepareToLeave:
-                if (_shutdown.Start(Sender))
+                if (_proxy.Shutdown.Start(Sender))
                     ProcessDueWork();
                 break;
             case ISmrMessage or Status:
@@ -189,163 +158,57 @@ internal sealed partial class GroupProxy : TimerActor
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        while (_pending.First is { } request)
-            Finish(request, RetryDecision.Stopped(request));
-        CloseSession();
-        _metrics.Dispose();
+        while (_tracker.Pending.First is { } request)
+            _tracker.Finish(request, RetryDecision.Stopped(request));
+        _batches.CloseSession();
+        _proxy.Metrics.Dispose();
     }
 
     private void Accept(object message, MessageKind intent, RequestCompletion? caller)
     {
-        var request = IncomingRequests.Unwrap(message, intent, caller, ++_lastArrival, Now + _settings.RequestTimeout, _settings.Read);
-        if (request.Message is null)
-            Refuse(caller, SmrRejection.NotHandled, "The request contains no message.");
-        else if (_shutdown.HasStarted)
-            Refuse(
-                caller,
-                SmrRejection.NodeLeaving,
-                "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
-        else if (_siteGate.RefusalOf(request, request.Intent) is { } refusal)
-            Refuse(caller, SmrRejection.NotPrimary, refusal);
-        else if (_pending.IsFull)
-            Refuse(
-                caller, SmrRejection.Overloaded,
-                $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
-                + $"Retry later or raise max-pending-requests.", _settings.RetryInterval);
-        else if ((Identifiers.Problem((message as SmrCommand)?.Session, "session name")
-            ?? IncomingRequests.ValidateSession(request, _settings)) is { } fault)
-            Refuse(caller, SmrRejection.InvalidSession, fault);
-        else if (IncomingRequests.ValidateKey(request) is { } problem)
-            Refuse(caller, SmrRejection.InvalidKey, problem);
-        else
-            Add(request);
-    }
-
-    private void Add(PendingRequest request)
-    {
-        request.Activity = SmrTracing.StartRequest(_settings.Name, request.Intent == MessageKind.Query, _callersSpan);
-        request.ArrivedAt = PreciseNow;
-        _pending.Add(request);
-        _metrics.Pending = _pending.Count;
-        if (_description.Classifier is null)
-            _undescribed.Enqueue(request);
-        else
-            Prepare(request);
-        if (_isFlushScheduled)
+        if (!_intake.TryAccept(message, intent, caller, _callersSpan) || _isFlushScheduled)
             return;
         _isFlushScheduled = true;
         Self.Tell(FlushBatch.Instance);
     }
 
-    /// <summary>Classifies and serializes a request, or rejects it if it is invalid.</summary>
-    private void Prepare(PendingRequest request)
+    /// <summary>Does all work that is due. It runs after every message that may have changed what is due.</summary>
+    private void ProcessDueWork()
     {
-        var message = request.Message!;
-        var entityMessage = message as IEntityMessage;
-        var type = (entityMessage?.Message ?? message).GetType();
-        var kind = _description.Classifier!.Classify(type);
-        if (kind == MessageKind.None)
-        {
-            // The state machine may have been upgraded, so refresh its description. The refresh is rate-limited.
-            _description.RefreshIfDue(Now);
-            if (_description.IsRefreshing)
-            {
-                _undescribed.Enqueue(request);
-                return;
-            }
-
-            Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares no handler for {type}.");
-            return;
-        }
-
-        if (request.Intent != MessageKind.None && request.Intent != kind)
-        {
-            var declared = kind == MessageKind.Query ? "a query" : "a command";
-            Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares {type} as {declared}.");
-            return;
-        }
-
-        if (_siteGate.RefusalOf(request, kind) is { } refusal)
-        {
-            Reject(request, SmrRejection.NotPrimary, refusal);
-            return;
-        }
-
-        if (kind == MessageKind.Query)
-            request.Kind = RequestKind.Query;
-        if (!TryEncode(request, entityMessage?.For(kind) ?? message, type))
-            return;
-        if (request.Kind == RequestKind.CallersSession)
-            WrapInCallersSession(request);
-        QueueOf(request).Enqueue(request);
+        var now = _proxy.Now;
+        _tracker.Expire(now);
+        _intake.DropExpired();
+        foreach (var queue in _queues.All)
+            _retries.RetryTimedOutBatches(queue, now);
+        if (_intake.NeedsDescription)
+            _proxy.Description.RefreshIfDue(now);
+        _tracker.OpenSessionIfNeeded(now);
+        foreach (var queue in _queues.All)
+            _batches.Send(queue, now);
+        ScheduleTick(now);
+        _proxy.Shutdown.ConfirmIfDrained(_tracker.Pending.Count);
     }
 
-    private bool TryEncode(PendingRequest request, object message, Type type)
+    /// <summary>Sets the single timer for the next deadline. No timer runs while no request is pending.</summary>
+    private void ScheduleTick(TimeSpan now)
     {
-        // Every version that supports entity messages reads format version 2, whether or not the log says so.
-        var formatVersion = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.FormatVersion;
-        if (KeyedRequests.EncodeLookup(request) is not { } bytes
-            && !(_encoder.TryEncode(message, type, request.HeaderBytes, formatVersion, out bytes, out var error)
-                && KeyedRequests.TryWriteKey(request, bytes, Context.System.Serialization, _settings.IdempotencyKeyRetention, out error)))
-        {
-            Reject(request, SmrRejection.NotSerializable, error);
-            return false;
-        }
-
-        var length = bytes.Length - request.SessionHeaderBytes;
-        if (length > _description.MaxPayloadBytes)
-        {
-            Reject(request, SmrRejection.TooLarge,
-                $"{type} has {length} bytes, but the limit is {_description.MaxPayloadBytes}; see max-command-bytes.");
-            return false;
-        }
-
-        if (!_pending.TryReserve(request, length))
-        {
-            Finish(request, Results.Rejected(
-                SmrRejection.Overloaded,
-                $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "
-                + $"Retry later or raise max-pending-bytes.",
-                _routing.LeaderName, _settings.RetryInterval));
-            return false;
-        }
-
-        request.SetBody(bytes);
-        return true;
-    }
-
-    /// <summary>
-    /// Wraps a command in its caller's session. A caller does not acknowledge replies, so the low-water mark trails by half the window.
-    /// This bounds the group's memory for the session, and that many recent commands can still be retried.
-    /// </summary>
-    private void WrapInCallersSession(PendingRequest request)
-    {
-        var lowWater = Math.Max(0, request.Sequence - Math.Max(1, _description.SessionWindow / 2));
-        request.Wrap(0, request.Sequence, lowWater);
-    }
-
-    private void Reject(PendingRequest request, SmrRejection reason, string detail) =>
-        Finish(request, Results.Rejected(reason, detail, _routing.LeaderName));
-
-    private void Refuse(RequestCompletion? caller, SmrRejection reason, string detail, TimeSpan retryAfter = default)
-    {
-        _metrics.RequestCompleted(isQuery: false, SmrOutcome.Rejected, reason, TimeSpan.Zero);
-        caller?.Answer(Results.Rejected(reason, detail, _routing.LeaderName, retryAfter));
-    }
-
-    /// <summary>Completes a request exactly once and releases its resources.</summary>
-    private void Finish(PendingRequest request, in SmrResult<object?> result)
-    {
-        if (!_pending.Remove(request))
+        if (_tracker.Pending.NextDeadline is not { } due)
             return;
-        Measure(request, result);
-        _inflight.RemoveAttemptsOf(request);
-        if (request.Kind == RequestKind.OwnSession)
-            _session.Settle(request.SessionId, request.Sequence);
-        request.MarkAnswered();
-        if (request == _opening)
-            OnOpeningEnded(result);
-        else
-            request.Caller?.Answer(_shardName.Explain(result));
+        due = _queues.DeadlineBefore(due, now);
+        if (_proxy.Description.Classifier is null && _proxy.Description.NextRefreshAt < due)
+            due = _proxy.Description.NextRefreshAt;
+        if (Timers.IsTimerActive(Signal.Tick) && _tickDue <= due)
+            return;
+
+        _tickDue = due;
+        var delay = due - now;
+        var minDelay = TimeSpan.FromMilliseconds(1);
+        Timers.StartSingleTimer(Signal.Tick, delay > minDelay ? delay : minDelay);
+    }
+
+    private enum Signal
+    {
+        /// <summary>A deadline has been reached.</summary>
+        Tick,
     }
 }

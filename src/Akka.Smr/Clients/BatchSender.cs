@@ -1,0 +1,70 @@
+using System.Buffers.Binary;
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Transport.Batching;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>Sends a proxy's queued requests to the replicas, in batches.</summary>
+internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, MessageBatcher batcher)
+{
+    public void Send(RequestQueue queue, TimeSpan now)
+    {
+        while (now >= queue.PausedUntil && queue.HasWork
+            && proxy.Routing.TargetOf(queue, now) is { } target && queue.ActiveBatches < proxy.Routing.MaxInflightBatches(target))
+        {
+            if (proxy.Routing.Replicas.At(target) is not { } replica)
+            {
+                if (!proxy.Routing.Finder.OnNotLeader(target, hint: null))
+                    queue.Pause(now, TimeSpan.Zero);
+                continue;
+            }
+
+            var batch = queue.TakeBatch(proxy.Settings.MaxBatchRequests, proxy.Settings.MaxBatchBytes);
+            var inflight = proxy.Inflight.Send(queue, target, batch, now + queues.ReplyTimeoutOf(queue));
+            var requests = inflight.Attempts.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
+            {
+                Bound = sent.Request.Bound,
+                SessionOrigin = sent.Request.SessionOrigin,
+            });
+            proxy.Metrics.BatchSent();
+            batcher.Tell(
+                replica,
+                queue.Consistency is { } consistency
+                    ? new QueryBatch(consistency, requests) { AnswerImmediately = queue == queues.ImmediateQueries }
+                    : new CommandBatch(requests) { Spans = SpansOf(inflight) },
+                proxy.Self);
+        }
+    }
+
+    public void CloseSession()
+    {
+        if (!proxy.Session.IsOpen || proxy.Routing.Finder.Target is not { } target || proxy.Routing.Replicas.At(target) is not { } replica)
+            return;
+        var id = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(id, proxy.Session.Id);
+        var request = new Request(proxy.Inflight.NextId(), EntryKind.CloseSession, id) { SessionOrigin = proxy.Session.Origin };
+        replica.Tell(new CommandBatch([request]), ActorRefs.NoSender);
+    }
+
+    private static Dictionary<long, string>? SpansOf(InflightBatch inflight)
+    {
+        Dictionary<long, string>? spans = null;
+        foreach (var sent in inflight.Attempts)
+        {
+            if (sent.Request.Activity is { Recorded: true, Id: { } span })
+                (spans ??= []).Add(sent.Id, span);
+        }
+
+        return spans;
+    }
+
+    private static EntryKind KindOf(PendingRequest request) => request.Kind switch
+    {
+        RequestKind.Query => default,
+        RequestKind.Opening => EntryKind.OpenSession,
+        RequestKind.Idempotent => EntryKind.Command,
+        _ => EntryKind.SessionCommand,
+    };
+}

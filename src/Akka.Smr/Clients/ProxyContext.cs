@@ -1,0 +1,65 @@
+using Akka.Actor;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>The state and services that the parts of a <see cref="GroupProxy"/> share. Only the proxy's actor may use them.</summary>
+internal sealed class ProxyContext
+{
+    private readonly IActorContext _actor;
+    private readonly Func<int, int> _random;
+
+    public ProxyContext(
+        IActorContext actor, GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
+    {
+        (_actor, Settings) = (actor, settings);
+        Lease = SiteContext.Of(actor.System).LeaseFor(settings.Owner);
+        Metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
+        Encoder = new RequestEncoder(settings, actor);
+        SiteGate = new SiteGate(actor.System, settings.Owner);
+        _random = random ?? RandomSource.For(actor.System, $"proxy of {settings.Name}").Next;
+        Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
+        Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), UserJson.Of(Serialization).BoundNameOf);
+        Shutdown = new ProxyShutdown(settings, Self);
+        ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
+        Session = new ProxySession(settings.Sessions.WindowCommands);
+    }
+
+    public GroupSettings Settings { get; }
+
+    /// <summary>Null if the group needs no site lease.</summary>
+    public SiteLease? Lease { get; }
+
+    public GroupMetrics Metrics { get; }
+
+    public RequestEncoder Encoder { get; }
+
+    public SiteGate SiteGate { get; }
+
+    public ProxyRouting Routing { get; }
+
+    public GroupDescriptionCache Description { get; }
+
+    public ProxyShutdown Shutdown { get; }
+
+    public ShardNameCheck ShardName { get; }
+
+    public ProxySession Session { get; }
+
+    public InflightTable Inflight { get; } = new();
+
+    public IActorRef Self => _actor.Self;
+
+    public IActorRef Sender => _actor.Sender;
+
+    public Akka.Serialization.Serialization Serialization => _actor.System.Serialization;
+
+    public TimeSpan Now => _actor.System.Scheduler.MonotonicClock;
+
+    public TimeSpan PreciseNow => _actor.System.Scheduler.HighResMonotonicClock;
+
+    public Backoff NewBackoff() => new(Settings.RetryInterval / 16, Settings.RetryInterval, _random);
+}

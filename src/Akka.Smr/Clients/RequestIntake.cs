@@ -1,0 +1,178 @@
+using System.Diagnostics;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>Validates, classifies and serializes the requests that arrive at a proxy, and queues them.</summary>
+internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, ProxyQueues queues)
+{
+    private readonly GroupSettings _settings = proxy.Settings;
+
+    // Requests that arrived before the state machine's handled types were known, in order.
+    private readonly Queue<PendingRequest> _undescribed = new();
+
+    public bool NeedsDescription => _undescribed.Count > 0 || (proxy.Description.Classifier is null && tracker.Pending.Count > 0);
+
+    /// <summary>Takes a caller's request. Returns false if it was refused before it became pending.</summary>
+    public bool TryAccept(object message, MessageKind intent, RequestCompletion? caller, in ActivityContext callersSpan)
+    {
+        var deadline = proxy.Now + _settings.RequestTimeout;
+        var request = IncomingRequests.Unwrap(message, intent, caller, tracker.NextArrival(), deadline, _settings.Read);
+        if (RefusalOf(request, message) is var (reason, detail))
+        {
+            tracker.Refuse(caller, reason, detail, reason == SmrRejection.Overloaded ? _settings.RetryInterval : default);
+            return false;
+        }
+
+        tracker.Add(request, callersSpan);
+        if (proxy.Description.Classifier is null)
+            _undescribed.Enqueue(request);
+        else
+            Prepare(request);
+        return true;
+    }
+
+    public void OnDescribed(GroupDescription description)
+    {
+        if (description.Group != _settings.Name || !proxy.ShardName.Admits(description, proxy.Sender))
+            return;
+        if (proxy.Routing.OnDescribed(description, proxy.Sender, proxy.Now))
+            proxy.Description.Refresh(proxy.Now);
+        if (description.WindowCommands > 0)
+            proxy.Session.Limit(description.WindowCommands);
+        if (!proxy.Description.Update(description))
+        {
+            foreach (var request in _undescribed)
+                request.Fault = description.Fault;
+            return;
+        }
+
+        while (_undescribed.TryDequeue(out var request))
+        {
+            if (!request.IsAnswered)
+                Prepare(request);
+        }
+    }
+
+    /// <summary>Forgets the requests that have timed out while they waited for a description.</summary>
+    public void DropExpired()
+    {
+        while (_undescribed.TryPeek(out var waiting) && waiting.IsAnswered)
+            _undescribed.Dequeue();
+    }
+
+    private (SmrRejection Reason, string Detail)? RefusalOf(PendingRequest request, object message)
+    {
+        if (request.Message is null)
+            return (SmrRejection.NotHandled, "The request contains no message.");
+        if (proxy.Shutdown.HasStarted)
+        {
+            return (SmrRejection.NodeLeaving,
+                "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
+        }
+
+        if (proxy.SiteGate.RefusalOf(request, request.Intent) is { } refusal)
+            return (SmrRejection.NotPrimary, refusal);
+        if (tracker.Pending.IsFull)
+        {
+            return (SmrRejection.Overloaded,
+                $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
+                + $"Retry later or raise max-pending-requests.");
+        }
+
+        var fault = Identifiers.Problem((message as SmrCommand)?.Session, "session name")
+            ?? IncomingRequests.ValidateSession(request, _settings);
+        if (fault is not null)
+            return (SmrRejection.InvalidSession, fault);
+        return IncomingRequests.ValidateKey(request) is { } problem ? (SmrRejection.InvalidKey, problem) : null;
+    }
+
+    /// <summary>Classifies and serializes a request, or rejects it if it is invalid.</summary>
+    private void Prepare(PendingRequest request)
+    {
+        var message = request.Message!;
+        var entityMessage = message as IEntityMessage;
+        var type = (entityMessage?.Message ?? message).GetType();
+        var kind = proxy.Description.Classifier!.Classify(type);
+        if (kind == MessageKind.None)
+        {
+            // The state machine may have been upgraded, so refresh its description. The refresh is rate-limited.
+            proxy.Description.RefreshIfDue(proxy.Now);
+            if (proxy.Description.IsRefreshing)
+            {
+                _undescribed.Enqueue(request);
+                return;
+            }
+
+            tracker.Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares no handler for {type}.");
+            return;
+        }
+
+        if (request.Intent != MessageKind.None && request.Intent != kind)
+        {
+            var declared = kind == MessageKind.Query ? "a query" : "a command";
+            tracker.Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares {type} as {declared}.");
+            return;
+        }
+
+        if (proxy.SiteGate.RefusalOf(request, kind) is { } refusal)
+        {
+            tracker.Reject(request, SmrRejection.NotPrimary, refusal);
+            return;
+        }
+
+        if (kind == MessageKind.Query)
+            request.Kind = RequestKind.Query;
+        if (!TryEncode(request, entityMessage?.For(kind) ?? message, type))
+            return;
+        if (request.Kind == RequestKind.CallersSession)
+            WrapInCallersSession(request);
+        queues.Enqueue(request);
+    }
+
+    private bool TryEncode(PendingRequest request, object message, Type type)
+    {
+        // Every version that supports entity messages reads format version 2, whether or not the log says so.
+        var formatVersion = request.Message is IEntityMessage ? PayloadFormatVersion.Second : proxy.Description.FormatVersion;
+        if (KeyedRequests.EncodeLookup(request) is not { } bytes
+            && !(proxy.Encoder.TryEncode(message, type, request.HeaderBytes, formatVersion, out bytes, out var error)
+                && KeyedRequests.TryWriteKey(request, bytes, proxy.Serialization, _settings.IdempotencyKeyRetention, out error)))
+        {
+            tracker.Reject(request, SmrRejection.NotSerializable, error);
+            return false;
+        }
+
+        var length = bytes.Length - request.SessionHeaderBytes;
+        if (length > proxy.Description.MaxPayloadBytes)
+        {
+            tracker.Reject(request, SmrRejection.TooLarge,
+                $"{type} has {length} bytes, but the limit is {proxy.Description.MaxPayloadBytes}; see max-command-bytes.");
+            return false;
+        }
+
+        if (!tracker.Pending.TryReserve(request, length))
+        {
+            tracker.Finish(request, Results.Rejected(
+                SmrRejection.Overloaded,
+                $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "
+                + $"Retry later or raise max-pending-bytes.",
+                proxy.Routing.LeaderName, _settings.RetryInterval));
+            return false;
+        }
+
+        request.SetBody(bytes);
+        return true;
+    }
+
+    /// <summary>
+    /// Wraps a command in its caller's session. A caller does not acknowledge replies, so the low-water mark trails by half the window.
+    /// This bounds the group's memory for the session, and that many recent commands can still be retried.
+    /// </summary>
+    private void WrapInCallersSession(PendingRequest request)
+    {
+        var lowWater = Math.Max(0, request.Sequence - Math.Max(1, proxy.Description.SessionWindow / 2));
+        request.Wrap(0, request.Sequence, lowWater);
+    }
+}
