@@ -247,7 +247,7 @@ internal sealed class InMemoryStateMachine
                 throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
         };
         _versions.ScheduledWork.Load(scheduledWork.WrittenMemory);
-        _versions.ScheduledWork.Sample = new MessageCheck { ChecksAll = _checksAllMessages };
+        _versions.ScheduledWork.Encoder.Sample = new MessageCheck { ChecksAll = _checksAllMessages };
         _versions.ReportLossesTo(loss => _messageLoss ??= loss, LossyStateHandling.Block, isGroupChecked: true);
     }
 

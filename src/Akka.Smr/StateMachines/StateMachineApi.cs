@@ -134,7 +134,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public static byte[] CheckEventSize(byte[] payload) => Feed.CheckSize(payload);
 
     /// <summary>Creates the exception for an event, timer message or effect that cannot be read back.</summary>
-    public static Exception Unreadable(string purpose, Type type, string error) => ScheduledWork.Unreadable(purpose, type, error);
+    public static Exception Unreadable(string purpose, Type type, string error) => WorkEncoder.Unreadable(purpose, type, error);
 
     /// <summary>Sends a message once the current command is committed, if this replica is the leader.</summary>
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);

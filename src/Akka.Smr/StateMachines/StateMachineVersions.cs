@@ -99,7 +99,7 @@ internal sealed class StateMachineVersions
     {
         foreach (var instance in _instances)
             instance.Definition.Losses.Attach(handling, isGroupChecked, report);
-        ScheduledWork.Losses = Newest.Definition.Losses;
+        ScheduledWork.Encoder.Losses = Newest.Definition.Losses;
         if (Newest.InitialLoss is { } loss)
             Newest.Definition.Losses.ReportState(loss);
     }

@@ -1,7 +1,10 @@
 using System.Buffers;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
@@ -13,50 +16,30 @@ namespace Akka.Smr.StateMachines.Scheduling;
 /// A rollback of the user's state replays commands that succeeded earlier. Their timers and effects are already recorded here, and may have
 /// been removed since. A replayed command therefore changes nothing here, and gets the same answers about timers as in its first execution.
 /// </remarks>
-internal sealed partial class ScheduledWork
+internal sealed class ScheduledWork
 {
-    // The largest change buffer that is retained for reuse by the next command.
-    private const int MaxRetainedBufferBytes = 4096;
-
-    private const int MaxReportedDueTimes = 32;
-
     private readonly TimerQueue _timers = new();
     private readonly SortedDictionary<WorkId, PendingEffect> _effects = [];
-
-    // The current command's changes, which are undone if it fails.
-    private readonly List<(PendingTimer? Before, PendingTimer? After)> _timerChanges = [];
-    private readonly List<PendingEffect> _addedEffects = [];
-    private readonly List<PendingTell> _addedTells = [];
-    private readonly List<Range> _changedPayloads = [];
-    private ArrayBufferWriter<byte>? _changeBytes;
-
-    // Changes since the last update was taken.
-    private readonly List<PendingEffect> _opened = [];
-    private readonly List<WorkId> _closed = [];
-    private readonly List<PendingTell> _tells = [];
-    private int _elapsed;
-    private bool _hasUpdate;
-
-    // Set in a restored group until an operator resumes it, so that no external side effect is repeated.
-    private bool _isSuspended;
-
-    // The next update must contain the full state.
-    private bool _needsFullUpdate;
-
-    private Akka.Serialization.Serialization? _serialization;
-
-    // Reads back what the current command produces; null if its entry is not checked.
-    private CommandReader? _checker;
+    private readonly WorkUpdates _updates;
+    private readonly WorkChanges _changes;
     private EntryKind _kind;
     private Phase _phase;
-    private PayloadFormatVersion _formatVersion;
     private long _index;
     private long _nowTicks;
     private int _ordinal;
 
+    // Set in a restored group until an operator resumes it, so that no external side effect is repeated.
+    private bool _isSuspended;
+
     // The results of the current command's IsTimerActive calls. During a replay, the results to return.
     private List<bool>? _answers;
     private int _nextAnswer;
+
+    public ScheduledWork()
+    {
+        _updates = new WorkUpdates(_timers, _effects);
+        _changes = new WorkChanges(_timers, _effects, Feed, _updates);
+    }
 
     private enum Phase : byte
     {
@@ -72,6 +55,20 @@ internal sealed partial class ScheduledWork
     /// <summary>The event feed, which follows the same commit and replay rules.</summary>
     public Feed Feed { get; } = new();
 
+    /// <summary>The state of the group's decisions, which is saved with the scheduled work.</summary>
+    public DecisionState Decisions { get; } = new();
+
+    public WorkEncoder Encoder { get; } = new();
+
+    /// <summary>All timers, ordered by due time.</summary>
+    public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
+
+    /// <summary>The effects without a result, oldest first.</summary>
+    public IReadOnlyCollection<PendingEffect> Effects => _effects.Values;
+
+    /// <summary>True while a restored group waits for an operator to resume its timers and effects.</summary>
+    public bool IsSuspended => _isSuspended;
+
     /// <summary>True if any timer or effect is pending.</summary>
     public bool HasPendingWork => _timers.Count > 0 || _effects.Count > 0;
 
@@ -83,19 +80,28 @@ internal sealed partial class ScheduledWork
     /// </summary>
     public IReadOnlyList<bool>? TimerAnswers => _answers;
 
-    /// <summary>The last command's changes, serialized for the digest; usually empty. The next command overwrites the buffer.</summary>
-    public ReadOnlyMemory<byte> Changes { get; private set; }
+    /// <inheritdoc cref="WorkChanges.Bytes" />
+    public ReadOnlyMemory<byte> Changes => _changes.Bytes;
 
-    public ChangeRecord CopyChanges() => Changes.IsEmpty ? default : new ChangeRecord(Changes.ToArray(), [.. _changedPayloads]);
+    public ChangeRecord CopyChanges() => _changes.Copy();
+
+    /// <summary>Returns <see cref="Changes"/> with the user's objects in their <see cref="ComparisonForm"/>.</summary>
+    public ReadOnlySpan<byte> ComparedChanges() =>
+        Changes.Span.Contains(ComparisonForm.UnsetMark) ? CopyChanges().With(ComparisonForm.Of) : Changes.Span;
 
     /// <summary>Suspends or resumes all timers and effects.</summary>
-    public void SetSuspended(bool isSuspended) => (_isSuspended, _hasUpdate, _needsFullUpdate) = (isSuspended, true, true);
+    public void SetSuspended(bool isSuspended)
+    {
+        _isSuspended = isSuspended;
+        _updates.RequireFullUpdate();
+    }
 
     /// <summary>Begins the first execution of a command.</summary>
     public void Enter(
         Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
-        (_phase, _formatVersion, _serialization, _checker) = (Phase.Command, formatVersion, serialization, checker);
+        _phase = Phase.Command;
+        Encoder.Enter(entry.Kind, formatVersion, serialization, checker);
         (_index, _nowTicks, _ordinal, _kind) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind);
         _answers = null;
         Feed.Enter(entry);
@@ -111,63 +117,21 @@ internal sealed partial class ScheduledWork
 
     public void EnterQuery() => _phase = Phase.Query;
 
-    /// <summary>Keeps the changes of the current command, which has succeeded.</summary>
-    public void Accept()
-    {
-        var isChanging = _timerChanges.Count > 0 || _addedEffects.Count > 0 || _addedTells.Count > 0;
-        if (!isChanging && !Feed.IsChanging)
-            return;
-        Changes = Encode();
-        Feed.Accept();
-        _opened.AddRange(_addedEffects);
-        _tells.AddRange(_addedTells);
-        _hasUpdate |= isChanging;
-        _timerChanges.Clear();
-        _addedEffects.Clear();
-        _addedTells.Clear();
-    }
+    /// <inheritdoc cref="WorkChanges.Accept" />
+    public void Accept() => _changes.Accept();
 
     /// <summary>Ends the command or query, and undoes any changes that were not accepted.</summary>
     public void Leave()
     {
         _phase = Phase.None;
-        for (var i = _timerChanges.Count - 1; i >= 0; i--)
-        {
-            var (before, after) = _timerChanges[i];
-            if (after is not null)
-                _timers.Remove(after.Key);
-            if (before is not null)
-                _timers.Put(before);
-        }
-
-        foreach (var effect in _addedEffects)
-            _effects.Remove(effect.Id);
-        _timerChanges.Clear();
-        _addedEffects.Clear();
-        _addedTells.Clear();
-        Feed.DiscardPending();
+        _changes.Undo();
     }
 
     /// <summary>Clears the last command's results before the next entry.</summary>
-    public void ClearLastCommand() => (Changes, _answers) = (default, null);
-
-    /// <summary>Fires and returns the first timer that is due; null if there is none, or if timers fire through decisions.</summary>
-    public PendingTimer? TakeDue(long nowTicks, bool isChecked)
+    public void ClearLastCommand()
     {
-        _elapsed++;
-        _hasUpdate = true;
-        return _isSuspended || Decisions.IsOn ? null : _timers.TakeDue(nowTicks, saturate: isChecked);
-    }
-
-    /// <summary>
-    /// Removes an effect that has a result. Returns false if it already had one, or if a restored group does not know it.
-    /// </summary>
-    public bool Close(WorkId effect)
-    {
-        // The leader is notified in either case, so that it stops retrying the effect.
-        _closed.Add(effect);
-        _hasUpdate = true;
-        return _effects.Remove(effect);
+        _changes.ClearBytes();
+        _answers = null;
     }
 
     public void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
@@ -177,7 +141,14 @@ internal sealed partial class ScheduledWork
         ThrowIfMalformed(key);
         MustBeCommand(message);
         if (!ShouldSkipChange("started"))
-            AddTimer(key, Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
+            AddTimer(key, Encoder.Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
+    }
+
+    /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
+    public void AddTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks)
+    {
+        var due = delayTicks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delayTicks;
+        _changes.AddTimer(new PendingTimer(key, due, intervalTicks, NextId(), command));
     }
 
     public bool IsTimerActive(string key)
@@ -196,11 +167,13 @@ internal sealed partial class ScheduledWork
     /// <summary>Returns a pending timer. The answer is not recorded for a replay, so only queries may depend on it.</summary>
     public PendingTimer? FindTimer(string key) => _timers.Find(key);
 
+    public bool HasTimer(string key) => _timers.Find(key) is not null;
+
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (!ShouldSkipChange("cancelled") && _timers.Remove(key) is { } timer)
-            _timerChanges.Add((timer, null));
+        if (!ShouldSkipChange("cancelled"))
+            _changes.RemoveTimer(key);
     }
 
     public void CancelAllTimers()
@@ -208,11 +181,28 @@ internal sealed partial class ScheduledWork
         if (ShouldSkipChange("cancelled"))
             return;
         foreach (var timer in _timers.ByDue.ToArray())
-        {
-            _timers.Remove(timer.Key);
-            _timerChanges.Add((timer, null));
-        }
+            _changes.RemoveTimer(timer.Key);
     }
+
+    /// <summary>Fires and returns the first timer that is due; null if there is none, or if timers fire through decisions.</summary>
+    public PendingTimer? TakeDue(long nowTicks, bool isChecked)
+    {
+        _updates.OnTimeElapsed();
+        return _isSuspended || Decisions.IsOn ? null : _timers.TakeDue(nowTicks, saturate: isChecked);
+    }
+
+    /// <summary>Removes a timer, or schedules the next run of a periodic one.</summary>
+    public void FireTimer(string key, long nowTicks)
+    {
+        _updates.OnTimerFired();
+        if (_timers.Remove(key) is { IntervalTicks: > 0 } periodic)
+            _timers.Put(periodic.After(Math.Max(nowTicks, periodic.DueTicks), saturate: true));
+    }
+
+    /// <summary>Returns false if a timer has fired, or has been cancelled or replaced.</summary>
+    public bool IsPending(PendingTimer timer) => ReferenceEquals(_timers.Find(timer.Key), timer);
+
+    public bool IsPending(WorkId effect) => _effects.ContainsKey(effect);
 
     public void StartEffect(object message)
     {
@@ -222,14 +212,39 @@ internal sealed partial class ScheduledWork
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!ShouldSkipChange("run as an effect"))
-            AddEffect(Encode(message, "effect"));
+            AddEffect(Encoder.Encode(message, "effect"));
+    }
+
+    /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>
+    public void AddEffect(ReadOnlyMemory<byte> message) => _changes.AddEffect(new PendingEffect(NextId(), message));
+
+    /// <summary>Returns the command to run for an effect's result, or null if the effect is not pending.</summary>
+    public ReadOnlyMemory<byte>? CommandFor(in EffectResult result) => _effects.TryGetValue(result.EffectId, out var effect)
+        ? GivenUpCodec.Complete(result.Command, effect.Message)
+        : default(ReadOnlyMemory<byte>?);
+
+    /// <summary>Removes the effect that has a result. Returns the command to run for it, or null if the effect is not pending.</summary>
+    public ReadOnlyMemory<byte>? CompleteEffect(in EffectResult result)
+    {
+        var effectMessage = _effects.GetValueOrDefault(result.EffectId)?.Message ?? default;
+        return Close(result.EffectId) ? GivenUpCodec.Complete(result.Command, effectMessage) : default(ReadOnlyMemory<byte>?);
+    }
+
+    /// <summary>
+    /// Removes an effect that has a result. Returns false if it already had one, or if a restored group does not know it.
+    /// </summary>
+    public bool Close(WorkId effect)
+    {
+        // The leader is notified in either case, so that it stops retrying the effect.
+        _updates.OnEffectClosed(effect);
+        return _effects.Remove(effect);
     }
 
     public void Tell(PendingTell message)
     {
         ArgumentNullException.ThrowIfNull(message.Message);
         if (!ShouldSkipChange("sent"))
-            _addedTells.Add(message);
+            _changes.AddTell(message);
     }
 
     /// <summary>Publishes an event to the feed.</summary>
@@ -237,7 +252,7 @@ internal sealed partial class ScheduledWork
     {
         ArgumentNullException.ThrowIfNull(published);
         if (!ShouldSkipChange("published"))
-            Feed.Publish(Encode(published, "event"));
+            Feed.Publish(Encoder.Encode(published, "event"));
     }
 
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
@@ -246,34 +261,11 @@ internal sealed partial class ScheduledWork
     /// <inheritdoc cref="Feed.Purge" />
     public object? PurgeFeed(long upTo) => ShouldSkipChange("changed in the feed") ? null : Feed.Purge(upTo);
 
-    /// <summary>Returns the changes since the last call, or null if there are none.</summary>
-    public ScheduledWorkChanged? TakeUpdate()
-    {
-        if (!_hasUpdate)
-            return null;
-        if (_needsFullUpdate || _isSuspended)
-            return Describe();
-        var update = new ScheduledWorkChanged(
-            _timers.FirstDue(MaxReportedDueTimes))
-        {
-            Elapsed = _elapsed,
-            Opened = [.. _opened],
-            Closed = [.. _closed],
-            Tells = [.. _tells]
-        };
-        ClearUpdate();
-        return update;
-    }
+    /// <inheritdoc cref="WorkUpdates.Take" />
+    public ScheduledWorkChanged? TakeUpdate() => _updates.Take(_isSuspended);
 
-    /// <summary>Returns the full state as an update.</summary>
-    public ScheduledWorkChanged Describe()
-    {
-        // Pending tells are dropped: only the leader at the time of their commit sends them.
-        ClearUpdate();
-        return _isSuspended
-            ? new ScheduledWorkChanged(default) { IsFull = true, IsSuspended = true }
-            : new ScheduledWorkChanged(_timers.FirstDue(MaxReportedDueTimes)) { Opened = [.. _effects.Values], IsFull = true };
-    }
+    /// <inheritdoc cref="WorkUpdates.Describe" />
+    public ScheduledWorkChanged Describe() => _updates.Describe(_isSuspended);
 
     public void Save(IBufferWriter<byte> destination)
     {
@@ -290,56 +282,21 @@ internal sealed partial class ScheduledWork
         _timers.Clear();
         _effects.Clear();
         _isSuspended = false;
-        ClearUpdate();
+        _updates.Clear();
         Decisions.Load(ScheduledWorkCodec.ReadDecisions(ref saved));
         Feed.Load(ScheduledWorkCodec.ReadFeed(ref saved) ?? FeedState.Empty);
         if (!saved.IsEmpty)
             _isSuspended = ScheduledWorkCodec.Read(saved, _timers, _effects);
     }
 
-    private void ClearUpdate()
+    /// <summary>Keys and tags are stored as UTF-8. Earlier versions accept any text, so only a strict command fails.</summary>
+    public void ThrowIfMalformed(string key, string kind = "timer key")
     {
-        _opened.Clear();
-        _closed.Clear();
-        _tells.Clear();
-        (_elapsed, _hasUpdate, _needsFullUpdate) = (0, false, false);
+        if (_kind.IsStrict && _phase == Phase.Command)
+            Identifiers.ThrowIfMalformed(key, kind);
     }
 
     private WorkId NextId() => new(_index, ++_ordinal);
-
-    private ReadOnlyMemory<byte> Encode()
-    {
-        var changes = _changeBytes = _changeBytes is { Capacity: <= MaxRetainedBufferBytes } ? _changeBytes : new ArrayBufferWriter<byte>();
-        changes.ResetWrittenCount();
-        _changedPayloads.Clear();
-        foreach (var (before, after) in _timerChanges)
-        {
-            if (after is null)
-            {
-                ScheduledWorkCodec.Write(changes, global::System.Text.Encoding.UTF8.GetBytes(before!.Key));
-                continue;
-            }
-
-            ScheduledWorkCodec.Write(changes, after);
-            EndsWith(after.Command);
-        }
-
-        foreach (var effect in _addedEffects)
-        {
-            ScheduledWorkCodec.Write(changes, effect);
-            EndsWith(effect.Message);
-        }
-
-        foreach (var published in Feed.Published)
-        {
-            ScheduledWorkCodec.Write(changes, published.Span);
-            EndsWith(published);
-        }
-
-        return changes.WrittenMemory;
-
-        void EndsWith(ReadOnlyMemory<byte> payload) => _changedPayloads.Add((changes.WrittenCount - payload.Length)..changes.WrittenCount);
-    }
 
     private void MustBeCommand(object message)
     {

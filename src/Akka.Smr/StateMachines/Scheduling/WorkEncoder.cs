@@ -1,0 +1,66 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.StateMachines.Scheduling;
+
+/// <summary>Serializes the timer messages, effects and events of the current command, and checks that they can be read back.</summary>
+internal sealed class WorkEncoder
+{
+    private Akka.Serialization.Serialization? _serialization;
+    private PayloadFormatVersion _formatVersion;
+    private EntryKind _kind;
+
+    // Reads back what the current command produces; null if its entry is not checked.
+    private CommandReader? _checker;
+
+    /// <summary>Receives the reports about timer messages, effects and events that lose content; null if they are not checked.</summary>
+    public LossPolicy? Losses { get; set; }
+
+    /// <summary>Selects the messages that are checked for loss.</summary>
+    public MessageCheck Sample { get; set; } = new();
+
+    public void Enter(
+        EntryKind kind, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker) =>
+        (_kind, _formatVersion, _serialization, _checker) = (kind, formatVersion, serialization, checker);
+
+    /// <summary>
+    /// Serializes a timer message, effect or event. These are first read long after their command was acknowledged, so a checked command
+    /// reads them back now, and throws if that fails.
+    /// </summary>
+    public byte[] Encode(object message, string purpose, bool isCommand = false)
+    {
+        var bytes = Serialize(message, purpose);
+        if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
+        {
+            // Only a report: release 1.0.0 accepts the same entry, and other replicas sample other messages.
+            if (Losses is not null && Sample.IsDue(message) && MessageCheck.FindLoss(_serialization!, message, bytes) is { } loss)
+                Losses.ReportMessage(loss, purpose);
+            return bytes;
+        }
+
+        var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();
+        throw Unreadable(purpose, type, error);
+    }
+
+    public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(
+        $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Give the type a single public constructor, "
+        + "mark one with [JsonConstructor], or bind a serializer that can read it.");
+
+    private byte[] Serialize(object message, string purpose)
+    {
+        try
+        {
+            var guard = Losses?.GuardFor(purpose, _kind) ?? LossGuard.ForReplies(_kind.IsTolerant, isReplicated: true);
+            using (new PayloadCheckScope(_kind.IsStrict ? guard : null))
+                return UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
+        }
+        catch (LossyStateException lossy)
+        {
+            // The command of a timer or effect has no caller to see the error.
+            Losses?.Report(lossy.Loss, $"The command that produced the {purpose} has failed.");
+            throw;
+        }
+    }
+}
