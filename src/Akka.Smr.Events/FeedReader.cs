@@ -46,7 +46,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            var (page, origin) = await client.ReadPage(position.After, options.Decode).ConfigureAwait(false);
+            var (page, origin) = await client.Feed.ReadPage(position.After, options.Decode).ConfigureAwait(false);
 
             // A reader that has passed no event loses nothing in a new bootstrap.
             return CutAtUnreadable(page, origin != 0 && (page.Count > 0 || position.After > 0) ? WithOrigin(position, origin) : position);
@@ -70,10 +70,10 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         if (needsAll && first > 1)
             throw new SmrEventsGoneException(client.Group, 0, first);
         if (isNew)
-            client.WarnIfTrimmed(first);
+            client.Feed.WarnIfTrimmed(first);
 
         // A commit of zero creates the subscription at zero even if the feed was trimmed since the probe, so the first read fails then.
-        var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.SubscribeWithoutProbe(subscription))
+        var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.Feed.SubscribeWithoutProbe(subscription))
             .ConfigureAwait(false);
         return known.Outcome != SmrOutcome.Unknown
             ? new FeedPosition(known.ValueOrThrow())
@@ -85,7 +85,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
     {
         try
         {
-            if (await client.ReadEntries(after - 1).ConfigureAwait(false) is [{ EndsGap: false } found, ..])
+            if (await client.Feed.ReadEntries(after - 1).ConfigureAwait(false) is [{ EndsGap: false } found, ..])
             {
                 return found.UtcTicks == timestamp ? true : throw new SmrInvalidPositionException(
                     client.Group, after, $"the event there has the timestamp {found.UtcTicks}, but the reader expects {timestamp}");
@@ -101,7 +101,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
             // The read below reports it with the reader's own position.
         }
 
-        await client.ReadEntries(after).ConfigureAwait(false);
+        await client.Feed.ReadEntries(after).ConfigureAwait(false);
         return false;
     }
 

@@ -48,7 +48,7 @@ internal static class ProxyApi
     public static (IActorRef Proxy, RequestCompletion Caller, Task<SmrResult<T>> Result) NewCall<T>(
         this SmrClient client, CancellationToken cancellationToken)
     {
-        var caller = client.NewCaller<T>(cancellationToken);
+        var caller = client.Calls.NewCaller<T>(cancellationToken);
         return (client.Proxy, caller, caller.Result);
     }
 

@@ -1,9 +1,10 @@
 using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
-/// <content>Recovery from the permanent loss of a majority.</content>
+/// <content>The remedies for a lost majority and for a diverged replica.</content>
 public sealed partial class SmrClient
 {
     /// <summary>
@@ -46,5 +47,30 @@ public sealed partial class SmrClient
             throw new ArgumentException($"The plan is for the group \"{plan.Group}\", and not for \"{Group}\".", nameof(plan));
         RecoveryOptions.Check(options);
         return new GroupRecovery(this, progress, cancellationToken).Recover(plan, options);
+    }
+
+    /// <summary>
+    /// Replaces the state of a diverged member with the leader's, which keeps all acknowledged results. The member diverges again if its
+    /// code computes other results for later commands. It also succeeds if the member has not diverged, and is rejected without a leader.
+    /// </summary>
+    /// <param name="member">One of <see cref="GroupStatus.Members"/>.</param>
+    /// <param name="cancellationToken">Stops waiting, but does not cancel the replacement.</param>
+    public Task<SmrResult<bool>> ReplaceDivergedState(GroupMember member, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        return Calls.Administer<bool>(ReplaceState.Instance, cancellationToken, member.Address);
+    }
+
+    /// <summary>
+    /// Makes the results of a diverged member those of the group. <em>This changes acknowledged data</em>: the state, the recorded replies
+    /// and the published events become what that member's code computes from its snapshot and log. The member becomes the leader, and all
+    /// other members take its state. It also works while the group has no leader because all members have diverged.
+    /// </summary>
+    /// <param name="member">A diverged voter. Without a leader, choose the one with the longest log.</param>
+    /// <param name="cancellationToken">Stops waiting, but does not cancel the acceptance.</param>
+    public Task<SmrResult<bool>> AcceptChangedResults(GroupMember member, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        return Calls.Administer<bool>(AcceptResults.Instance, cancellationToken, member.Address);
     }
 }

@@ -2,12 +2,10 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -23,29 +21,23 @@ namespace Akka.Smr;
 /// </summary>
 public sealed partial class SmrClient
 {
-    // A stopped proxy never replies, so this token completes all pending calls when the actor system terminates.
-    private readonly CancellationToken _termination;
-
     internal SmrClient(string group, IActorRef proxy, ActorSystem system)
+        : this(group, new ProxyCalls(proxy, system))
     {
-        Group = group;
-        Proxy = proxy;
-        System = system;
-        var ended = new CancellationTokenSource();
-        _termination = ended.Token;
-        _ = system.WhenTerminated.ContinueWith(
-            _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
-    private SmrClient(string group, SmrClient other) =>
-        (Group, Proxy, System, _termination) = (group, other.Proxy, other.System, other._termination);
+    private SmrClient(string group, ProxyCalls calls) => (Group, Calls, Feed) = (group, calls, new FeedClient(group, calls));
 
     /// <summary>The group's name.</summary>
     public string Group { get; }
 
-    internal IActorRef Proxy { get; }
+    internal ProxyCalls Calls { get; }
 
-    internal ActorSystem System { get; }
+    internal FeedClient Feed { get; }
+
+    internal IActorRef Proxy => Calls.Proxy;
+
+    internal ActorSystem System => Calls.System;
 
     /// <summary>The initial members, as this node's settings list them.</summary>
     internal IReadOnlyList<MemberAddress> ListedMembers { get; init; } = [];
@@ -62,7 +54,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Execute<T>(object command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return Ask<T>(command, MessageKind.Command, cancellationToken);
+        return Calls.Ask<T>(command, MessageKind.Command, cancellationToken);
     }
 
     /// <summary>
@@ -79,7 +71,7 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(session);
-        return Ask<T>(new SmrCommand(command, session, sequence), MessageKind.Command, cancellationToken);
+        return Calls.Ask<T>(new SmrCommand(command, session, sequence), MessageKind.Command, cancellationToken);
     }
 
     /// <summary>
@@ -96,7 +88,7 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(key);
-        return Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
+        return Calls.Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
     }
 
     /// <summary>Returns the outcome of the first command with an idempotency key. It is a linearizable read, and runs no handler.</summary>
@@ -105,7 +97,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<SmrKeyOutcome>> LookUpKey(string key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return Ask<SmrKeyOutcome>(new SmrKeyLookup(key), MessageKind.Query, cancellationToken);
+        return Calls.Ask<SmrKeyOutcome>(new SmrKeyLookup(key), MessageKind.Query, cancellationToken);
     }
 
     /// <summary>Runs a query. A query writes nothing, so it is always safe to retry.</summary>
@@ -115,7 +107,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Query<T>(object query, ReadConsistency? consistency = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return Ask<T>(consistency is { } asked ? new SmrQuery(query, asked) : query, MessageKind.Query, cancellationToken);
+        return Calls.Ask<T>(consistency is { } asked ? new SmrQuery(query, asked) : query, MessageKind.Query, cancellationToken);
     }
 
     /// <summary>
@@ -129,7 +121,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Query<T>(object query, ReadBound bound, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return Ask<T>(new SmrBoundedQuery(query, bound), MessageKind.Query, cancellationToken);
+        return Calls.Ask<T>(new SmrBoundedQuery(query, bound), MessageKind.Query, cancellationToken);
     }
 
     /// <summary>
@@ -146,9 +138,7 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(at);
-        var caller = NewCaller<T>(cancellationToken);
-        Proxy.Tell(new HistoricalQueryRequest(query, at, caller), ActorRefs.NoSender);
-        return caller.Result;
+        return Calls.QueryAt<T>(query, at, cancellationToken);
     }
 
     /// <summary>
@@ -165,7 +155,7 @@ public sealed partial class SmrClient
     public async Task<long> WaitForIndexAfter(long index, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
-        var known = await LongPoll<IndexKnown>(caller => new IndexRequest(index, caller), cancellationToken).ConfigureAwait(false);
+        var known = await Calls.LongPoll<IndexKnown>(caller => new IndexRequest(index, caller), cancellationToken).ConfigureAwait(false);
 
         // This replica may lag behind the one that answered the previous call.
         return Math.Max(known.Index, index);
@@ -176,7 +166,7 @@ public sealed partial class SmrClient
     /// <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<GroupStatus> Status(CancellationToken cancellationToken = default) =>
-        (await AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false)).Status;
+        (await Calls.AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false)).Status;
 
     /// <summary>
     /// Returns the current status of a member's replica, on any node. Throws <see cref="SmrRejectedException"/> if it does not answer
@@ -187,21 +177,22 @@ public sealed partial class SmrClient
     public async Task<GroupStatus> StatusOf(GroupMember member, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return (await AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken, member.Address).ConfigureAwait(false)).Status;
+        return (await Calls.AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken, member.Address).ConfigureAwait(false)).Status;
     }
 
     /// <summary>
     /// Returns the digest of this node's replica at its applied index. Throws <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<StateDigest> Digest(CancellationToken cancellationToken = default) =>
-        (await AdminQuery<DigestAnswer>(GetDigest.Instance, cancellationToken).ConfigureAwait(false)).Digest;
+        (await Calls.AdminQuery<DigestAnswer>(GetDigest.Instance, cancellationToken).ConfigureAwait(false)).Digest;
 
     /// <summary>
     /// Returns up to 1000 of the log entries in an inclusive index range that this node's replica still holds. Throws
     /// <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<IReadOnlyList<LogLine>> Log(long from, long to, CancellationToken cancellationToken = default) =>
-        (await AdminQuery<LogDescription>(new GetLog(new LogIndex(from), new LogIndex(to)), cancellationToken).ConfigureAwait(false)).Lines;
+        (await Calls.AdminQuery<LogDescription>(new GetLog(new LogIndex(from), new LogIndex(to)), cancellationToken)
+            .ConfigureAwait(false)).Lines;
 
     /// <summary>
     /// Transfers leadership to the named member, or to the most suitable member if the name is empty. It also succeeds if that member is
@@ -210,12 +201,12 @@ public sealed partial class SmrClient
     public Task<SmrResult<bool>> TransferLeadership(string to, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(to);
-        return Administer<bool>(new TransferLeadership(to), cancellationToken);
+        return Calls.Administer<bool>(new TransferLeadership(to), cancellationToken);
     }
 
     /// <summary>Makes this node's replica take a snapshot now.</summary>
     public Task<SmrResult<bool>> TakeSnapshot(CancellationToken cancellationToken = default) =>
-        Administer<bool>(DemandSnapshot.Instance, cancellationToken);
+        Calls.Administer<bool>(DemandSnapshot.Instance, cancellationToken);
 
     /// <summary>Makes a member's replica, on any node, take a snapshot now.</summary>
     /// <param name="member">One of <see cref="GroupStatus.Members"/>.</param>
@@ -225,7 +216,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<bool>> TakeSnapshotOn(GroupMember member, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return Administer<bool>(DemandSnapshot.Instance, cancellationToken, member.Address);
+        return Calls.Administer<bool>(DemandSnapshot.Instance, cancellationToken, member.Address);
     }
 
     /// <summary>
@@ -233,7 +224,7 @@ public sealed partial class SmrClient
     /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
     /// </summary>
     public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
-        Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
+        Calls.Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
 
     /// <summary>Adds a voting member once it has caught up. Its node must be running and waiting to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>
@@ -267,7 +258,8 @@ public sealed partial class SmrClient
     public Task<SmrResult<bool>> ChangePriority(string name, int priority, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return Administer<bool>(new ChangeMembership(MembershipStep.ChangePriority, name, "") { Priority = priority }, cancellationToken);
+        return Calls.Administer<bool>(
+            new ChangeMembership(MembershipStep.ChangePriority, name, "") { Priority = priority }, cancellationToken);
     }
 
     /// <summary>Promotes a learner to a voter.</summary>
@@ -296,7 +288,7 @@ public sealed partial class SmrClient
     /// Rejected if the parameters fail <see cref="LeaseTerms.AreValid"/>, or if heartbeats could not renew the lease in time.
     /// </summary>
     public Task<SmrResult<bool>> ChangeLease(LeaseTerms? terms, CancellationToken cancellationToken = default) =>
-        Administer<bool>(new ChangeLease(terms), cancellationToken);
+        Calls.Administer<bool>(new ChangeLease(terms), cancellationToken);
 
     /// <summary>
     /// Changes the group's session limits; <see cref="GroupStatus.Sessions"/> reports the active ones. The limits determine which commands
@@ -307,7 +299,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<bool>> ChangeSessions(SessionOptions limits, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(limits);
-        return Administer<bool>(new ChangeSessions(limits), cancellationToken);
+        return Calls.Administer<bool>(new ChangeSessions(limits), cancellationToken);
     }
 
     private Task<SmrResult<bool>> Change(
@@ -315,47 +307,19 @@ public sealed partial class SmrClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(address);
-        return Administer<bool>(new ChangeMembership(step, name, address) { Force = force }, cancellationToken);
+        return Calls.Administer<bool>(new ChangeMembership(step, name, address) { Force = force }, cancellationToken);
     }
 
     /// <summary>Returns a client of another group with the same proxy, which must serve all groups.</summary>
-    internal SmrClient For(string group) => new(group, this);
-
-    internal TaskRequestCompletion<T> NewCaller<T>(CancellationToken cancellationToken)
-    {
-        var caller = new TaskRequestCompletion<T>(Continuations.In(System));
-        caller.StopWaitingWith(cancellationToken, _termination);
-        return caller;
-    }
-
-    private Task<SmrResult<T>> Ask<T>(object message, MessageKind intent, CancellationToken cancellationToken)
-    {
-        var caller = NewCaller<T>(cancellationToken);
-        Proxy.Tell(new ClientRequest(message, intent, caller), ActorRefs.NoSender);
-        return caller.Result;
-    }
-
-    private Task<SmrResult<T>> Administer<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
-    {
-        var caller = NewCaller<T>(cancellationToken);
-        Proxy.Tell(new AdministrationRequest(message, caller) { At = at }, ActorRefs.NoSender);
-        return caller.Result;
-    }
+    internal SmrClient For(string group) => new(group, Calls);
 
     /// <summary>Like <see cref="StatusOf"/>, for a verdict on the group's health.</summary>
     internal async Task<GroupStatus> StatusWithLinksOf(GroupMember member) =>
-        (await AdminQuery<StatusReport>(GetStatus.WithLinks, CancellationToken.None, member.Address).ConfigureAwait(false)).Status;
+        (await Calls.AdminQuery<StatusReport>(GetStatus.WithLinks, CancellationToken.None, member.Address).ConfigureAwait(false)).Status;
 
     /// <summary>Sends a <see cref="DemandSnapshot.PurgeUpTo"/>. The value is a <see cref="FilesPurged"/>, or true from 1.1.0.</summary>
     internal Task<SmrResult<object>> PurgeFilesOn(GroupMember member, long upTo, CancellationToken cancellationToken) =>
-        Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
-
-    private async Task<T> AdminQuery<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
-    {
-        var result = await Administer<T>(message, cancellationToken, at).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        return result.IsDone ? result.Value! : throw new SmrRejectedException(SmrRejection.Unavailable, result.Detail ?? "");
-    }
+        Calls.Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
 
     /// <summary>The former name of <see cref="WaitForIndexAfter"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

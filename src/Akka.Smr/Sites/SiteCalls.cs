@@ -91,7 +91,7 @@ internal sealed class SiteCalls(
 
     private async Task<List<SiteReport>> Ask(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay)
     {
-        var caller = anchor.NewCaller<List<SiteReport>>(cancellationToken);
+        var caller = anchor.Calls.NewCaller<List<SiteReport>>(cancellationToken);
         anchor.Proxy.Tell(new SiteSurveyRequest(request, [.. addresses], caller) { Delay = delay }, ActorRefs.NoSender);
         var result = await caller.Result.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

@@ -195,7 +195,7 @@ public sealed class RegionBackupWorldTests : IDisposable
         {
             var (feed, after) = (new FeedPage(), 0L);
             var client = Smr.Get(world[shard.Members[0]].System).Client($"orders.{shard.Number}");
-            while (world.RunUntil(client.ReadEntries(after), Long) is [.., var last] entries)
+            while (world.RunUntil(client.Feed.ReadEntries(after), Long) is [.., var last] entries)
             {
                 entries.ForEach(entry => feed.With(shard.Number, entry));
                 after = last.Sequence;

@@ -61,5 +61,5 @@ public sealed partial class SmrClient
     }
 
     internal Task<SmrResult<BackupPart>> AskForBackup(ReadBackup request, string? at, CancellationToken cancellationToken) =>
-        Administer<BackupPart>(request, cancellationToken, at);
+        Calls.Administer<BackupPart>(request, cancellationToken, at);
 }

@@ -222,7 +222,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         RecoveryRequest request, IReadOnlyList<string> addresses, Predicate<SurvivorReport> isSettled, bool discovers = false,
         bool needsOnlyOne = false)
     {
-        var caller = client.NewCaller<List<SurvivorReport>>(cancellationToken);
+        var caller = client.Calls.NewCaller<List<SurvivorReport>>(cancellationToken);
         var survey = new SurveyRequest(request, addresses, isSettled, caller) { Discovers = discovers, NeedsOnlyOne = needsOnlyOne };
         client.Proxy.Tell(survey, ActorRefs.NoSender);
         var result = await caller.Result.ConfigureAwait(false);
