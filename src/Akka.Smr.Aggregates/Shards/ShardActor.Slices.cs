@@ -31,27 +31,29 @@ internal sealed partial class ShardActor
     private void DeclareHandovers()
     {
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
-        DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Advance);
-        DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Receive);
-        DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
-        DeclareHandoverStep<ForkedTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
-        DeclareHandoverStep<KeyTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Receive(step.Chunk));
-        DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Reject);
-        DeclareShardCommand<StopHandovers>(_slices.Stop);
+        DeclareHandoverStep<AdvanceHandover>(static step => step.Handover.Number, _slices.Source.Advance);
+        DeclareHandoverStep<TransferChunk>(static step => step.Batch.Handover, _slices.Target.Receive);
+        DeclareHandoverStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => _slices.Target.Receive(step.Chunk));
+        DeclareHandoverStep<ForkedTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Target.Receive(step.Chunk));
+        DeclareHandoverStep<KeyTransfer>(static step => step.Chunk.Batch.Handover, step => _slices.Target.Receive(step.Chunk));
+        DeclareHandoverStep<RejectTransferBatch>(static step => step.Batch.Handover, _slices.Target.Reject);
+        DeclareShardCommand<StopHandovers>(_slices.Recovery.Stop);
         DeclareShardCommand<GetSliceOwner>(request => Redirect(request.Slice) ?? new WrongShard(_slices.ShardOf(request.Slice)));
-        DeclareShardCommand<AssignSlices>(assign => _slices.Assign(assign, fork: null));
-        DeclareShardCommand<AssignForkedSlices>(assign => _slices.Assign(assign.Assignment, assign.Fork));
+        DeclareShardCommand<AssignSlices>(assign => _slices.Recovery.Assign(assign, fork: null));
+        DeclareShardCommand<AssignForkedSlices>(assign => _slices.Recovery.Assign(assign.Assignment, assign.Fork));
         DeclareShardCommand<PurgeFeed>(purge => _api.PurgeFeed(purge.UpTo));
         DeclareShardCommand<PurgeReplies>(purge => ShardPurge.RedactReplies(purge, _api, _store.Keys));
         _api.Declare(new Handler<CountOrphanedEffects>(_ => ShardPurge.CountOrphanedEffects(_api, _store), isQuery: true));
-        _api.DeclareSuccession(_slices.OnSuccession);
-        _api.DeclareSuccession(_slices.MarkForked);
-        _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
+        _api.DeclareSuccession(_slices.Recovery.OnSuccession);
+        _api.DeclareSuccession(_slices.Recovery.MarkForked);
+        _api.Declare(new Handler<ReadTransferChunk>(_slices.Source.Read, isQuery: true));
         _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));
     }
 
     private void DeclareHandoverStep<T>(Func<T, long> handoverOf, Func<T, object> run) => DeclareShardCommand<T>(
-        step => _slices.IsStopped(handoverOf(step)) ? Fail("A recovery of the shard or its region has stopped this handover.") : run(step));
+        step => _slices.Recovery.IsStopped(handoverOf(step))
+            ? Fail("A recovery of the shard or its region has stopped this handover.")
+            : run(step));
 
     private WrongShard? Redirect(int slice) => _slices.Ownership.IsUnconfirmed ? new WrongShard(0)
         : _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));

@@ -30,16 +30,16 @@ internal sealed partial class ShardActor
         DeclareShardCommand<TransactionMessage>(message => RunUndecided(message.Id, message.Attempt, "transactions"));
         _api.Declare(new Handler<GetTransactions>(query => ListTransactions(options.Number, query.SharedWith), isQuery: true));
         _api.Declare(new Handler<GetHoldings>(
-            _ => _slices.Describe() with
+            _ => _slices.Recovery.Describe() with
             {
                 Host = _slices.Clock.Restored is not null || _slices.Ownership.IsUnconfirmed ? options.DescribeHost(system) : null,
                 History = options.History,
             },
             isQuery: true));
         DeclareShardCommand<ForgetRegion>(forget => Forget(forget, options.Number));
-        DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Confirm(confirm));
-        DeclareShardCommand<AwaitComparison>(_slices.RequireComparison);
-        _api.DeclareSuccession(_slices.RequireVerification);
+        DeclareShardCommand<ConfirmTransactions>(confirm => _slices.Recovery.Confirm(confirm));
+        DeclareShardCommand<AwaitComparison>(_slices.Recovery.RequireComparison);
+        _api.DeclareSuccession(_slices.Recovery.RequireVerification);
     }
 
     /// <summary>Runs only in a shard that still replicates commands.</summary>
