@@ -13,25 +13,28 @@ namespace Akka.Smr.Aggregates.Placement;
 /// replacement. From version 3 on, the plan of a region that an earlier version has created keeps <see cref="BootstrapRecords"/> too.
 /// </remarks>
 [StateMachineVersion(3, Since = 1)]
-internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState>
+internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
 {
+    private readonly MoveScheduler _moves;
+
     /// <param name="hasMoved">Tells whether a plan has this node at another address. Only queries may depend on it.</param>
     public PlacementCoordinator(Func<RegionPlan, bool> hasMoved)
         : base(new PlanState(new RegionPlan(), null))
     {
+        _moves = new MoveScheduler(Effects, Apply);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
         Query<GetPlan>((state, query) => UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan) });
         Query<ShowPlan>(static (state, _) => state.Plan);
         Query<ReadPlan>((state, query) => PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan) });
-        Command<ReplicaAdded>((state, done) => WithoutReply(OnReplicaAdded(state, done)));
-        Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
+        Command<ReplicaAdded>((state, done) => WithoutReply(_moves.OnReplicaAdded(state, done)));
+        Command<ReplicaRemoved>((state, done) => WithoutReply(_moves.OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(
             (state, failed) => WithoutReply(
                 failed.Message is RunHandover effect
-                    ? RetryHandover(state, effect.Handover.Number)
-                    : OnEffectGivenUp(state, failed.Message)));
-        Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : OnReplicaLost(state, lost)));
-        Command<PauseMoves>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
+                    ? _moves.RetryHandover(state, effect.Handover.Number)
+                    : _moves.OnEffectGivenUp(state, failed.Message)));
+        Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : _moves.OnReplicaLost(state, lost)));
+        Command<PauseMoves>((state, command) => AdvanceAndReply(state.WithNextPlan(state.Plan with { IsHeld = command.IsHeld })));
         Command<EnableDecisions>(SwitchToDecisions);
         Command<RecordBootstraps>((state, command) =>
         {
@@ -42,28 +45,67 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
         DeclareRecovery();
-        DeclareRestore();
-        DeclareSites();
         Snapshot(static state => state, static state => state);
+    }
+
+    private void DeclareGrowth()
+    {
+        Query<ShowLoad>(static (state, _) => new RegionLoad([.. state.Growth?.Loads.Values ?? []]));
+        Command<ShardStatsReport>((state, report) =>
+            WithoutReply(
+                _moves.Advance(
+                    state with
+                    {
+                        Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime)
+                    })));
+        Command<ReserveShardNumbers>(static (state, command) =>
+            WithoutReply(state with { Growth = (state.Growth ?? new GrowthState(new GrowthSettings())).Reserve(command.Numbers) }));
+        Command<HandoverCompleted>((state, done) =>
+            WithoutReply(_moves.Advance(_moves.StartNewHandovers(state, _moves.SplitMerge(state).CompleteHandover(done)))));
+        Command<SplitShard>((state, command) => _moves.SplitMerge(state).SplitRefusal(command.Shard) is { } reason
+            ? (state, Fail($"Shard {command.Shard} can't split: {reason}."))
+            : AdvanceAndReply(_moves.StartNewHandovers(state, _moves.SplitMerge(state).Split(command.Shard))));
+        Command<MergeShard>((state, command) => _moves.SplitMerge(state).MergeRefusal(command.Shard, command.Into) is { } reason
+            ? (state, Fail($"Shard {command.Shard} can't merge into {command.Into}: {reason}."))
+            : AdvanceAndReply(_moves.StartNewHandovers(state, _moves.SplitMerge(state).Merge(command.Shard, command.Into))));
+    }
+
+    private void DeclareRecovery()
+    {
+        var recovery = new PlanRecovery(new StateMachineApi(this), Apply, _moves);
+        DeclareSuccession((state, succession) => succession.IsRecovery ? recovery.OnRecovered(state, succession) : state);
+        Command<BeginRecovery>((state, _) =>
+        {
+            var next = recovery.StopForRecovery(state, (state.Recovery ?? new RecoveryState()) with { BegunAt = Apply.ClusterTime });
+            return (next, next.Recovery);
+        });
+        Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? PlanRecovery.Place(state, command) : state, true));
+        Command<RecordFindings>(static (state, found) =>
+            (state.Plan.IsRecovering ? PlanRecovery.Record(state, found) : state, state.Plan.IsRecovering));
+        Command<FinishRecovery>((state, command) =>
+        {
+            var next = state.Plan.IsRecovering ? recovery.Finish(state, command) : state;
+            return (next, next.Recovery);
+        });
+        Command<ShardsResumed>(static (state, _) =>
+            (state.Plan.IsSuspended ? state.WithNextPlan(state.Plan with { IsSuspended = false }) : state, true));
+        Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
 
     private static PlanUpdate UpdateSince(PlanState state, long known) => new(state.Plan.Version > known ? state.Plan : null);
 
     private static (PlanState Next, object? Reply) WithoutReply(PlanState next) => (next, null);
 
-    private static PlanState Changed(PlanState state, RegionPlan plan) =>
-        state with { Plan = plan with { Version = state.Plan.Version + 1 } };
-
     private static (PlanState Next, object? Reply) SwitchToDecisions(PlanState state, EnableDecisions command)
     {
         if (!state.Plan.ReplicatesDecisions && !(command.OnlyIfNew && state.Plan.IsFounded))
-            state = Changed(state, state.Plan with { ReplicatesDecisions = true });
+            state = state.WithNextPlan(state.Plan with { ReplicatesDecisions = true });
         return (state, state.Plan);
     }
 
     private (PlanState Next, object? Reply) AdvanceAndReply(PlanState state)
     {
-        var next = Advance(state);
+        var next = _moves.Advance(state);
         return (next, next.Plan);
     }
 
@@ -79,7 +121,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
             return (state, new PlanUpdate(state.Plan));
         }
 
-        var next = Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
+        var next = _moves.Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
         return (next, UpdateSince(next, node.Known));
     }
 
@@ -97,7 +139,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
                 $"The region has no node {command.Node}; it has "
                 + $"{string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
         var nodes = state.Plan.Nodes.Select(known => known == node ? node with { IsLeaving = command.IsLeaving } : known);
-        return AdvanceAndReply(Changed(state, state.Plan with { Nodes = [.. nodes] }));
+        return AdvanceAndReply(state.WithNextPlan(state.Plan with { Nodes = [.. nodes] }));
     }
 
     private (PlanState Next, object? Reply) MoveManually(PlanState state, MoveMember command)
@@ -113,95 +155,19 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
             : null;
         if (reason is not null)
             return (state, Fail($"A member can't move from {command.From} to {command.To}: {reason}."));
-        var next = StartMove(state, new Move(command.Group, command.To, command.From));
+        var next = _moves.StartMove(state, new Move(command.Group, command.To, command.From));
         return (next, next.Plan);
     }
 
-    /// <summary>Starts as many moves and handovers as the limits allow, and chooses the preferred leaders of the other groups.</summary>
-    private PlanState Advance(PlanState state)
+    /// <summary>Applies a heartbeat. If it bootstraps the region from a backup, the handovers that were open at the cut continue.</summary>
+    private PlanState Register(PlanState state, NodeHeartbeat node)
     {
-        if (state.Plan.IsRecovering)
-            return state;
-        var now = Apply.ClusterTime;
-        state = SplitMerge(state).RemoveUnusedShards();
-        while (state is { Parameters: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
-            && plan.Groups.Count(
-                group => group.IsMoving && (Apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
-        {
-            if (Rebalancer.Of(plan, Liveness) is { } move)
-                state = StartMove(state, move);
-            else if (Apply.Version > 1 && Rebalancer.FindSurplusMember(plan, Liveness) is var (group, member))
-                state = StartRemoval(state, group, member);
-            else
-                break;
-        }
-
-        while (SplitMerge(state).Next() is { } next)
-            state = StartNewHandovers(state, next);
-        return state.Plan is { IsFounded: true, IsHeld: false }
-            ? state with { Plan = LeaderBalancer.Balance(state.Plan, Liveness, state.Growth?.Loads) }
-            : state;
-
-        NodeLiveness Liveness(RegionNode node) => state.LivenessOf(node, now);
-    }
-
-    private PlanState StartMove(PlanState state, Move move)
-    {
-        var group = state.Plan.Groups.First(group => group.Number == move.Group);
-        var target = state.Plan.Find(move.To)!;
-        Effects.Run(new AddReplica(move.Group, target.Name, target.Address, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Joining = move.To, Leaving = move.From }) };
-    }
-
-    private PlanState OnReplicaAdded(PlanState state, ReplicaAdded done)
-    {
-        if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
-            return state;
-        group = group with { Members = [.. group.Members, done.Node], Joining = null, HasMoved = true };
-        if (group.MembersSinceRecovery.Count > 0)
-            group = group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Union([done.Node])] };
-        state = state with { Plan = state.Plan.With(group) };
-        if (group.Leaving is { } leaver)
-            Effects.Run(new RemoveReplica(group.Number, leaver, state.Plan.AddressesOf(group)));
-        return Advance(state);
-    }
-
-    private PlanState OnReplicaRemoved(PlanState state, ReplicaRemoved done)
-    {
-        if (state.Plan.Find(done.Group) is not { } group || group.Leaving != done.Node)
-            return state;
-        group = group with { Members = [.. group.Members.Where(member => member != done.Node)], Leaving = null, HasMoved = true };
-        return Advance((state with { Plan = state.Plan.With(group) }).RemoveGoneNodes(Apply.ClusterTime));
-    }
-
-    private PlanState OnReplicaLost(PlanState state, ReplicaLost lost)
-    {
-        var group = state.Plan.Find(lost.Group);
-        if (state.Plan.IsHeld || group is null or { IsMoving: true } or { Members.Count: 1 } || !group.Members.Contains(lost.Node))
-            return state;
-        return StartRemoval(state, group, lost.Node);
-    }
-
-    private PlanState StartRemoval(PlanState state, RegionGroup group, string member)
-    {
-        Effects.Run(new RemoveReplica(group.Number, member, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Leaving = member }) };
-    }
-
-    /// <summary>
-    /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
-    /// the plan does not list. A failed removal is retried.
-    /// </summary>
-    private PlanState OnEffectGivenUp(PlanState state, object call)
-    {
-        var (number, node) = call switch
-        {
-            AddReplica add => (add.Group, add.Node),
-            RemoveReplica remove => (remove.Group, remove.Node),
-            _ => throw new InvalidOperationException($"The placement coordinator has no effect of type {call.GetType()}."),
-        };
-        if (state.Plan.Find(number) is not { } group || (call is AddReplica ? group.Joining : group.Leaving) != node)
-            return state;
-        return StartRemoval(state, group with { Joining = null }, node);
+        var next = state.WithHeartbeat(node, Apply.ClusterTime);
+        if (state.Plan.IsFounded || !next.Plan.IsFounded || node.Backup is not { } backup)
+            return next;
+        next = RestoredPlan.Restore(next, backup, Apply.UtcNow);
+        foreach (var handover in next.Plan.Handovers)
+            _moves.StartHandover(handover, next.Plan);
+        return next;
     }
 }

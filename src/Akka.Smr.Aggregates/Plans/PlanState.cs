@@ -19,6 +19,9 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public RecoveryState? Recovery { get; init; }
 
+    /// <summary>Replaces the plan, and gives it the next version.</summary>
+    public PlanState WithNextPlan(RegionPlan plan) => this with { Plan = plan with { Version = Plan.Version + 1 } };
+
     /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
     public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {

@@ -3,35 +3,17 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Placement;
 
-/// <content>
+/// <summary>
 /// The coordinator's part in a recovery. The plan and the shards may each have lost the end of their logs, so the plan stands still while
 /// the operator's call finds out what the shards hold.
-/// </content>
-internal sealed partial class PlacementCoordinator
+/// </summary>
+internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, MoveScheduler moves)
 {
     // The lost part of the log may have used further numbers, and nodes may still store data under them.
     private const int ShardNumberGap = 100;
     private const long HandoverNumberGap = 1_000_000;
 
-    private void DeclareRecovery()
-    {
-        DeclareSuccession((state, succession) => succession.IsRecovery ? OnRecovered(state, succession) : state);
-        Command<BeginRecovery>((state, _) =>
-        {
-            var next = StopForRecovery(state, (state.Recovery ?? new RecoveryState()) with { BegunAt = Apply.ClusterTime });
-            return (next, next.Recovery);
-        });
-        Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? Place(state, command) : state, true));
-        Command<RecordFindings>(static (state, found) =>
-            (state.Plan.IsRecovering ? Record(state, found) : state, state.Plan.IsRecovering));
-        Command<FinishRecovery>((state, command) =>
-        {
-            var next = state.Plan.IsRecovering ? Finish(state, command) : state;
-            return (next, next.Recovery);
-        });
-    }
-
-    private PlanState OnRecovered(PlanState state, Succession succession)
+    public PlanState OnRecovered(PlanState state, Succession succession)
     {
         succession.SuspendsScheduledWork = false;
         var members = succession.Members.Select(static member => new RegionNode(member.Name, member.Address, "")).ToList();
@@ -50,9 +32,8 @@ internal sealed partial class PlacementCoordinator
             recovery with { MinVersion = succession.UtcMicroseconds });
     }
 
-    private PlanState StopForRecovery(PlanState state, RecoveryState recovery)
+    public PlanState StopForRecovery(PlanState state, RecoveryState recovery)
     {
-        var api = new StateMachineApi(this);
         foreach (var (id, _) in api.Effects.ToList())
             api.RemoveEffect(id);
 
@@ -62,10 +43,10 @@ internal sealed partial class PlacementCoordinator
             IsRecovering = true,
             Groups = [.. state.Plan.Groups.Select(static group => group with { HasMoved = group.HasMoved || !group.IsUnused })],
         };
-        return Changed(state, plan) with { Recovery = recovery with { LastHandover = state.Growth?.LastHandover ?? 0 } };
+        return state.WithNextPlan(plan) with { Recovery = recovery with { LastHandover = state.Growth?.LastHandover ?? 0 } };
     }
 
-    private static PlanState Place(PlanState state, PlaceShards command)
+    public static PlanState Place(PlanState state, PlaceShards command)
     {
         var plan = command.Shards.Aggregate(state.Plan, Place);
         return state with { Plan = plan with { Version = Math.Max(state.Plan.Version + 1, state.Recovery!.MinVersion) } };
@@ -91,7 +72,7 @@ internal sealed partial class PlacementCoordinator
         };
     }
 
-    private static PlanState Record(PlanState state, RecordFindings found)
+    public static PlanState Record(PlanState state, RecordFindings found)
     {
         if (found is { RecoveredShards: [], Doubts: [], AbandonedShards: [] })
             return state;
@@ -99,7 +80,7 @@ internal sealed partial class PlacementCoordinator
             ? state.Recovery with { RecoveredShards = [], LostShards = [], Doubts = [] }
             : state.Recovery;
         var plan = state.Plan with { AbandonedShards = [.. state.Plan.AbandonedShards.Union(found.AbandonedShards).Order()] };
-        return Changed(state, plan) with
+        return state.WithNextPlan(plan) with
         {
             Recovery = before with
             {
@@ -114,7 +95,32 @@ internal sealed partial class PlacementCoordinator
         };
     }
 
-    private PlanState Finish(PlanState state, FinishRecovery command)
+    /// <summary>Moves the plan to the site that has become the primary. That happens during a recovery, so nothing else moves.</summary>
+    public PlanState Adopt(PlanState state, AdoptSite command)
+    {
+        var (plan, now) = (state.Plan, apply.ClusterTime);
+        var groups = plan.Groups.Where(group => !command.UnusedShards.Contains(group.Number)).ToList();
+        var nodes = plan.Nodes.Where(node => !command.Nodes.Contains(node.Name) || groups.Exists(group => group.Needs(node.Name))).ToList();
+
+        // Data that this site has outside the members is a standby's copy, so it may be erased.
+        if (nodes.Count < plan.Nodes.Count)
+            groups = groups.ConvertAll(static group => group with { MembersSinceRecovery = [] });
+        return state with
+        {
+            Plan = plan with
+            {
+                Version = Math.Max(plan.Version + 1, state.Recovery!.MinVersion),
+                IsRecovering = plan.IsFounded,
+                Groups = groups,
+                Handovers = [.. plan.Handovers.Where(handover => !command.UnusedShards.Contains(handover.To))],
+
+                // A standby sends no heartbeats, so its nodes would count as gone.
+                Nodes = [.. nodes.Select(node => node with { HeardAt = now })],
+            },
+        };
+    }
+
+    public PlanState Finish(PlanState state, FinishRecovery command)
     {
         var (recovery, growth) = (state.Recovery!, state.Growth ?? new GrowthState(new GrowthSettings()));
         var lastHandover = Math.Max(growth.LastHandover, command.LastHandover);
@@ -132,15 +138,8 @@ internal sealed partial class PlacementCoordinator
             Groups = [.. state.Plan.Groups.Where(group => !state.Plan.AbandonedShards.Contains(group.Number))
                 .Select(static group => group with { IsUnused = false })],
         };
-        foreach (var group in plan.Groups)
-        {
-            if (group.Joining is { } joining && plan.Find(joining) is { } target)
-                Effects.Run(new AddReplica(group.Number, target.Name, target.Address, plan.AddressesOf(group)));
-            else if (group.Leaving is { } leaving)
-                Effects.Run(new RemoveReplica(group.Number, leaving, plan.AddressesOf(group)));
-        }
-
-        return Advance(state with
+        moves.ResumeMoves(plan);
+        return moves.Advance(state with
         {
             Plan = plan,
             Recovery = recovery with { IsFinished = true },

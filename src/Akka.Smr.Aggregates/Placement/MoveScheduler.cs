@@ -1,0 +1,135 @@
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Placement;
+
+/// <summary>Starts the replica moves and handovers of a plan as effects of the coordinator, and records their results.</summary>
+internal sealed class MoveScheduler(ReplicatedEffects effects, ApplyContext apply)
+{
+    /// <summary>Starts as many moves and handovers as the limits allow, and chooses the preferred leaders of the other groups.</summary>
+    public PlanState Advance(PlanState state)
+    {
+        if (state.Plan.IsRecovering)
+            return state;
+        var now = apply.ClusterTime;
+        state = SplitMerge(state).RemoveUnusedShards();
+        while (state is { Parameters: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
+            && plan.Groups.Count(
+                group => group.IsMoving && (apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
+        {
+            if (Rebalancer.Of(plan, Liveness) is { } move)
+                state = StartMove(state, move);
+            else if (apply.Version > 1 && Rebalancer.FindSurplusMember(plan, Liveness) is var (group, member))
+                state = StartRemoval(state, group, member);
+            else
+                break;
+        }
+
+        while (SplitMerge(state).Next() is { } next)
+            state = StartNewHandovers(state, next);
+        return state.Plan is { IsFounded: true, IsHeld: false }
+            ? state with { Plan = LeaderBalancer.Balance(state.Plan, Liveness, state.Growth?.Loads) }
+            : state;
+
+        NodeLiveness Liveness(RegionNode node) => state.LivenessOf(node, now);
+    }
+
+    public PlanState StartMove(PlanState state, Move move)
+    {
+        var group = state.Plan.Groups.First(group => group.Number == move.Group);
+        var target = state.Plan.Find(move.To)!;
+        effects.Run(new AddReplica(move.Group, target.Name, target.Address, state.Plan.AddressesOf(group)));
+        return state with { Plan = state.Plan.With(group with { Joining = move.To, Leaving = move.From }) };
+    }
+
+    public PlanState OnReplicaAdded(PlanState state, ReplicaAdded done)
+    {
+        if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
+            return state;
+        group = group with { Members = [.. group.Members, done.Node], Joining = null, HasMoved = true };
+        if (group.MembersSinceRecovery.Count > 0)
+            group = group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Union([done.Node])] };
+        state = state with { Plan = state.Plan.With(group) };
+        if (group.Leaving is { } leaver)
+            effects.Run(new RemoveReplica(group.Number, leaver, state.Plan.AddressesOf(group)));
+        return Advance(state);
+    }
+
+    public PlanState OnReplicaRemoved(PlanState state, ReplicaRemoved done)
+    {
+        if (state.Plan.Find(done.Group) is not { } group || group.Leaving != done.Node)
+            return state;
+        group = group with { Members = [.. group.Members.Where(member => member != done.Node)], Leaving = null, HasMoved = true };
+        return Advance((state with { Plan = state.Plan.With(group) }).RemoveGoneNodes(apply.ClusterTime));
+    }
+
+    public PlanState OnReplicaLost(PlanState state, ReplicaLost lost)
+    {
+        var group = state.Plan.Find(lost.Group);
+        if (state.Plan.IsHeld || group is null or { IsMoving: true } or { Members.Count: 1 } || !group.Members.Contains(lost.Node))
+            return state;
+        return StartRemoval(state, group, lost.Node);
+    }
+
+    /// <summary>
+    /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
+    /// the plan does not list. A failed removal is retried.
+    /// </summary>
+    public PlanState OnEffectGivenUp(PlanState state, object call)
+    {
+        var (number, node) = call switch
+        {
+            AddReplica add => (add.Group, add.Node),
+            RemoveReplica remove => (remove.Group, remove.Node),
+            _ => throw new InvalidOperationException($"The placement coordinator has no effect of type {call.GetType()}."),
+        };
+        if (state.Plan.Find(number) is not { } group || (call is AddReplica ? group.Joining : group.Leaving) != node)
+            return state;
+        return StartRemoval(state, group with { Joining = null }, node);
+    }
+
+    public SplitMergePolicy SplitMerge(PlanState state) => new(state, apply.ClusterTime);
+
+    /// <summary>Starts an effect for each new handover.</summary>
+    public PlanState StartNewHandovers(PlanState before, PlanState after)
+    {
+        foreach (var handover in after.Plan.Handovers.Where(handover => handover.Number > before.Growth!.LastHandover))
+            StartHandover(handover, after.Plan);
+        return after;
+    }
+
+    /// <summary>
+    /// Retries a handover. A handover is never abandoned: only the shards know where its slices are, and some may be out of service.
+    /// </summary>
+    public PlanState RetryHandover(PlanState state, long number)
+    {
+        foreach (var handover in state.Plan.Handovers.Where(handover => handover.Number == number))
+            StartHandover(handover, state.Plan);
+        return state;
+    }
+
+    public void StartHandover(RegionHandover handover, RegionPlan plan) =>
+        effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To))
+        {
+            NeedsRecord = plan.Groups.Any(
+                shard => (shard.Number == handover.From || shard.Number == handover.To) && BootstrapRecords.AwaitsRecord(plan, shard)),
+        });
+
+    /// <summary>Starts the effects of the moves in progress again, after a recovery has removed them.</summary>
+    public void ResumeMoves(RegionPlan plan)
+    {
+        foreach (var group in plan.Groups)
+        {
+            if (group.Joining is { } joining && plan.Find(joining) is { } target)
+                effects.Run(new AddReplica(group.Number, target.Name, target.Address, plan.AddressesOf(group)));
+            else if (group.Leaving is { } leaving)
+                effects.Run(new RemoveReplica(group.Number, leaving, plan.AddressesOf(group)));
+        }
+    }
+
+    private PlanState StartRemoval(PlanState state, RegionGroup group, string member)
+    {
+        effects.Run(new RemoveReplica(group.Number, member, state.Plan.AddressesOf(group)));
+        return state with { Plan = state.Plan.With(group with { Leaving = member }) };
+    }
+}
