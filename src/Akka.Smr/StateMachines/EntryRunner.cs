@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Keys;
+using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
@@ -14,8 +15,10 @@ namespace Akka.Smr.StateMachines;
 /// Applies log entries of all kinds in order. It checks the session table before a command, and records the outcome in the session and the
 /// digest afterwards. A command's failure is an outcome; an exception from this class means that this replica cannot continue.
 /// </summary>
-internal sealed partial class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
+internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
 {
+    private readonly DecisionEntries _decisions = new(versions);
+
     /// <summary>The position of the last applied entry.</summary>
     public Position Position { get; private set; }
 
@@ -49,8 +52,17 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     /// <summary>Compares the results with the leader's receipts.</summary>
     public ResultLedger Results { get; } = new(command => versions.Current.Commands.NameOf(command));
 
-    /// <summary>True if this entry's result is not compared with the recorded one, because an operator has accepted it.</summary>
-    public bool AcceptsResultsAt(LogIndex index) => Results.PendingAcceptance is not null && index > Position.At.Index;
+    /// <summary>
+    /// True once the group has switched to decisions. Entries after the switch carry their own results, and need no receipt.
+    /// </summary>
+    public bool ReplicatesDecisions => ScheduledWork.Decisions.IsOn;
+
+    public DecisionProgress DecisionProgress => _decisions.Progress;
+
+    public int ActiveVersion => versions.ActiveVersion;
+
+    /// <summary>Voids the decisions that were made before the entry that is being applied.</summary>
+    public void InvalidateDecisions() => ScheduledWork.Decisions.Invalidate(Position.At.Index.Next);
 
     /// <summary>Resumes from a snapshot.</summary>
     public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> scheduledWork)
@@ -127,7 +139,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (command.SessionId == 0 && versions.CurrentOrNull?.Commands.Redirect(command.Body, Position.At) is { } redirect)
             return redirect;
         if (Sessions.Recall(command, out var recorded) is { } verdict)
-            return OutcomeWithoutRunning(verdict, recorded, Position.At);
+            return SessionEntries.OutcomeWithoutRunning(verdict, recorded, Position.At);
         return KeyedPayload.TryDecode(command.Body) is { } keyed ? Keys.Recall(keyed, Position) : null;
     }
 
@@ -144,7 +156,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return RunWithoutSession(entry, read);
         if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded)
-            return RunDecisionEntry(entry, read);
+            return _decisions.Run(entry, read, Sessions, verifies: Results.PendingAcceptance is null);
         if (kind == EntryKind.TimeDue)
             return FireTimer(entry);
         if (kind == EntryKind.EffectAnswer)
@@ -156,9 +168,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (entry.Kind == EntryKind.Receipt)
             return ApplyReceipt(entry);
         if (entry.Kind == EntryKind.OpenSession)
-            return Open(entry);
+            return SessionEntries.Open(Sessions, entry);
         if (entry.Kind == EntryKind.CloseSession)
-            return Close(entry);
+            return SessionEntries.Close(Sessions, entry);
         if (entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Sessions is { } agreed)
             Sessions.Adopt(agreed);
         return entry.Kind == EntryKind.Noop || entry.Kind == EntryKind.Configuration
@@ -166,8 +178,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             : CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, $"This version does not support entries of kind {entry.Kind}.");
     }
 
-    private Outcome RunWithoutSession(Entry entry, object? read) => IsUndecided(entry.Payload)
-        ? versions.Current.Commands.Redirect(entry.Payload, entry.Id) ?? Void(entry)
+    private Outcome RunWithoutSession(Entry entry, object? read) => _decisions.IsUndecided(entry.Payload)
+        ? versions.Current.Commands.Redirect(entry.Payload, entry.Id) ?? _decisions.Void(entry)
         : Run(entry, entry.Payload, read);
 
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
@@ -186,7 +198,7 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
     private Outcome RunHandler(Entry entry, ReadOnlyMemory<byte> body, object? read)
     {
         Body = body;
-        RecordHandlerRun(entry, body);
+        _decisions.RecordHandlerRun(entry, body);
         return versions.Current.Commands.Command(entry, body, read);
     }
 
@@ -213,8 +225,8 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (!EffectResult.TryDecode(entry.Payload, out var answer))
             return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
 
-        if (Decisions.IsOn && ScheduledWork.IsPending(answer.EffectId))
-            return Void(entry);
+        if (ReplicatesDecisions && ScheduledWork.IsPending(answer.EffectId))
+            return _decisions.Void(entry);
 
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return ScheduledWork.CompleteEffect(answer) is { } command
@@ -274,9 +286,9 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
             return refusal;
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
-            return OutcomeWithoutRunning(verdict, recorded, entry.Id);
-        if (redirect is null && IsUndecided(command.Body))
-            return Void(entry);
+            return SessionEntries.OutcomeWithoutRunning(verdict, recorded, entry.Id);
+        if (redirect is null && _decisions.IsUndecided(command.Body))
+            return _decisions.Void(entry);
 
         var outcome = redirect ?? Run(entry, command.Body, read);
         if (versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
@@ -287,44 +299,5 @@ internal sealed partial class EntryRunner(StateMachineVersions versions, Session
         if (outcome.Kind is not (ReplyKind.KeyRecord or ReplyKind.ReplyForgotten))
             Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
-    }
-
-    /// <summary>Returns the outcome of a session command that is not executed at this index.</summary>
-    private static Outcome OutcomeWithoutRunning(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
-    {
-        return verdict switch
-        {
-            SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
-            SessionVerdict.Forgotten => CommandRunner.TextOutcome(
-                ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes and Purge."),
-            SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(
-                ReplyKind.Failed, at,
-                "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes and Purge."),
-            SessionVerdict.Stale => EmptyOutcome(ReplyKind.StaleSequence),
-            SessionVerdict.Expired => EmptyOutcome(ReplyKind.SessionExpired),
-            SessionVerdict.OutsideWindow => EmptyOutcome(ReplyKind.OutsideWindow),
-            SessionVerdict.TableFull => EmptyOutcome(ReplyKind.SessionTableFull),
-            SessionVerdict.Invalid =>
-                CommandRunner.TextOutcome(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
-            _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
-        };
-
-        Outcome EmptyOutcome(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);
-    }
-
-    private Outcome Open(Entry entry) => Sessions.Open(entry.Index, entry.ClusterTimeTicks) switch
-    {
-        SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
-        SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
-        _ => CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
-    };
-
-    private Outcome Close(Entry entry)
-    {
-        if (!SessionClosing.TryDecode(entry.Payload.Span, out var session))
-            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The payload contains no session id.");
-        return Sessions.Close(session)
-            ? new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload)
-            : new Outcome(ReplyKind.SessionExpired, entry.Id, ReadOnlyMemory<byte>.Empty);
     }
 }

@@ -1,44 +1,38 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Pipeline;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
 
-/// <content>Applies the entries of a group that replicates decisions.</content>
-internal sealed partial class EntryRunner
+/// <summary>Applies the entries of a group that replicates decisions, and voids the commands that reach its log undecided.</summary>
+internal sealed class DecisionEntries(StateMachineVersions versions)
 {
     private LogIndex _lastCommandAt;
 
-    /// <summary>
-    /// True once the group has switched to decisions. Entries after the switch carry their own results, and need no receipt.
-    /// </summary>
-    public bool ReplicatesDecisions => Decisions.IsOn;
+    public DecisionProgress Progress => new(Decisions.SwitchedAt, _lastCommandAt);
 
-    public DecisionProgress DecisionProgress => new(Decisions.SwitchedAt, _lastCommandAt);
-
-    public int ActiveVersion => versions.ActiveVersion;
+    private ScheduledWork ScheduledWork => versions.ScheduledWork;
 
     private DecisionState Decisions => ScheduledWork.Decisions;
-
-    /// <summary>Voids the decisions that were made before the entry that is being applied.</summary>
-    public void InvalidateDecisions() => Decisions.Invalidate(Position.At.Index.Next);
 
     /// <summary>
     /// The outcome of an entry that has no effect and is not recorded in its session. The leader decides its command again.
     /// </summary>
-    private Outcome Void(Entry entry)
+    public Outcome Void(Entry entry)
     {
-        InvalidateDecisions();
+        Decisions.Invalidate(entry.Index);
         return new Outcome(ReplyKind.Refused, entry.Id, default);
     }
 
     /// <summary>Returns true if a command would have to run a handler that only the leader may run.</summary>
-    private bool IsUndecided(ReadOnlyMemory<byte> command) =>
+    public bool IsUndecided(ReadOnlyMemory<byte> command) =>
         Decisions.IsOn && versions.Current.Definition.Decider?.MustDecide(command) == true;
 
-    private void RecordHandlerRun(Entry entry, ReadOnlyMemory<byte> command)
+    public void RecordHandlerRun(Entry entry, ReadOnlyMemory<byte> command)
     {
         var kind = entry.Kind.Unchecked;
         if (versions.Current.Definition.Decider is { } decider
@@ -48,18 +42,20 @@ internal sealed partial class EntryRunner
 
     /// <param name="entry">An entry of one of the kinds for decisions.</param>
     /// <param name="staged">The result of a decision that this replica has made; null otherwise.</param>
-    private Outcome RunDecisionEntry(Entry entry, object? staged)
+    /// <param name="sessions">The group's sessions.</param>
+    /// <param name="verifies">False if an operator has accepted that results differ from the recorded ones.</param>
+    public Outcome Run(Entry entry, object? staged, SessionTable sessions, bool verifies)
     {
         if (entry.Kind == EntryKind.DecisionsOn || entry.Kind == EntryKind.AllUpgraded)
             Decisions.Switch(entry.Index);
         else if (entry.Kind == EntryKind.DecisionPart)
             Decisions.AddPart(entry.Payload.Span);
         else
-            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged);
-        return NoOp(entry);
+            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged, sessions, verifies);
+        return new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
     }
 
-    private Outcome ApplyDecision(Entry entry, in LoggedDecision decision, object? staged)
+    private Outcome ApplyDecision(Entry entry, in LoggedDecision decision, object? staged, SessionTable sessions, bool verifies)
     {
         var runner = versions.Current.Decisions
             ?? throw new UnknownCommandException("It is a decision of an aggregate, but this state machine is not a shard.");
@@ -70,14 +66,14 @@ internal sealed partial class EntryRunner
 
         var isInSession = SessionCommand.TryDecode(origin.Session, out var command);
         if (isInSession
-            && Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded) is var verdict and not SessionVerdict.Execute)
+            && sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded) is var verdict and not SessionVerdict.Execute)
         {
             // Later decisions may build on this one.
-            InvalidateDecisions();
-            return OutcomeWithoutRunning(verdict, recorded, entry.Id);
+            Decisions.Invalidate(entry.Index);
+            return SessionEntries.OutcomeWithoutRunning(verdict, recorded, entry.Id);
         }
 
-        staged ??= runner.Stage(decision, verifies: !AcceptsResultsAt(entry.Index));
+        staged ??= runner.Stage(decision, verifies);
         if (origin.Timer is { } timer)
             ScheduledWork.FireTimer(timer, entry.ClusterTimeTicks);
         if (origin.Effect is { } effect)
@@ -86,7 +82,7 @@ internal sealed partial class EntryRunner
 
         var outcome = decision.Outcome;
         if (isInSession)
-            Sessions.Record(command, RecordedOutcome.Encode(outcome), decision.HasFailed);
+            sessions.Record(command, RecordedOutcome.Encode(outcome), decision.HasFailed);
         return outcome;
     }
 }

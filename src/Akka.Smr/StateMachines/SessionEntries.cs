@@ -1,0 +1,49 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>Computes the outcomes that the session table determines alone, without a handler.</summary>
+internal static class SessionEntries
+{
+    /// <summary>Returns the outcome of a session command that is not executed at this index.</summary>
+    public static Outcome OutcomeWithoutRunning(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
+    {
+        return verdict switch
+        {
+            SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
+            SessionVerdict.Forgotten => CommandRunner.TextOutcome(
+                ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes and Purge."),
+            SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(
+                ReplyKind.Failed, at,
+                "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes and Purge."),
+            SessionVerdict.Stale => EmptyOutcome(ReplyKind.StaleSequence),
+            SessionVerdict.Expired => EmptyOutcome(ReplyKind.SessionExpired),
+            SessionVerdict.OutsideWindow => EmptyOutcome(ReplyKind.OutsideWindow),
+            SessionVerdict.TableFull => EmptyOutcome(ReplyKind.SessionTableFull),
+            SessionVerdict.Invalid =>
+                CommandRunner.TextOutcome(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
+            _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
+        };
+
+        Outcome EmptyOutcome(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);
+    }
+
+    public static Outcome Open(SessionTable sessions, Entry entry) => sessions.Open(entry.Index, entry.ClusterTimeTicks) switch
+    {
+        SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
+        SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
+        _ => CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
+    };
+
+    public static Outcome Close(SessionTable sessions, Entry entry)
+    {
+        if (!SessionClosing.TryDecode(entry.Payload.Span, out var session))
+            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The payload contains no session id.");
+        return sessions.Close(session)
+            ? new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload)
+            : new Outcome(ReplyKind.SessionExpired, entry.Id, ReadOnlyMemory<byte>.Empty);
+    }
+}
