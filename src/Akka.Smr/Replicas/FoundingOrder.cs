@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -36,6 +37,9 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
     /// <summary>The file that holds the snapshot and the events; null if this replica's store holds them.</summary>
     public BackupFile? Backup { get; init; }
 
+    /// <summary>The receipts that follow <see cref="Entries"/>, and cover the last of them.</summary>
+    public IEnumerable<Entry> LaterReceipts { get; init; } = [];
+
     /// <summary>
     /// Takes a survivor's whole stored log, because any of its entries may have been acknowledged, or a standby's log up to a cut. Throws
     /// <see cref="InvalidDataException"/> if the log does not have the cut.
@@ -46,7 +50,10 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
         if (upTo is { } cut && state.Snapshot?.Id != cut && !state.Entries.Any(entry => entry.Id == cut))
             throw new InvalidDataException($"Its log covers indexes {state.Snapshot?.Id.Index} to {last}, and lacks the cut at {cut}.");
         var entries = state.Entries.TakeWhile(entry => !(entry.Index > upTo?.Index));
-        return new FoundingSource(group, state.Snapshot, entries, new EntryId(last, state.HardState.Term));
+        return new FoundingSource(group, state.Snapshot, entries, new EntryId(last, state.HardState.Term))
+        {
+            LaterReceipts = Receipt.After(upTo?.Index ?? last, state.Entries),
+        };
     }
 
     /// <summary>Opens a backup. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if it cannot be used.</summary>
@@ -63,7 +70,11 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
         }
 
         var entries = backup.Entries().TakeWhile(entry => entry.Index.Value <= at);
-        return new FoundingSource(snapshot.Group, snapshot, entries, new EntryId(last, snapshot.Id.Term)) { Backup = backup };
+        return new FoundingSource(snapshot.Group, snapshot, entries, new EntryId(last, snapshot.Id.Term))
+        {
+            Backup = backup,
+            LaterReceipts = Receipt.After(new LogIndex(at), (at < last.Value ? backup.Entries() : []).Concat(backup.LaterReceipts())),
+        };
     }
 }
 

@@ -1,14 +1,14 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
+using Akka.Smr.Clients.Backups;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Sites;
 
 /// <summary>
-/// Takes one cut at a time from the leaders of the primary, without relying on clocks. The moment of the cut is when the last leader has
-/// confirmed its pause, because no leader admits a command between its pause and its cut. It is an actor of its own, so that the pause
-/// never waits for a disk or the thread pool.
+/// Takes the leaders of the primary through one <see cref="CutSequence"/> at a time. It is an actor of its own, so that the pause never
+/// waits for a disk or the thread pool.
 /// </summary>
 internal sealed class CutRound(SiteSettings settings) : TimerActor
 {
@@ -18,9 +18,15 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
     private RequestCompletion? _caller;
     private long _id;
-    private CutStep _step;
+    private CutSequence _cut = null!;
     private int _awaited;
-    private long _utcTicks;
+
+    private TimeSpan Patience => _cut.Step switch
+    {
+        CutStep.Prepare => settings.Timeout / 4,
+        CutStep.Pause => settings.MaxPause,
+        _ => settings.Timeout / 2,
+    };
 
     public static Props Props(SiteSettings settings) => Actor.Props.Create(() => new CutRound(settings));
 
@@ -34,7 +40,7 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
             case Start start:
                 OnStart(start);
                 break;
-            case CutReply reply when _caller is not null && (reply.Id, reply.Step) == (_id, _step)
+            case CutReply reply when _caller is not null && (reply.Id, reply.Step) == (_id, _cut.Step)
                 && _groups.TryGetValue(reply.Group, out var group) && !group.IsDone:
                 OnReply(group, reply);
                 break;
@@ -46,7 +52,7 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
                 Timers.StartSingleTimer(Signal.Search, SearchInterval);
                 break;
             case Signal.Deadline:
-                Fail(_groups.Values.Where(static group => !group.IsDone).ToList());
+                Fail(_groups.Values.Where(static group => !group.IsDone).ToList(), isOverdue: true);
                 break;
             default:
                 Unhandled(message);
@@ -62,18 +68,19 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
         groups.ForEach(group => _groups.Add(group.Scope.Name, group));
         (_caller, _id) = (start.Caller, _random.NextLong() | 1);
         Timers.StartSingleTimer(Signal.Search, SearchInterval);
-        Begin(CutStep.Prepare);
+        _cut = new CutSequence(Context.System.Scheduler, needsPause: _groups.Count > 1);
+        BeginStep();
     }
 
-    private void Begin(CutStep step)
+    private void BeginStep()
     {
-        (_step, _awaited, _utcTicks) = (step, _groups.Count, Context.System.Scheduler.Now.UtcTicks);
-        Timers.StartSingleTimer(Signal.Deadline, step == CutStep.Pause ? settings.MaxPause : settings.Timeout / 4);
+        _awaited = _groups.Count;
+        Timers.StartSingleTimer(Signal.Deadline, Patience);
         foreach (var group in _groups.Values)
         {
             group.IsDone = false;
             if (group.Leader is { } leader)
-                leader.Tell(new CutRequest(_id, step, group.Token), Self);
+                leader.Tell(new CutRequest(_id, _cut.Step, group.Token), Self);
             else
                 Search(group);
         }
@@ -91,11 +98,11 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
 
     private void OnReply(Group group, CutReply reply)
     {
-        if (!reply.IsDone || (_step == CutStep.Cut && reply.Position is null))
+        if (!reply.IsDone || (_cut.Step == CutStep.Cut && reply.Position is null))
         {
             group.Hint = reply.Leader ?? group.Hint;
-            if (_step != CutStep.Prepare)
-                Fail([group]);
+            if (_cut.Step != CutStep.Prepare)
+                Fail([group], isOverdue: false);
             return;
         }
 
@@ -103,28 +110,33 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
         if (--_awaited > 0)
             return;
         Timers.Cancel(Signal.Search);
-        if (_step == CutStep.Cut)
-            Succeed();
+        if (_cut.MoveNext())
+            BeginStep();
         else
-            Begin(_step == CutStep.Prepare && _groups.Count > 1 ? CutStep.Pause : CutStep.Cut);
+            Succeed();
     }
 
     private void Succeed() => Finish(Results.Done(
-        new SiteCut(0, 0, _utcTicks,
+        new SiteCut(0, 0, _cut.UtcTicks,
             [.. _groups.Values.Select(static group => group.Position! with { Parameters = group.Scope.Parameters })]),
         default));
 
-    private void Fail(List<Group> failed)
+    private void Fail(List<Group> failed, bool isOverdue)
     {
-        foreach (var group in _step == CutStep.Pause ? _groups.Values.AsEnumerable() : [])
+        foreach (var group in _cut.Step == CutStep.Pause ? _groups.Values.AsEnumerable() : [])
             group.Leader!.Tell(new CutRequest(_id, CutStep.Abort), Self);
         failed.ForEach(static group => group.Leader = null);
         var names = SitePicture.List(failed.Select(static group => group.Scope.Name));
         Finish(Results.Rejected(
             SmrRejection.NoLeader,
-            _step == CutStep.Prepare
-                ? $"no leader has answered for {names}. Make sure that a majority of the members is running."
-                : $"the leader has changed, or has not answered within akka.smr.site.max-pause, for {names}."));
+            _cut.Step switch
+            {
+                CutStep.Prepare => $"no leader has answered for {names}. Make sure that a majority of the members is running.",
+                CutStep.Cut when isOverdue =>
+                    $"the leader of {names} has failed, or has not applied its commands within {Patience.TotalSeconds} s. If its handlers "
+                    + "lag, reduce the load or raise akka.smr.site.timeout.",
+                _ => $"the leader has changed, or has not answered within akka.smr.site.max-pause, for {names}.",
+            }));
     }
 
     private void Finish(in SmrResult<object?> result)

@@ -41,28 +41,6 @@ public sealed class ReplayCheckTests : IDisposable
         Assert.Contains("cannot be decoded", Assert.Throws<ReplayException>(() => ReplayCheck.Of<TillV1>(_file)).Message);
     }
 
-    [Theory]
-    [InlineData("2 s", true)]
-    [InlineData("20 ms", false)]
-    public void Cut_waits_for_the_last_receipts_until_its_pause_ends(string maxPause, bool isChecked)
-    {
-        SimulatedWorld.Run(1, world =>
-        {
-            var wallets = Deployment.Funded(world, $"akka.smr.group.backup.max-pause = {maxPause}", members: 1);
-            world.RunFor(TimeSpan.FromSeconds(1));
-            wallets.TopUp("n1", 1);
-            wallets.TopUp("n1", 9000);
-            using var file = new MemoryStream();
-            wallets.Await(Smr.Get(world["n1"].System).Backup(file));
-            File.WriteAllBytes(_file, file.ToArray());
-        });
-
-        var group = Assert.Single(SmrBackups.Verify(_file).Groups).Group;
-        Assert.Equal(
-            isChecked ? typeof(ReplayException) : null,
-            Record.Exception(() => ReplayCheck.OfGroupIn(Wallet.With(8000, static () => 0), _file, group))?.GetType());
-    }
-
     [Fact]
     public void Check_names_an_entry_whose_handler_was_removed()
     {

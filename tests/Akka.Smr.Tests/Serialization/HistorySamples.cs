@@ -37,6 +37,8 @@ internal static class HistorySamples
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Stopped) { LastCommitted = start, Lineage = lineage },
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record)),
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record) { MayBeClone = true }),
+            new CutReply(1, CutStep.Cut, "a", true) { Position = new CutPosition("a", "a", group, 3, 2) { LastReceipt = 5 } },
+            new BackupPart(default, default, "there", 3) { Receipts = new byte[] { 4 } },
         ];
     }
 }

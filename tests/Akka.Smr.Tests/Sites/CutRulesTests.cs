@@ -13,6 +13,12 @@ public sealed class CutRulesTests
     private static readonly ReplicaProgress Has = new("a", "a") { Group = Group, Expected = 3, Floor = 5, Stored = 10 };
     private static readonly ReplicaProgress Lags = Has with { Stored = 9 };
 
+    [Theory]
+    [InlineData(11, false)]
+    [InlineData(12, true)]
+    public void Cut_is_stored_only_with_its_last_receipt(long stored, bool isStored) =>
+        Assert.Equal(isStored, CutRules.IsStored(Position with { LastReceipt = 12 }, [Has with { Stored = stored }]));
+
     [Fact]
     public void Union_has_the_later_position_of_each_group_and_the_groups_of_the_later_cut()
     {

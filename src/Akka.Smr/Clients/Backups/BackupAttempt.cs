@@ -63,16 +63,18 @@ internal sealed class BackupAttempt : IDisposable
         }
     }
 
-    /// <summary>
-    /// Fixes the positions of all groups as if they had crashed at the same moment, without relying on clocks. That moment is when the last
-    /// leader has confirmed its pause: no leader admits a command between its pause and its cut.
-    /// </summary>
+    /// <summary>Pins the data of all groups at one cut.</summary>
     public async Task CutTogether()
     {
-        await Task.WhenAll(_sources.Select(static source => source.Prepare())).ConfigureAwait(false);
-        await Task.WhenAll(_sources.Select(static source => source.Pause())).ConfigureAwait(false);
-        RecordStart();
-        await Task.WhenAll(_sources.Select(static source => source.Cut())).ConfigureAwait(false);
+        // A leader of version 1.1.0 pins nothing without a pause.
+        var cut = new CutSequence(_system.Scheduler, needsPause: true);
+        do
+        {
+            _renewedAt = _system.Scheduler.MonotonicClock;
+            await Task.WhenAll(_sources.Select(source => source.Take(cut.Step))).ConfigureAwait(false);
+        }
+        while (cut.MoveNext());
+        _utcTicks = cut.UtcTicks;
     }
 
     /// <summary>Copies the groups one after the other, and writes the manifest last.</summary>

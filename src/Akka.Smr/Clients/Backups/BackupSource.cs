@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Clients.Backups;
 
@@ -10,6 +11,9 @@ namespace Akka.Smr.Clients.Backups;
 /// </summary>
 internal sealed class BackupSource(SmrClient client, long id, bool withEvents, CancellationToken cancellationToken)
 {
+    private const string SlowCut =
+        " The leader answers once it has applied the backup's commands. If its handlers lag, reduce the load or raise request-timeout.";
+
     // The last reply, which names the replica and holds the token or cursor for the next request.
     private BackupPart? _last;
     private BackupPart? _first;
@@ -32,18 +36,20 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
         _first = await Ask(BackupStep.Read, isConfirmed ? default : BackupCursor.StartFromLocalState).ConfigureAwait(false);
     }
 
-    public async Task Prepare()
+    /// <summary>Takes the group's leader through a step of a cut. The last step pins its data.</summary>
+    public async Task Take(CutStep step)
     {
-        if ((await Ask(BackupStep.Prepare).ConfigureAwait(false)).Token != 0)
-            return;
-        _isReleased = true;
-        throw new SmrRejectedException(
-            SmrRejection.NotHandled, $"Cannot back up {Group}: {_last!.Address} runs version 1.0.0. Upgrade all nodes first.");
+        if (step == CutStep.Cut)
+        {
+            _first = await Ask(BackupStep.Cut).ConfigureAwait(false);
+        }
+        else if ((await Ask(step == CutStep.Pause ? BackupStep.Pause : BackupStep.Prepare).ConfigureAwait(false)).Token == 0)
+        {
+            _isReleased = true;
+            throw new SmrRejectedException(
+                SmrRejection.NotHandled, $"Cannot back up {Group}: {_last!.Address} runs version 1.0.0. Upgrade all nodes first.");
+        }
     }
-
-    public Task Pause() => Ask(BackupStep.Pause);
-
-    public async Task Cut() => _first = await Ask(BackupStep.Cut).ConfigureAwait(false);
 
     public void Renew() => Notify(BackupStep.Renew);
 
@@ -60,13 +66,16 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
         var log = await CopySection(writer, Contents?.LogBytes, copied).ConfigureAwait(false);
         var events = await CopyEvents(writer, copied).ConfigureAwait(false);
         var tables = _last!.Next.IsEmpty ? null : await CopySection(writer, length: null, copied).ConfigureAwait(false);
+        _last = _last with { Next = _first!.Receipts };
+        var receipts = _last.Next.IsEmpty ? null : await CopySection(writer, length: null, _ => copied(0)).ConfigureAwait(false);
         Release();
         var contents = Contents ?? new BackupContents(0, 0, 0, 0, 0, 0);
-        return new ManifestGroup(Group, _first!.Bytes.ToArray(), contents.Term, _isConfirmed, contents.LastEvent, snapshot, log, events)
+        return new ManifestGroup(Group, _first.Bytes.ToArray(), contents.Term, _isConfirmed, contents.LastEvent, snapshot, log, events)
         {
             FirstChunk = contents.FirstChunk,
             Chunks = contents.Chunks,
             Tables = tables,
+            Receipts = receipts,
         };
     }
 
@@ -112,7 +121,7 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
         cancellationToken.ThrowIfCancellationRequested();
         return _last = result.IsDone ? result.Value! : throw new SmrRejectedException(
             result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable,
-            $"Cannot back up {Group}. {result.Detail}");
+            $"Cannot back up {Group}. {result.Detail}{(step == BackupStep.Cut && result.Outcome != SmrOutcome.Rejected ? SlowCut : "")}");
     }
 
     // The reply does not matter: a pause and a pin also end by themselves.

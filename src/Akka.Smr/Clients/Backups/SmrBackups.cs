@@ -68,6 +68,8 @@ public static class SmrBackups
             yield return sizeof(int) + page.Length;
         foreach (var entry in backup.Entries())
             yield return entry.Size;
+        foreach (var _ in backup.LaterReceipts())
+            yield return 0; // They are not part of the reported total.
         foreach (var filled in backup.EventChunks())
             yield return BackupChunk.SizeOf(filled.Chunk with { Length = filled.Events.Length });
     }

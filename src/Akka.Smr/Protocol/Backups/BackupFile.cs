@@ -47,11 +47,7 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
         while (log.Remaining > 0)
         {
             index = index.Next;
-
-            // The header of an entry ends with the length of its payload.
-            var head = log.Read(EntryCodec.HeaderBytes);
-            var bytes = log.Read(BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(^sizeof(int))), head);
-            yield return EntryCodec.TryRead(bytes, out _) is { } entry && entry.Index == index && index <= Header.Last
+            yield return ReadEntry(log) is { } entry && entry.Index == index && index <= Header.Last
                 ? entry
                 : throw new InvalidDataException(
                     $"Cannot read entry {index} of the backup. The backup may have been written by a newer version of Akka.Smr.");
@@ -59,6 +55,20 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
 
         if (index != Header.Last)
             throw BackupBlock.Corrupt($"its log ends at index {index} instead of {Header.Last}");
+    }
+
+    /// <summary>Returns the receipts that were logged after the last index. A restore compares them, but does not apply them.</summary>
+    public IEnumerable<Entry> LaterReceipts()
+    {
+        if (group.Receipts is not { } section)
+            yield break;
+        using var receipts = archive.Read(section);
+        while (receipts.Remaining > 0)
+        {
+            yield return ReadEntry(receipts) is { } entry && Receipt.In(entry) is not null
+                ? entry
+                : throw new InvalidDataException("Cannot read a receipt of the backup. A newer version of Akka.Smr may have written it.");
+        }
     }
 
     /// <summary>
@@ -76,5 +86,12 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
 
         if (events.Remaining > 0)
             throw BackupBlock.Corrupt("it has more events than its manifest states");
+    }
+
+    private static Entry? ReadEntry(SectionReader section)
+    {
+        // The header of an entry ends with the length of its payload.
+        var head = section.Read(EntryCodec.HeaderBytes);
+        return EntryCodec.TryRead(section.Read(BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(^sizeof(int))), head), out _);
     }
 }

@@ -102,6 +102,10 @@ internal sealed record ManifestGroup(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupSection? Tables { get; init; }
 
+    /// <summary>The receipts that follow <see cref="Log"/> and cover its last commands, in the same format; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupSection? Receipts { get; init; }
+
     public GroupBackupInfo Describe()
     {
         var header = BackupHeader.Read(Header, out _);

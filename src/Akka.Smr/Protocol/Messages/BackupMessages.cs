@@ -65,6 +65,9 @@ internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byt
 
     /// <summary>Set in the first part, except by version 1.0.0.</summary>
     public BackupContents? Contents { get; init; }
+
+    /// <summary>In the first part, the cursor of the receipts that follow the last index; empty if there are none.</summary>
+    public ReadOnlyMemory<byte> Receipts { get; init; }
 }
 
 /// <summary>The data that a replica has pinned for a backup, beyond what the header states.</summary>

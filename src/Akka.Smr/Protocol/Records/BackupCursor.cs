@@ -31,7 +31,7 @@ internal sealed record BackupCursor(long Pin, BackupStage Stage, int Item = 0, i
     public static BackupCursor? TryDecode(ReadOnlyMemory<byte> source)
     {
         var bytes = source.Span;
-        if (bytes.Length != Bytes || bytes[8] > (byte)BackupStage.Tables)
+        if (bytes.Length != Bytes || bytes[8] > (byte)BackupStage.Receipts)
             return null;
         var (item, offset) = (BinaryPrimitives.ReadInt32LittleEndian(bytes[9..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[13..]));
         return item < 0 || offset < 0
@@ -47,4 +47,7 @@ internal enum BackupStage : byte
     Log = 1,
     Events = 2,
     Tables = 3,
+
+    /// <summary>No other stage leads here, because a caller of version 1.1.0 would take these parts for tables.</summary>
+    Receipts = 4,
 }

@@ -96,6 +96,10 @@ internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyM
         return receipts;
     }
 
+    /// <summary>Returns the receipts that a log which ends at this index lacks for its own entries.</summary>
+    public static IEnumerable<Entry> After(LogIndex last, IEnumerable<Entry> entries) => entries.Where(entry =>
+        entry.Index > last && In(entry) is { Kind: ReceiptKind.Results, Hashes.IsEmpty: false } receipt && receipt.Number <= last.Value);
+
     /// <summary>Returns the hash of an entry; null if the index is outside the range.</summary>
     public uint? HashAt(long index) => index < Number || index > Last ? null : NumberAt(Hashes, (int)(index - Number));
 

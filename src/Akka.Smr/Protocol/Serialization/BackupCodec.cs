@@ -37,6 +37,7 @@ internal static class BackupCodec
         Address = part.Address,
         Index = part.Index,
         Token = part.Token,
+        Receipts = UnsafeByteOperations.UnsafeWrap(part.Receipts),
         Contents = part.Contents is not { } contents ? null : new Proto.BackupContents
         {
             Term = contents.Term,
@@ -54,6 +55,7 @@ internal static class BackupCodec
         return new BackupPart(message.Bytes.Memory, message.Next.Memory, message.Address, message.Index)
         {
             Token = message.Token,
+            Receipts = message.Receipts.Memory,
             Contents = message.Contents is not { } contents ? null : new BackupContents(
                 contents.Term, contents.LogBytes, contents.EventBytes, contents.FirstChunk, contents.Chunks, contents.LastEvent),
         };

@@ -70,9 +70,9 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     /// <summary>The reason why it does not follow, with the remedy; null if there is none.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Returns true if the replica can provide the group's state as of a position.</summary>
+    /// <summary>Returns true if the replica can provide and check the group's state as of a position.</summary>
     public bool Has(CutPosition position) =>
-        Group == position.Group && !IsWitness && !IsLoading && Floor <= position.Index && position.Index <= Stored
+        Group == position.Group && !IsWitness && !IsLoading && Floor <= position.Index && position.NeededIndex <= Stored
         && Fits(position.Index, position.Term, position.TermHash);
 
     /// <summary>

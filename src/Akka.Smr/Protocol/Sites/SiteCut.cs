@@ -69,6 +69,14 @@ internal sealed record CutPosition(string Name, string Owner, GroupId Group, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong TermHash { get; init; }
 
+    /// <summary>The index of the last receipt that follows the cut and covers entries in it; zero if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long LastReceipt { get; init; }
+
+    /// <summary>The index up to which a replica must store the log, so that it can check all results in the cut.</summary>
+    [JsonIgnore]
+    public long NeededIndex => Math.Max(Index, LastReceipt);
+
     [JsonIgnore]
     public EntryId Last => new(new LogIndex(Index), new Term(Term));
 

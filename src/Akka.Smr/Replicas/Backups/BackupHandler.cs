@@ -21,15 +21,12 @@ namespace Akka.Smr.Replicas.Backups;
 /// <see cref="BackupStep"/> for the requests.
 /// </summary>
 internal sealed class BackupHandler(
-    IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, CommandHandler requests, ReplicaFeed feed,
-    ConfirmationGate confirmations, ReplicaTables tables, BackupPauses pauses) : ReplicaComponent
+    IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries, ReplicaFeed feed,
+    ConfirmationGate confirmations, ReplicaTables tables, LeaderCuts cuts) : ReplicaComponent
 {
     private const string NoLeader =
         "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
         + "turning off BackupOptions.RequireLeader.";
-    private const string NoReceipts =
-        "Group {0}: a backup's pause has ended before the last commands had receipts, so a restore cannot check their results. If that "
-        + "recurs, raise backup.max-pause, which is {1} s.";
     private const string LeaderChanged = "The leader changed while the backup was started.";
 
     private readonly ReplicaContext _host = incarnation.Host;
@@ -48,10 +45,10 @@ internal sealed class BackupHandler(
                 Prepare(request, requester);
                 break;
             case BackupStep.Pause:
-                Pause(request, requester);
+                requester.Tell(Pause(request), _host.Me);
                 break;
             case BackupStep.Cut:
-                CutAfterReceipts(request, requester);
+                Cut(request, requester);
                 break;
             case BackupStep.Renew:
                 if (_pins.OfCaller(request.Id) is { } renewed)
@@ -59,7 +56,7 @@ internal sealed class BackupHandler(
                 requester.Tell(EmptyPart, _host.Me);
                 break;
             case BackupStep.Release:
-                pauses.End(request.Id);
+                cuts.Abort(request.Id);
                 if (_pins.OfCaller(request.Id) is { } released)
                     _pins.Remove(released);
                 requester.Tell(EmptyPart, _host.Me);
@@ -68,9 +65,9 @@ internal sealed class BackupHandler(
                 requester.Tell(Refusal($"{_host.Settings.NodeName} is a witness: it has no state."), _host.Me);
                 break;
             case BackupStep.Read when request.Cursor.IsEmpty:
-                // The backup covers every command that was acknowledged before the request, and their receipts.
-                requests.Queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index =>
-                    requester.Tell(index is { } last ? Start(request, last) : Refusal(NoLeader) with { IsRetryable = true }, _host.Me)));
+                // The backup covers every command that was acknowledged before the request. Their receipts are within its log, where
+                // earlier versions find them too.
+                queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index => StartConfirmed(request, requester, index)));
                 break;
             case BackupStep.Read when request.Cursor.Span.SequenceEqual(BackupCursor.StartFromLocalState.Span):
                 StartWithoutLeader(request, requester);
@@ -86,7 +83,27 @@ internal sealed class BackupHandler(
     /// <summary>Asks the caller to retry at this replica. Without an address, the caller would conclude that there is no leader.</summary>
     private AdministrationDone Deferral(string why) => new(false, false, why, _host.Address) { IsRetryable = true };
 
-    private bool LeadsIn(long term) => incarnation.Role == RoleKind.Leader && incarnation.Core.Term.Value == term;
+    private void StartConfirmed(ReadBackup request, IActorRef requester, LogIndex? index)
+    {
+        var answer = index is { } last ? Start(request, last) : Refusal(NoLeader) with { IsRetryable = true };
+        if (answer is not BackupPart || _pins.OfCaller(request.Id) is not { Receipts: null } pin)
+        {
+            requester.Tell(answer, _host.Me);
+            return;
+        }
+
+        var failure = Deferral("This replica's state has diverged or was replaced while the backup was started. Try again.");
+        confirmations.CollectReceipts(pin.Header.Last, receipts => requester.Tell(Complete(pin, receipts, failure), _host.Me));
+    }
+
+    /// <summary>Adds the receipts to a pin and returns its first part. Without receipts, the pin is given up.</summary>
+    private ISmrMessage Complete(BackupPin pin, Entry[]? receipts, AdministrationDone failure)
+    {
+        if ((pin.Receipts ??= receipts) is not null)
+            return pin.FirstPart(_host.Address);
+        _pins.Remove(pin);
+        return failure;
+    }
 
     private ISmrMessage Start(ReadBackup request, LogIndex last)
     {
@@ -114,18 +131,18 @@ internal sealed class BackupHandler(
         requester.Tell(answer, _host.Me);
     }
 
-    /// <summary>A confirmed read shows that the leader has committed an entry of its term, so its commit index is complete.</summary>
+    /// <summary>A backup has few attempts, so a confirmed read keeps it from spending them on a deposed leader.</summary>
     private void Prepare(ReadBackup request, IActorRef requester)
     {
         var term = incarnation.Core.Term.Value;
-        if (!LeadsIn(term))
+        if (incarnation.Role != RoleKind.Leader)
         {
             requester.Tell(Redirect(), _host.Me);
             return;
         }
 
-        requests.Queries.WhenCurrent(index => requester.Tell(
-            index is null || !LeadsIn(term) ? Redirect()
+        queries.WhenCurrent(index => requester.Tell(
+            index is null || !cuts.IsReadyIn(term) ? Redirect()
             : _pins.Obstacle(request.WithEvents) is { } obstacle ? Deferral(obstacle)
             : EmptyPart with { Token = term },
             _host.Me));
@@ -135,63 +152,27 @@ internal sealed class BackupHandler(
         { IsRetryable = true };
     }
 
-    private void Pause(ReadBackup request, IActorRef requester)
-    {
-        var refusal = !LeadsIn(request.Token) ? LeaderChanged
-            : _pins.OfCaller(request.Id) is not null ? "The request is a late duplicate."
-            : null;
-        var limit = _host.Settings.Backup.MaxPause;
-        requester.Tell(refusal is null ? EmptyPart with { Token = pauses.Start(request.Id, limit) } : Refusal(refusal), _host.Me);
-    }
+    private ISmrMessage Pause(ReadBackup request) =>
+        _pins.OfCaller(request.Id) is not null ? Refusal("The request is a late duplicate.")
+        : cuts.IsReadyIn(request.Token) && cuts.Pause(request.Id, _host.Settings.Backup.MaxPause) is { } pause
+            ? EmptyPart with { Token = pause }
+        : Refusal(LeaderChanged);
 
-    /// <summary>
-    /// Prolongs the pause until the logged commands have receipts, with which a restore checks their results. Decisions need none. At the
-    /// pause's limit the cut is made without them, so that a slow handler prevents no backup.
-    /// </summary>
-    private void CutAfterReceipts(ReadBackup request, IActorRef requester)
-    {
-        if (requests.Switch.IsOn || _host.Settings.DigestIntervalEntries == 0 || !pauses.IsInForce(request.Id, request.Token))
-        {
-            Cut(request, requester);
-            return;
-        }
-
-        var isConfirmed = false;
-        pauses.BeforeEnd(request.Id, () =>
-        {
-            if (!isConfirmed)
-                _host.Log.Warning(NoReceipts, _host.Settings.Name, _host.Settings.Backup.MaxPause.TotalSeconds);
-            Cut(request, requester);
-        });
-        confirmations.WhenConfirmed(incarnation.Core.LastEntry.Index, index =>
-        {
-            isConfirmed = index is not null;
-            pauses.End(request.Id);
-        });
-    }
-
-    /// <summary>
-    /// The caller asks for the cut after all shards have paused. Every command up to the commit index was admitted before that moment.
-    /// Every command that was acknowledged before it is included, unless a newer leader existed, which the confirmed read excludes.
-    /// </summary>
     private void Cut(ReadBackup request, IActorRef requester)
     {
-        var pin = _pins.OfCaller(request.Id);
-        var refusal = pin is not null ? null
-            : !pauses.IsInForce(request.Id, request.Token)
-                ? "Its pause ended before all shards had paused, because its leader changed or backup.max-pause is too short."
-                : _pins.Obstacle(request.WithEvents);
-        if (refusal is null)
-            pin ??= _pins.Add(request, incarnation.Core.CommitIndex);
-        pauses.End(request.Id);
-        if (pin is null)
+        const string PauseEnded =
+            "Its pause ended before all shards had paused, because its leader changed or backup.max-pause is too short.";
+        var (repeated, last) = (_pins.OfCaller(request.Id), cuts.Fix(request.Id, request.Token));
+        if (repeated is null && (last is null ? PauseEnded : _pins.Obstacle(request.WithEvents)) is { } refusal)
         {
-            requester.Tell(Refusal(refusal!), _host.Me);
+            requester.Tell(Refusal(refusal), _host.Me);
             return;
         }
 
-        requests.Queries.WhenCurrent(index => requester.Tell(
-            index is not null && LeadsIn(pin.PinnedIn.Value) ? pin.FirstPart(_host.Address) : Refusal(LeaderChanged), _host.Me));
+        var pin = repeated ?? _pins.Add(request, last!.Value.Index);
+        cuts.Confirm(
+            new EntryId(pin.Header.Last, pin.PinnedIn),
+            receipts => requester.Tell(Complete(pin, receipts, Refusal(LeaderChanged)), _host.Me));
     }
 
     private void Continue(ReadBackup request, IActorRef requester)
@@ -212,7 +193,7 @@ internal sealed class BackupHandler(
 
         _pins.Renew(pin);
         var (address, maxBytes) = (_host.Address, _host.Settings.SnapshotChunkBytes);
-        if (cursor.Stage == BackupStage.Log)
+        if (cursor.Stage is BackupStage.Log or BackupStage.Receipts)
         {
             requester.Tell(Served(pin, (_, _) => pin.LogPart(cursor, maxBytes, address)), _host.Me);
         }

@@ -11,7 +11,6 @@ internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmis
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Pause> _pauses = [];
-    private readonly Dictionary<long, Action> _beforeEnd = [];
 
     /// <summary>Starts a caller's pause unless it is in force, and returns its number. A later pause gets another number.</summary>
     public long Start(long caller, TimeSpan limit)
@@ -29,13 +28,8 @@ internal sealed class BackupPauses(IReplicaIncarnation incarnation, CommandAdmis
     public bool IsInForce(long caller, long number) =>
         Of(caller) is { } pause && pause.Number == number && pause.Term == incarnation.Core.Term;
 
-    /// <summary>Calls back just before a caller's pause ends, whatever ends it. That pause must be in force.</summary>
-    public void BeforeEnd(long caller, Action action) => _beforeEnd[caller] = _beforeEnd.GetValueOrDefault(caller) + action;
-
     public void End(long caller)
     {
-        if (_beforeEnd.Remove(caller, out var actions))
-            actions();
         if (Of(caller) is not { } pause)
             return;
         _pauses.Remove(pause);

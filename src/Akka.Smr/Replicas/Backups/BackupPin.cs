@@ -27,6 +27,9 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <summary>See <see cref="BackupContents.LastEvent"/>.</summary>
     public required long LastEvent { get; init; }
 
+    /// <summary>The receipts that follow the last entry; null until they are complete.</summary>
+    public Entry[]? Receipts { get; set; }
+
     public BackupHeader Header => header;
 
     public IReadOnlyList<FeedChunk> Chunks => chunks;
@@ -40,6 +43,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
             chunks is [var first, ..] ? first.Number : 0,
             chunks.Count,
             LastEvent),
+        Receipts = Receipts is [_, ..] ? new BackupCursor(number, BackupStage.Receipts).Encode() : default(ReadOnlyMemory<byte>),
     };
 
     /// <summary>Returns true if the cursor points to data.</summary>
@@ -48,16 +52,17 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
         BackupStage.Snapshot => header.Snapshot.Length > 0,
         BackupStage.Log => cursor.Item < entries.Length,
         BackupStage.Tables => TableMarker.Is(header.Snapshot),
+        BackupStage.Receipts => cursor.Item < Receipts?.Length,
         _ => cursor.Item < chunks.Count,
     };
 
-    /// <summary>Returns as many entries as fit in a size, but at least one.</summary>
+    /// <summary>Returns as many entries or receipts as fit in a size, but at least one.</summary>
     public BackupPart LogPart(BackupCursor cursor, int maxBytes, string address)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var next = cursor.Item;
-        for (; next < entries.Length && (bytes.WrittenCount == 0 || bytes.WrittenCount + entries[next].Size <= maxBytes); next++)
-            bytes.Advance(EntryCodec.Write(entries[next], bytes.GetSpan(entries[next].Size)));
+        var (items, next) = (cursor.Stage == BackupStage.Log ? entries : Receipts!, cursor.Item);
+        for (; next < items.Length && (bytes.WrittenCount == 0 || bytes.WrittenCount + items[next].Size <= maxBytes); next++)
+            bytes.Advance(EntryCodec.Write(items[next], bytes.GetSpan(items[next].Size)));
         return Part(bytes.WrittenMemory, cursor with { Item = next }, address);
     }
 

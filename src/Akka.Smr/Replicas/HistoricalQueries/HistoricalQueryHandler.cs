@@ -53,7 +53,7 @@ internal sealed class HistoricalQueryHandler(
         else if (_copy is not null)
             _host.Replies.Refuse(requester, RefusalReason.Overloaded);
         else if (IndexOf(request.At) is not { } index)
-            RequestRetry(requester);
+            RequestRetry(requester, incarnation.Core.AppliedIndex);
         else
             Start(requester, index, request.Request.Payload, incarnation.Forks.ErrorFor(request.At.Index));
         incarnation.SendAnswers();
@@ -95,12 +95,11 @@ internal sealed class HistoricalQueryHandler(
     }
 
     /// <summary>Asks the leader for its progress, and tells the requester to retry.</summary>
-    private void RequestRetry(Waiter requester)
+    private void RequestRetry(Waiter requester, LogIndex reached)
     {
         queries.Refresh();
         _host.Replies.Add(
-            requester.Proxy, new Reply(
-                requester.Request, ReplyKind.TooOld, new EntryId(incarnation.Core.AppliedIndex, Term.Zero), RefusalReason.None, default));
+            requester.Proxy, new Reply(requester.Request, ReplyKind.TooOld, new EntryId(reached, Term.Zero), RefusalReason.None, default));
     }
 
     private void Start(Waiter requester, LogIndex index, ReadOnlyMemory<byte> query, string? lost)
@@ -116,9 +115,16 @@ internal sealed class HistoricalQueryHandler(
             return;
         }
 
+        // The replay runs the handlers again, so even the leader needs the receipts.
+        var receipts = Receipt.AllIn(incarnation.Core.Read(snapshot.Id.Index.Next, incarnation.Core.LastEntry.Index, int.MaxValue).Span);
+        if (index > queries.Unconfirmed.Confirmed && !receipts.Exists(receipt => receipt.Last >= index.Value))
+        {
+            RequestRetry(requester, queries.Unconfirmed.Confirmed);
+            return;
+        }
+
         _requester = requester;
         var entries = incarnation.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
-        var receipts = Receipt.AllIn(incarnation.Core.Read(snapshot.Id.Index.Next, incarnation.Core.LastEntry.Index, int.MaxValue).Span);
         _copy = _host.Context.ActorOnSameDispatcher(
             HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, new ExpectResults(receipts), query));
 

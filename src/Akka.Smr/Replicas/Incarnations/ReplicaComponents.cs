@@ -59,9 +59,9 @@ internal sealed class ReplicaComponents
         Restoring = new RestoreDriver(incarnation, Machine);
         Feed = new ReplicaFeed(incarnation, $"{ChildNames.Feed}-{number}", Requests, Snapshots);
         Tables = new ReplicaTables(incarnation, $"{ChildNames.Tables}-{number}", Machine, store, Feed);
-        ReceiptWriter = new ReceiptWriter(incarnation);
+        ReceiptWriter = new ReceiptWriter(incarnation, Requests.Queries);
         ReceiptScanner = new ReceiptScanner(incarnation, Machine);
-        Confirmations = new ConfirmationGate(incarnation, store, Feed, Snapshots, Tables);
+        Confirmations = new ConfirmationGate(incarnation, store, Feed, Snapshots, Tables, ReceiptWriter, Requests);
         Divergence = new DivergenceHandler(incarnation, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
         Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
@@ -71,7 +71,7 @@ internal sealed class ReplicaComponents
             incarnation,
             mayTransfer: () => !Requests.Decisions.IsUnresponsive,
             transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
-        var pauses = new BackupPauses(incarnation, Requests.Admission);
+        var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
         Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries);
         Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);
@@ -91,8 +91,8 @@ internal sealed class ReplicaComponents
             new DigestExchange(incarnation, Machine),
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
             new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
-            new BackupHandler(incarnation, store, Snapshots, Requests, Feed, Confirmations, Tables, pauses),
-            new CutHandler(incarnation, pauses, Requests.Queries),
+            new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts),
+            new CutHandler(incarnation, cuts),
             new StatusResponder(incarnation, AddStatus),
         ];
         Routes = new ComponentRoutes(incarnation);

@@ -85,6 +85,8 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
         // This must follow the step, because a leader's first message is what makes it the known leader.
         if (envelope.From == incarnation.Core.Leader)
             components.LeaderFailureDetector.OnLeaderMessage();
+        if (envelope.Body is ReadIndexRequest)
+            components.ReceiptWriter.Hurry();
         if (incarnation.Core.DroppedMessages > dropped)
             _host.Metrics.Drop("protocol");
         components.Membership.NotifyIfRemoved(envelope);

@@ -1,9 +1,11 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
@@ -11,12 +13,12 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Replicas.Receipts;
 
 /// <summary>
-/// Holds back snapshots and backups until receipts have confirmed the results in them. A snapshot's data is already stored by then, but it
+/// Holds back snapshots and cuts until receipts have confirmed the results in them. A snapshot's data is already stored by then, but it
 /// replaces nothing until the journal refers to it.
 /// </summary>
 internal sealed class ConfirmationGate(
-    IReplicaIncarnation incarnation, IActorRef store, ReplicaFeed feed, ReplicaSnapshots snapshots, ReplicaTables tables)
-    : ReplicaComponent
+    IReplicaIncarnation incarnation, IActorRef store, ReplicaFeed feed, ReplicaSnapshots snapshots, ReplicaTables tables,
+    ReceiptWriter writer, CommandHandler requests) : ReplicaComponent
 {
     private const int MaxWaiters = 256;
 
@@ -41,6 +43,7 @@ internal sealed class ConfirmationGate(
         // Changed results count only once their acceptance is committed.
         if (!applied.IsAccepting || applied.IsRestored)
             _confirmed = applied.Confirmed;
+        requests.Queries.Unconfirmed.OnConfirmed(_confirmed, applied.IsRestored);
         feed.OnUpdate(applied, _confirmed);
         tables.OnApplied(applied, _confirmed);
         if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
@@ -62,12 +65,31 @@ internal sealed class ConfirmationGate(
     /// </summary>
     public void WhenConfirmed(LogIndex? index, Action<LogIndex?> then)
     {
+        writer.Hurry();
         if (index is not { } last || incarnation.Core.IsDiverged || _waiters.Count >= MaxWaiters)
             then(null);
         else if (last <= _confirmed)
             then(_applied);
         else
             _waiters.Add((last, then));
+    }
+
+    /// <summary>
+    /// Calls back with the receipts that follow a committed entry and cover entries up to it, once all are applied. The argument is null if
+    /// this replica cannot provide them.
+    /// </summary>
+    public void CollectReceipts(LogIndex last, Action<Entry[]?> then)
+    {
+        // Without receipts, there is no reason to wait for the state machine.
+        if ((requests.Switch.IsOn && _confirmed == _applied) || incarnation.Host.Settings.DigestIntervalEntries == 0)
+        {
+            then([]);
+            return;
+        }
+
+        WhenConfirmed(last, index => then(index is { } applied && incarnation.Core.LogBase.Index <= last
+            ? [.. Receipt.After(last, incarnation.Core.Read(last.Next, applied, int.MaxValue).ToArray())]
+            : null));
     }
 
     /// <summary>Discards everything that is waiting, because the state has diverged.</summary>

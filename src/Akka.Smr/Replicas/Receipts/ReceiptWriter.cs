@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;
@@ -10,9 +11,9 @@ namespace Akka.Smr.Replicas.Receipts;
 /// Logs receipts while this replica is the leader. Every replica keeps the hashes of its unconfirmed results, because it may become the
 /// leader. A receipt needs no receipt, so an idle group writes nothing.
 /// </summary>
-internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaComponent
+internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandler queries) : ReplicaComponent
 {
-    /// <summary>The minimum time between two receipts.</summary>
+    /// <summary>The minimum time between two receipts, unless a read or a cut waits for one.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private const int MaxHashesPerEntry = 8192;
@@ -28,6 +29,9 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaCo
 
     // The last index that a receipt of this leadership covers.
     private long _loggedUpTo;
+
+    // The last index whose receipt a read or a cut waits for.
+    private long _awaitedUpTo;
     private TimeSpan _nextAt;
     private Term _switchedIn;
     private bool _expectsReceipts;
@@ -42,6 +46,10 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaCo
 
     // Changed results must not be recorded before their acceptance.
     private int Unlogged => _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
+
+    private bool IsAwaited => Math.Max(_first, _loggedUpTo + 1) <= _awaitedUpTo;
+
+    private ReplicaTimer HurryTimer => field ??= new(incarnation, LogWhenDue);
 
     private ReplicaTimer DueTimer => field ??= new(incarnation, OnDue);
 
@@ -69,6 +77,10 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaCo
         }
 
         var confirmed = (int)Math.Clamp(applied.Confirmed.Value - _first + 1, 0, _hashes.Count);
+
+        // A round of heartbeats tells the followers that an awaited receipt is committed, if no further entry will.
+        if (confirmed > 0 && _isReady && _first <= _awaitedUpTo && applied.UpTo == incarnation.Core.LastEntry.Index)
+            queries.Refresh();
         _hashes.RemoveRange(0, confirmed);
         _first += confirmed;
         if (_hashes.Count == 0)
@@ -90,16 +102,26 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation) : ReplicaCo
         }
     }
 
+    /// <summary>Makes a leader log the receipts of its committed entries as soon as they are applied.</summary>
+    public void Hurry()
+    {
+        if (incarnation.Role != RoleKind.Leader)
+            return;
+        _awaitedUpTo = incarnation.Core.CommitIndex.Value;
+        if (Unlogged > 0)
+            HurryTimer.Post();
+    }
+
     /// <summary>Logs the outstanding receipt, or schedules it if the previous one is too recent.</summary>
     public void LogWhenDue()
     {
         if (_isReady && _expectsReceipts && !IsEnabled && _switchedIn != incarnation.Core.Term)
             Switch(ReceiptKind.End);
-        if (!_isReady || _isScheduled || Unlogged == 0)
+        if (!_isReady || Unlogged == 0)
             return;
-        if (_host.Clock >= _nextAt)
+        if (IsAwaited || (!_isScheduled && _host.Clock >= _nextAt))
             LogNow();
-        if (!_isReady || Unlogged == 0 || incarnation.HasEnded)
+        if (!_isReady || _isScheduled || Unlogged == 0 || incarnation.HasEnded)
             return;
         _isScheduled = true;
         DueTimer.Start(_nextAt - _host.Clock);

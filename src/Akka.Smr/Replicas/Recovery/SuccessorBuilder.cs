@@ -186,6 +186,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private IEnumerable<Predicate<object>> Replay(FoundingSource source)
     {
         var (last, clusterTime, hasCommands) = (source.Snapshot?.Id ?? default, source.Snapshot?.ClusterTimeTicks ?? 0, false);
+        _machine.Tell(new ExpectResults(Receipt.AllIn([.. source.LaterReceipts])));
         foreach (var batch in BatchesOf(source.Entries))
         {
             _machine.Tell(new ApplyEntries(batch, WantReplies: false));

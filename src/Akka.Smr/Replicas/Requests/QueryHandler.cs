@@ -31,6 +31,7 @@ internal sealed class QueryHandler
 
     // The last index that was sent to the state machine.
     private LogIndex _dispatchedIndex;
+    private LogIndex _lastReadIndex;
 
     public QueryHandler(IReplicaIncarnation incarnation, CommandHandler requests, IActorRef machine)
     {
@@ -42,7 +43,10 @@ internal sealed class QueryHandler
         _dispatchedIndex = incarnation.Core.SnapshotId.Index;
         _staleness.OnApplied(_dispatchedIndex);
         Progress = new AppliedIndexWaiters(incarnation, _dispatchedIndex);
+        Unconfirmed = new UnconfirmedAnswers(incarnation, Send);
     }
+
+    public UnconfirmedAnswers Unconfirmed { get; }
 
     /// <summary>The long polls that wait for the next applied entry.</summary>
     public AppliedIndexWaiters Progress { get; }
@@ -66,6 +70,9 @@ internal sealed class QueryHandler
 
         /// <summary>True if the query promises nothing about the age of the state, so that it needs no site lease.</summary>
         public bool MayBeStale { get; init; }
+
+        /// <summary>True for a local or bounded query. It must be answered without a leader, and so waits for no receipt.</summary>
+        public bool NeedsNoLeader { get; init; }
     }
 
     private bool IsOutsideOfSiteGroup => _incarnation.IsCopy || (_host.IsFollowed && _incarnation.OwnGroup == default);
@@ -173,6 +180,7 @@ internal sealed class QueryHandler
     /// <summary>Handles the core's confirmation that these reads may be answered once the index is applied.</summary>
     public void Confirm(ReadOnlyMemory<long> numbers, LogIndex index)
     {
+        _lastReadIndex = index;
         _staleness.OnConfirmed(numbers.Span[0], index);
         var queries = new List<PendingQuery>(numbers.Length);
         foreach (var number in numbers.Span)
@@ -196,30 +204,27 @@ internal sealed class QueryHandler
         Serve();
     }
 
-    /// <summary>Replies with the state machine's results.</summary>
+    /// <summary>Replies with the state machine's results, or holds them until receipts confirm its state.</summary>
     public void Answer(QueriesRun run)
     {
+        var (mustHold, hasHeld) = (Unconfirmed.MustHold, false);
         for (var i = 0; i < run.Queries.Length; i++)
         {
-            if (!_queries.Remove(run.Queries.Span[i].Waiter, out var query))
-                continue;
-            var outcome = run.Outcomes.Span[i];
-            if (outcome.Kind == ReplyKind.Refused)
+            var (number, outcome) = (run.Queries.Span[i].Waiter, run.Outcomes.Span[i]);
+            if (mustHold && _queries.TryGetValue(number, out var query) && !query.NeedsNoLeader)
             {
-                // The group is waiting for its backup. Refuse as if the leader were not ready.
-                _replies.Refuse(query.Waiter, RefusalReason.TermNotCommitted);
-                continue;
+                Unconfirmed.Hold(number, outcome);
+                hasHeld = true;
             }
-
-            // The forks are known only now if the query has arrived before the state machine had read its snapshot.
-            if (_incarnation.Forks.ErrorFor(query.BoundIndex) is { } lost)
-                _replies.Add(query.Waiter, CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, lost));
-            else if (!query.MayBeStale && _replies.MustWithhold())
-                _replies.Refuse(query.Waiter, RefusalReason.Halted);
             else
-                _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
+            {
+                Send(number, outcome);
+            }
         }
 
+        // A request for a read index makes the leader log its receipts at once. The state may have passed the last such index.
+        if (hasHeld && _incarnation.Core.AppliedIndex > _lastReadIndex)
+            Refresh();
         _incarnation.SendAnswers();
     }
 
@@ -236,6 +241,26 @@ internal sealed class QueryHandler
         Progress.RefuseAll();
     }
 
+    /// <summary>Replies to a query unless it was refused meanwhile. Without an outcome, the proxy is sent to the leader.</summary>
+    private void Send(long number, Outcome? answer)
+    {
+        if (!_queries.Remove(number, out var query))
+            return;
+
+        // A group that waits for its backup refuses as if the leader were not ready. The forks are known only now if the query has
+        // arrived before the state machine had read its snapshot.
+        if (answer is not { } outcome)
+            _replies.Refuse(query.Waiter, RefusalReason.NotLeader);
+        else if (outcome.Kind == ReplyKind.Refused)
+            _replies.Refuse(query.Waiter, RefusalReason.TermNotCommitted);
+        else if (_incarnation.Forks.ErrorFor(query.BoundIndex) is { } lost)
+            _replies.Add(query.Waiter, CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, lost));
+        else if (!query.MayBeStale && _replies.MustWithhold())
+            _replies.Refuse(query.Waiter, RefusalReason.Halted);
+        else
+            _replies.Add(query.Waiter, outcome, isPremature: query.IsPremature && outcome.At == EntryId.Zero);
+    }
+
     /// <summary>
     /// Returns true if the query was already sent to the state machine, because its index was reached before the core replied.
     /// </summary>
@@ -249,9 +274,13 @@ internal sealed class QueryHandler
         var number = _incarnation.NextNumber();
         var minIndex = request.Bound is { Age: null } bound && bound.Index > _dispatchedIndex.Value ? bound.Index : 0;
         var (waiter, mayBeStale) = (new Waiter(_host.Sender, request.Id), isLocal || request.Bound is { Age: null });
-        _queries.Add(
-            number,
-            new Query(waiter, request.Payload) { MinIndex = minIndex, BoundIndex = request.Bound?.Index ?? 0, MayBeStale = mayBeStale });
+        _queries.Add(number, new Query(waiter, request.Payload)
+        {
+            MinIndex = minIndex,
+            BoundIndex = request.Bound?.Index ?? 0,
+            MayBeStale = mayBeStale,
+            NeedsNoLeader = isLocal || request.Bound is not null,
+        });
         if (minIndex > 0)
             _awaiting.Add((minIndex, number));
         return number;

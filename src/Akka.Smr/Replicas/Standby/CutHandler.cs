@@ -1,54 +1,52 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Backups;
-using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Standby;
 
-/// <summary>The leader's part in a <see cref="SiteCut"/>. It pauses as for a region's backup, but pins no data.</summary>
-internal sealed class CutHandler(IReplicaIncarnation incarnation, BackupPauses pauses, QueryHandler queries) : ReplicaComponent
+/// <summary>Passes the requests for a <see cref="SiteCut"/> to <see cref="LeaderCuts"/>.</summary>
+internal sealed class CutHandler(IReplicaIncarnation incarnation, LeaderCuts cuts) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
-
-    // A leader's commit index is complete once it has committed an entry of its own term (§6.4).
-    private bool IsReady =>
-        incarnation.Role == RoleKind.Leader && incarnation.Core.IdAt(incarnation.Core.CommitIndex)?.Term == incarnation.Core.Term;
 
     public override void Register(ComponentRoutes routes) => routes.On<CutRequest>(OnRequest);
 
     private void OnRequest(CutRequest request)
     {
         var (requester, done) = (_host.Sender, new CutReply(request.Id, request.Step, _host.Settings.Name, IsDone: true));
-        var mayCut = request.Token == 0 || pauses.IsInForce(request.Id, request.Token);
-        if (request.Step is CutStep.Cut or CutStep.Abort)
-            pauses.End(request.Id);
-        if (request.Step == CutStep.Abort)
-            return;
-        if (!IsReady || !mayCut)
-            requester.Tell(done with { IsDone = false, Leader = incarnation.Leader?.Leader }, _host.Me);
-        else if (request.Step == CutStep.Cut)
-            Cut(requester, done);
-        else if (request.Step == CutStep.Pause)
-            requester.Tell(done with { Token = pauses.Start(request.Id, _host.SiteSettings.MaxPause) }, _host.Me);
-        else
-            requester.Tell(done, _host.Me);
+        switch (request.Step)
+        {
+            case CutStep.Prepare when cuts.IsReady:
+                requester.Tell(done, _host.Me);
+                break;
+            case CutStep.Pause when cuts.Pause(request.Id, _host.SiteSettings.MaxPause) is { } pause:
+                requester.Tell(done with { Token = pause }, _host.Me);
+                break;
+            case CutStep.Cut when cuts.Fix(request.Id, request.Token) is { } last:
+                var position = PositionAt(last);
+                cuts.Confirm(last, receipts => requester.Tell(
+                    receipts is null
+                        ? done with { IsDone = false }
+                        : done with { Position = position with { LastReceipt = receipts.LastOrDefault()?.Index.Value ?? 0 } },
+                    _host.Me));
+                break;
+            case CutStep.Abort:
+                cuts.Abort(request.Id);
+                break;
+            default:
+                requester.Tell(done with { IsDone = false, Leader = incarnation.Leader?.Leader }, _host.Me);
+                break;
+        }
     }
 
-    /// <summary>The confirmed read excludes a newer leader, which could have acknowledged commands after this position.</summary>
-    private void Cut(IActorRef requester, CutReply done)
+    private CutPosition PositionAt(EntryId last)
     {
-        var (core, term) = (incarnation.Core, incarnation.Core.Term);
-        var position = new CutPosition(_host.Settings.Name, _host.Settings.Owner, core.Group, core.CommitIndex.Value, term.Value)
+        var core = incarnation.Core;
+        return new CutPosition(_host.Settings.Name, _host.Settings.Owner, core.Group, last.Index.Value, last.Term.Value)
         {
             Addresses = [.. core.Configuration!.Members.ToArray().Where(static member => !member.IsWitness).Select(MemberNames.AddressOf)],
-            TermHash = core.Lineage.StartAt(core.CommitIndex).TermHash,
+            TermHash = core.Lineage.StartAt(last.Index).TermHash,
         };
-        queries.WhenCurrent(index => requester.Tell(
-            index is not null && incarnation.Role == RoleKind.Leader && core.Term == term
-                ? done with { Position = position }
-                : done with { IsDone = false },
-            _host.Me));
     }
 }

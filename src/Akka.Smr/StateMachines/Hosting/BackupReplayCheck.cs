@@ -26,7 +26,7 @@ internal sealed class BackupReplayCheck(MachineContext context, BackupRunner run
         });
 
         var (commands, decisions) = (0L, 0L);
-        _entries.Results.ReplayBackup(backup.Entries, () =>
+        _entries.Results.ReplayBackup(backup.Entries.Concat(backup.File?.LaterReceipts() ?? []), () =>
         {
             CheckState("The restored state cannot be saved", () =>
             {
