@@ -25,7 +25,7 @@ public sealed partial class RegionClient
     public Task<BackupInfo> Backup(string file, BackupOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
-        return new RegionBackup(_coordinator, _groups).ToFile(file, options ?? new(), cancellationToken);
+        return _groups.Backups.ToFile(file, options ?? new(), cancellationToken);
     }
 
     /// <summary>
@@ -39,7 +39,7 @@ public sealed partial class RegionClient
     public Task<BackupInfo> Backup(Stream destination, BackupOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        return new RegionBackup(_coordinator, _groups).ToStream(destination, options ?? new(), cancellationToken);
+        return _groups.Backups.ToStream(destination, options ?? new(), cancellationToken);
     }
 
     /// <summary>

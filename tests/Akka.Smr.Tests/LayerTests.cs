@@ -20,6 +20,7 @@ public sealed class LayerTests
         ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
         ["Sites"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients"],
         ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
+        ["Extensibility"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients", "Node"],
     };
 
     // Subfolders from the bottom up. Each may use those before it.

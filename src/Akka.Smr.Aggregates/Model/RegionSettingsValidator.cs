@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Model;
@@ -83,6 +84,6 @@ internal static class RegionSettingsValidator
         errors.Between("transactions.lock-timeout", settings.Transactions.LockTimeout, TimeSpan.Zero, TransactionSettings.Limit);
         errors.Between("transactions.commit-wait", settings.Transactions.CommitWait, TimeSpan.Zero, TransactionSettings.Limit);
         errors.Throw();
-        GroupSettingsValidator.Check(settings.Group, $"{path}.group");
+        RegionSections.CheckGroups(settings.Name, settings.Group);
     }
 }

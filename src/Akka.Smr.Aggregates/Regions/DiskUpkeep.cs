@@ -196,5 +196,5 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
     }
 
     /// <summary>Sent with every node heartbeat.</summary>
-    internal sealed record Tick(RegionPlan Plan) : ILocalMessage;
+    internal sealed record Tick(RegionPlan Plan) : INoSerializationVerificationNeeded;
 }

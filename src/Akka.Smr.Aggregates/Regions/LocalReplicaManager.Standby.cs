@@ -21,9 +21,8 @@ internal sealed partial class LocalReplicaManager
     public void LeavePlan(SiteView view, RegionPlan plan)
     {
         (_site, _isRegistered) = ((view, plan), false);
-        if (view is { Role: SiteRole.Starting or SiteRole.Halted } or { Role: SiteRole.Promoting, Record.HaltedEpoch: not null }
-            && view.Hosted.FirstOrDefault(one => one.Region == settings.Name) is { } hosted)
-            StartHalted(hosted);
+        if (view.HaltedShardsOf(settings.Name) is var (initialShards, numbers))
+            StartHalted(initialShards, numbers);
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
         {
             _orphans.Track([], Now, TimeSpan.Zero);
@@ -69,14 +68,13 @@ internal sealed partial class LocalReplicaManager
         ApplyPlan(before with { ReplicatesDecisions = false }, plan);
     }
 
-    private void ReportHosted(int initialShards) =>
-        SiteContext.Of(smr.System).Hosted[settings.Name] = new HostedShards(settings.Name, initialShards, [.. _running.Keys.Order()]);
+    private void ReportHosted(int initialShards) => groups.Node.ReportHosted(initialShards, [.. _running.Keys.Order()]);
 
     /// <summary>Starts the replicas that ran before a restart. They only read their storage, and report it to a promotion.</summary>
-    private void StartHalted(HostedShards hosted)
+    private void StartHalted(int initialShards, IReadOnlyList<int> numbers)
     {
-        var outline = new RegionPlan { FoundedWith = hosted.InitialShards, Slices = hosted.Numbers };
-        foreach (var number in hosted.Numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
+        var outline = new RegionPlan { FoundedWith = initialShards, Slices = numbers };
+        foreach (var number in numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
             TryStartReplica(number, groups.ForStandby(number, replicatesDecisions: false), outline);
     }
 
@@ -87,10 +85,10 @@ internal sealed partial class LocalReplicaManager
         var parameters = new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions);
         foreach (var shard in RestoredPlan.ShardsOf(plan).Where(shard => !shard.IsUnused || !view.HasCopies))
             shards[shard.Number] = parameters;
-        foreach (var position in (view.Cut?.Groups ?? []).Concat(view.NextCut?.Groups ?? []))
+        foreach (var (name, json) in view.GroupsToCopyOf(settings.Name))
         {
-            if (position.Owner == settings.Name && groups.NumberOf(position.Name) is { } number and > 0 && !shards.ContainsKey(number))
-                shards[number] = JsonSerializer.Deserialize<ShardParameters>(position.Parameters)!;
+            if (groups.NumberOf(name) is { } number and > 0 && !shards.ContainsKey(number))
+                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json)!;
         }
 
         return shards;
@@ -102,11 +100,10 @@ internal sealed partial class LocalReplicaManager
     /// </summary>
     private void TrackUnplacedCopies(SiteView view)
     {
-        var stored = view is { Role: SiteRole.Standby, Cut: { } cut } && cut.Term == view.Record.Term ? cut.Groups : [];
         _orphans.Track(
-            [.. stored.Where(position => position.Owner == settings.Name).Select(position => groups.NumberOf(position.Name) ?? 0)
+            [.. view.CopiedGroupsOf(settings.Name).Select(name => groups.NumberOf(name) ?? 0)
                 .Where(number => number > 0 && !groups.Standby!.IsHere(number))],
             Now,
-            view.Record.IsRejoined && settings.BeaconInterval < settings.EraseAfter ? settings.BeaconInterval : settings.EraseAfter);
+            view.IsRejoined && settings.BeaconInterval < settings.EraseAfter ? settings.BeaconInterval : settings.EraseAfter);
     }
 }

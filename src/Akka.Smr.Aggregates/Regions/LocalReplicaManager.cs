@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -17,7 +17,7 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
-    private readonly RestoreSource _restore = new(settings, smr.System);
+    private readonly RestoreSource _restore = new(settings, smr);
 
     // The shards whose replicas run, but take no part in a bootstrap, because this node cannot tell yet that they are new.
     private readonly HashSet<int> _awaitingPlan = [];
@@ -27,8 +27,8 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
 
-    /// <summary>Creates the actor that stores the origin of this node's shards; null if none is stored.</summary>
-    public Props? OriginStore { get; } = smr.OriginStoreOf(groups.ForCoordinator());
+    /// <summary>The stored origin of this node's shards; null if the node stores none.</summary>
+    public RegionOrigin? Origin { get; } = RegionOrigin.For(smr.System, groups.ForCoordinator());
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
@@ -64,7 +64,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
         foreach (var shard in plan.Groups.Where(group => _awaitingPlan.Contains(group.Number) && IsNew(group.Number, plan)))
         {
             _awaitingPlan.Remove(shard.Number);
-            smr.AllowBootstrap(groups.NameOf(shard.Number));
+            groups.Node.AllowBootstrap(groups.NameOf(shard.Number));
         }
 
         if (settings.Group.LeaderZone.Length > 0)
@@ -126,7 +126,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
         foreach (var group in plan.Groups.Where(group => smr.HasReplica(groups.NameOf(group.Number))))
         {
             var excluded = group.Members.Where(member => plan.IsHeld || group.IsMoving || plan.Find(member) is { IsLeaving: true });
-            smr.PreferLeader(groups.NameOf(group.Number), new LeaderPreference(preferred.GetValueOrDefault(group.Number), [.. excluded]));
+            groups.Node.PreferLeader(groups.NameOf(group.Number), preferred.GetValueOrDefault(group.Number), excluded);
         }
     }
 
@@ -136,7 +136,7 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
         if (plan.ReplicatesDecisions && !before.ReplicatesDecisions)
         {
             foreach (var shard in plan.Groups.Skip(1).Select(group => groups.NameOf(group.Number)).Where(smr.HasReplica))
-                smr.RequestDecisions(shard);
+                groups.Node.RequestDecisions(shard);
         }
         else if (!plan.ReplicatesDecisions && plan.IsFounded && !before.IsFounded)
         {
@@ -191,22 +191,22 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     {
         groups.Proxy(number, [.. replica.Members.Select(static member => member.Address)]);
         if (number == 0)
-            smr.StartReplica(replica, groups.CoordinatorProps(), ReplicaMoveExecutor.Props(groups));
+            groups.Node.StartReplica(replica, groups.CoordinatorProps(), ReplicaMoveExecutor.Props(groups));
         else
-            smr.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
+            groups.Node.StartReplica(_restore.Apply(replica, plan, number), actors.Machine(number, plan), actors.Effects);
         _running[number] = replica.Members;
     }
 
     private void StopReplica(int number, IReadOnlyList<string> addresses)
     {
-        smr.StopReplica(groups.NameOf(number), addresses);
+        groups.Node.StopReplica(groups.NameOf(number), addresses);
         _running.Remove(number);
         _awaitingPlan.Remove(number);
     }
 
     private void UpdateMembers(int number, GroupSettings replica)
     {
-        smr.UpdateMembers(replica);
+        groups.Node.UpdateMembers(replica);
         _running[number] = replica.Members;
     }
 }

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -26,7 +25,7 @@ internal sealed class MemberStatusSurvey(int memberCount)
     {
         var survey = new MemberStatusSurvey(members.Count);
         foreach (var address in members)
-            group.SubmitAdmin(GetStatus.Instance, new ActorCompletion(replyTo, survey), address);
+            group.RequestStatus(address, new ActorCompletion(replyTo, survey));
         return survey;
     }
 

@@ -1,8 +1,7 @@
 using Akka.Actor;
-using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -19,24 +18,21 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
 
     private readonly RegionSettings _settings = groups.Settings;
     private readonly string _address = system.Provider.DefaultAddress.ToString();
-    private Address? _other;
-    private IReadOnlyList<string> _groups = [];
-    private int _unanswered;
-    private BootstrapHello? _original;
+    private readonly NodeCopyProbe _probe = new(system, region, timers, groups.Settings.Name, groups.Settings.Group);
 
     /// <summary>True while the node must not send heartbeats.</summary>
-    public bool IsBlocking => _other is not null && (Refusal is not null || _unanswered <= AddressProbes.Count);
+    public bool IsBlocking => _probe.IsBlocking;
 
     /// <summary>
     /// The reason why this node routes no request yet; null if there is none. A plan that has the node at another address may be a copy,
     /// and lead to the shards of its source.
     /// </summary>
-    public string? Obstacle => _other is null ? null
+    public string? Obstacle => _probe.Other is null ? null
         : $"The node at {_address} sends no requests until the plan of the region \"{_settings.Name}\" has its new address instead of "
-            + $"{_other}. Check that group 0 has a majority of its members.";
+            + $"{_probe.Other}. Check that group 0 has a majority of its members.";
 
     /// <summary>The reason why this node stays out of the region until it is restarted; null if it is no copy.</summary>
-    public string? Refusal { get; private set; }
+    public string? Refusal => _probe.Refusal;
 
     /// <summary>Returns true if the node may use a plan. Otherwise the check is in progress, or has failed.</summary>
     public bool Admits(RegionPlan plan)
@@ -44,64 +40,20 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
         if (IsBlocking)
             return false;
         if (plan.Find(_settings.NodeName)?.Address == _address)
-            _other = null;
-        if (groups.FormerAddressIn(plan) is not { } other || other.Equals(_other))
+            _probe.Forget();
+        if (groups.FormerAddressIn(plan) is not { } other || other.Equals(_probe.Other))
             return true;
-        _groups =
+        string[] asked =
         [
             .. plan.Groups.Where(group => group.Members.Contains(_settings.NodeName)).Take(AskedReplicas)
                 .Select(group => RegionGroups.NameOf(_settings.Name, group.Number)),
         ];
-        if (_groups.Count == 0)
+        if (asked.Length == 0)
             return true;
-        (_other, _unanswered) = (other, 0);
-        Probe();
+        _probe.Start(other, asked);
         return false;
     }
 
     /// <summary>Returns true if the message belongs to the check.</summary>
-    public bool TryHandle(object message, IActorRef sender)
-    {
-        if (message is Signal.ProbeDue)
-            Probe();
-        else if (message is BootstrapHello hello)
-            OnHello(hello, sender);
-        return message is Signal.ProbeDue or BootstrapHello;
-    }
-
-    private void OnHello(BootstrapHello hello, IActorRef sender)
-    {
-        if (Refusal is not null || !sender.Path.Address.Equals(_other) || hello.MemberAt is not null
-            || MemberNames.NameOf(hello.Self) != _settings.NodeName)
-            return;
-        Refusal = $"The node at {_address} stays out of the region \"{_settings.Name}\", because {_settings.NodeName} already runs at "
-            + $"{_other}. Stop this node. If it is to replace the other one, stop that first. To clone a region, restore a backup.";
-        _original = hello;
-        system.Log.Error("{0}", Refusal);
-        Probe();
-    }
-
-    private void Probe()
-    {
-        // The original shows the report in the status of that group.
-        if (_original is { } original)
-        {
-            Send(new GetIdentity(original.GroupName) { Copy = original.Self, MemberAt = _other!.ToString() });
-            timers.StartSingleTimer(Signal.ProbeDue, _settings.Group.Raft.ElectionTimeoutMax);
-        }
-        else if (++_unanswered <= AddressProbes.Count)
-        {
-            foreach (var group in _groups)
-                Send(new GetIdentity(group) { IsAddressCheck = true });
-            timers.StartSingleTimer(Signal.ProbeDue, AddressProbes.Interval(_settings.Group));
-        }
-    }
-
-    private void Send(GetIdentity request) =>
-        system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(_other!, request.GroupName)).Tell(request, region);
-
-    private enum Signal
-    {
-        ProbeDue,
-    }
+    public bool TryHandle(object message, IActorRef sender) => _probe.TryHandle(message, sender);
 }

@@ -42,19 +42,16 @@ internal sealed class PlanFollower(
     {
         var before = Site;
         Site = groups.Site;
-        if (before.Record != Site.Record || before.Role != Site.Role)
+        if (!Site.HasRoleOf(before))
         {
             Follow(_stored);
             groups.Reconnect(Plan);
             return true;
         }
 
-        if (!_followsPlan && (before.Cut?.Term != Site.Cut?.Term || !GroupsOf(before).SequenceEqual(GroupsOf(Site))))
+        if (!_followsPlan && !Site.HasGroupsOf(before))
             replicas?.LeavePlan(Site, _stored);
         return false;
-
-        static IEnumerable<string> GroupsOf(SiteView view) =>
-            (view.Cut?.Groups ?? []).Concat((view.NextCut ?? view.Cut)?.Groups ?? []).Select(static group => group.Name);
     }
 
     /// <summary>Applies a plan to the local replicas and the routes.</summary>
@@ -103,10 +100,6 @@ internal sealed class PlanFollower(
             recorder.RecordOwnShards(Now);
     }
 
-    /// <summary>
-    /// A site that is becoming the primary without a cut was the primary before, so its data is where its plan says. A region is not
-    /// bootstrapped during a change of the primary, because that change would wait for shards that do not exist.
-    /// </summary>
-    private bool MayFollow(RegionPlan plan) => (plan.IsFounded || Site.Record.IsFinished)
-        && Site is { Role: SiteRole.Primary or SiteRole.HandingOver } or { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null };
+    /// <summary>A region is not bootstrapped during a change of the primary, which would wait for shards that do not exist.</summary>
+    private bool MayFollow(RegionPlan plan) => (plan.IsFounded || !Site.IsChanging) && Site.HasPrimaryData;
 }

@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -27,16 +27,12 @@ internal sealed class PlanWatch
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
-    private readonly IActorRef? _originStore;
+    private readonly RegionOrigin? _origin;
     private bool _isRefreshing;
     private string? _readError;
 
     // False at the start and after a failed heartbeat. Another node may have this name by then, so the plan is read before a heartbeat.
     private bool _knowsOwnEntry;
-
-    // The node does not poll until it has tried to read the origin of its shards. That origin is null while it has none.
-    private bool _awaitsOrigin;
-    private string? _storedOrigin;
 
     // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
     // bootstrap it until then.
@@ -47,10 +43,10 @@ internal sealed class PlanWatch
     {
         var settings = groups.Settings;
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, replicas is not null);
-        _originStore = replicas?.OriginStore is { } store ? context.ActorOnSameDispatcher(store) : null;
-        _awaitsOrigin = _originStore is not null;
+        _origin = replicas?.Origin;
+        _origin?.Start(context);
         _log = context.System.Log;
-        _restore = new RestoreSource(settings, context.System);
+        _restore = new RestoreSource(settings, Smr.Get(context.System));
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, groups);
@@ -81,7 +77,7 @@ internal sealed class PlanWatch
     /// <summary>Polls for a newer plan.</summary>
     public void Poll(RegionPlan plan)
     {
-        if (_awaitsOrigin)
+        if (_origin is { IsAwaited: true })
             return;
         if (!SendsHeartbeats)
         {
@@ -96,19 +92,22 @@ internal sealed class PlanWatch
         if (!_hasAggregates)
             return;
         if (_mayBeCoordinator && !plan.IsFounded)
-            _coordinator.SubmitAdmin(GetStatus.Instance, new ActorCompletion(_region, GetStatus.Instance), _address);
+            _coordinator.RequestStatus(_address, new ActorCompletion(_region, Request.OwnStatus));
         else
             SendHeartbeat(plan, isCoordinator: false);
     }
 
-    /// <summary>Called after each attempt to read the stored origin. A node whose disk fails still routes requests.</summary>
-    public void OnOriginRead(string? origin, RegionPlan plan)
+    /// <summary>Returns true if the message belongs to the stored origin or to the <see cref="CopyCheck"/>.</summary>
+    public bool TryHandle(object message, IActorRef sender, RegionPlan plan)
     {
-        _storedOrigin = origin ?? _storedOrigin;
-        if (!_awaitsOrigin)
-            return;
-        _awaitsOrigin = false;
-        Poll(plan);
+        var wasAwaited = _origin is { IsAwaited: true };
+        if (_origin?.TryHandle(message) != true)
+            return CopyCheck.TryHandle(message, sender);
+
+        // A node whose disk fails still routes requests.
+        if (wasAwaited)
+            Poll(plan);
+        return true;
     }
 
     /// <summary>Requests the latest plan immediately, because a shard's reply has shown that a newer one exists.</summary>
@@ -133,13 +132,13 @@ internal sealed class PlanWatch
             _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
         if (completed.Result.Value is PlanUpdate { Plan: { IsFounded: true } received } update)
             RecordArrival(received, update.IsFromMovedNode);
-        if (_storedOrigin is null && _originStore is not null && SendsHeartbeats && OriginOf(newer ?? plan) is { } origin)
-            _originStore.Tell(new StoreOrigin(_storedOrigin = origin), _region);
+        if (SendsHeartbeats && OriginOf(newer ?? plan) is { } origin)
+            _origin?.Keep(origin);
         if (newer is not null && _hasAggregates)
             _restore.Check(newer);
         if (completed.About is SmrQuery)
             _isRefreshing = false;
-        else if (completed.About is GetStatus)
+        else if (completed.About is Request.OwnStatus)
             OnStatus(completed.Result, plan);
         else if (completed is { About: NodeHeartbeat, Result.IsDone: true } && MustRequestDecisions(newer ?? plan))
             Ask(new RecordBootstraps([]), MessageKind.Command);
@@ -165,7 +164,7 @@ internal sealed class PlanWatch
     /// </summary>
     private bool Accept(RegionPlan found, RegionPlan plan)
     {
-        var isForeign = _hasAggregates && SendsHeartbeats && (_storedOrigin ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
+        var isForeign = _hasAggregates && SendsHeartbeats && (_origin?.Value ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
         var isNewer = !isForeign && found.Version > plan.Version;
         var loss = BootstrapRecords.LossIn(found, _settings.Name)
             ?? (isForeign && found.RestoredFrom is not null ? BootstrapRecords.DescribeOutdatedNode(_settings.Name) : null);
@@ -225,8 +224,7 @@ internal sealed class PlanWatch
     /// </summary>
     private void OnStatus(in SmrResult<object?> result, RegionPlan plan)
     {
-        if (result.Value is StatusReport { Status: var status }
-            && (status.Members.Count > 0 || status.FaultKind == ReplicaFault.NotAMember))
+        if (result.Value is GroupStatus status && (status.Members.Count > 0 || status.FaultKind == ReplicaFault.NotAMember))
             SendHeartbeat(plan, isCoordinator: status.Members.Any(member => member.Name == _settings.NodeName));
         else
             SchedulePoll(plan);
@@ -262,8 +260,8 @@ internal sealed class PlanWatch
         {
             IsCoordinatorMember = isCoordinator,
             Backup = _restore.SeedFor(plan),
-            Origin = _storedOrigin ?? OriginOf(plan),
-            IsOriginFromStorage = _storedOrigin is not null && _storedOrigin != OriginOf(plan),
+            Origin = _origin?.Value ?? OriginOf(plan),
+            IsOriginFromStorage = _origin?.Value is { } stored && stored != OriginOf(plan),
         };
         Ask(heartbeat, MessageKind.Command);
     }
@@ -284,8 +282,13 @@ internal sealed class PlanWatch
     }
 
     /// <summary>Triggers the next poll.</summary>
-    internal sealed record PollDue : ILocalMessage
+    internal sealed record PollDue : INoSerializationVerificationNeeded
     {
         public static PollDue Instance { get; } = new();
+    }
+
+    private enum Request
+    {
+        OwnStatus,
     }
 }

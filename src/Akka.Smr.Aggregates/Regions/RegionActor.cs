@@ -5,8 +5,6 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
@@ -114,9 +112,6 @@ internal sealed class RegionActor : TimerActor
                 if (_follower.Site.Role == SiteRole.Standby)
                     _replicas?.StartNextCleanup(Context, Plan);
                 break;
-            case OriginRead read:
-                _watch.OnOriginRead(read.Origin, Plan);
-                break;
             case SiteView:
                 if (_follower.OnSiteChanged())
                     _router.OnSiteRoleChanged();
@@ -168,10 +163,9 @@ internal sealed class RegionActor : TimerActor
             case RequestRouter.Signal.Overdue:
                 RejectOverdue();
                 break;
-            case var _ when _watch.CopyCheck.TryHandle(message, Sender):
+            case var _ when _watch.TryHandle(message, Sender, Plan):
                 break;
-            case ISmrMessage or Status:
-                // These are not user messages. Rejecting a failure with another failure could loop.
+            case var _ when !ProxyApi.IsUserMessage(message):
                 Unhandled(message);
                 break;
             default:

@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
-using Akka.Smr.Node;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -34,12 +33,6 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
             Nodes = [.. plan.Nodes.Select(static node => node.Address)],
         };
     }
-
-    public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
-        BackupWriter.ToFile(coordinator.System, file, stream => Write(stream, options, cancellationToken));
-
-    public Task<BackupInfo> ToStream(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>
-        BackupWriter.Logged(coordinator.System, "a stream", Write(destination, options, cancellationToken));
 
     /// <summary>Resumes the timers and effects of all shards, and then the splits and merges.</summary>
     /// <param name="acceptsPartialTransactions">True to resume although transactions are partly applied.</param>
@@ -111,9 +104,6 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
             ? failures
             : throw Rejected("resume", $"Its plan has not recorded that the shards are restored, so call again. {recorded.Detail}");
     }
-
-    private Task<BackupInfo> Write(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>
-        new CombinedBackup(Smr.Get(coordinator.System), options, cancellationToken).OfRegion(Region, destination);
 
     private List<SmrClient> ShardsOf(RegionPlan plan) =>
         [.. RestoredPlan.ShardsOf(plan).Select(shard => groups.ClientOf(shard.Number, plan))];

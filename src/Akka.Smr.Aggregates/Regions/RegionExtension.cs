@@ -7,9 +7,6 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
-using Akka.Smr.Protocol.Backups;
-using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -107,27 +104,27 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var smr = Smr.Get(system);
         var settings = RegionNodeResolver.Complete(system, requested);
         RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
-        RegionSettingsValidator.Check(settings, BootstrapValidator.IsInCluster(system));
-        RestoreAudit.Of(system).OnStarted(new RestoreTarget(settings.Name, IsRegion: true), settings.RestoreFrom);
+        RegionSettingsValidator.Check(settings, system.HasExtension<Cluster.Cluster>());
+        var groups = new RegionGroups(smr, settings);
+        groups.Backups.OnStarted(settings.RestoreFrom);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
-        RegionSettingsDiagnostics.CheckSites(system, settings, isProxy: actors is null);
+        RegionSettingsDiagnostics.CheckSites(system, groups.Node, settings, isProxy: actors is null);
         if (actors is not null)
             history?.CheckDurability();
 
         // The switch to disk cannot be undone, so a node that could not follow it must not vote for it.
         if (actors is not null && settings.State == AggregateStorage.Disk)
-            smr.RequireTableStorage(settings.Group);
+            groups.Node.RequireTableStorage(settings.Group);
 
         // The plan is not known yet, so only the shards that the settings ask for are claimed. A proxy's settings may lack them.
         for (var number = 0; number <= (isProxy ? 0 : Math.Max(1, settings.ExplicitShards)); number++)
-            smr.Names.Claim(RegionGroups.NameOf(settings.Name, number), settings.Name);
+            groups.Node.Claim(groups.NameOf(number));
 
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
-        var groups = new RegionGroups(smr, settings);
         var isCoordinator = actors is not null
             && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
         var coordinator = isCoordinator
@@ -138,13 +135,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var log = RegionLog.Start(system, settings);
         var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas, metrics, log);
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
-        var backup = new RegionBackup(smr.Client(groups.NameOf(0)), groups);
-        smr.BackupRegions[settings.Name] = backup;
         _ = Auditor;
-        BackupScheduler.Start(
-            system, $"smr-region-backups-{settings.Name}", settings.Group with { Region = settings.Name }, backup.ToFile);
+        groups.Backups.Register(new RegionBackup(smr.Client(groups.NameOf(0)), groups), settings.Group);
         if (groups.Standby is not null)
-            SiteContext.Of(system).Participants[settings.Name] = new RegionParticipant(smr.Client(groups.NameOf(0)), groups);
+            groups.Node.JoinSite(new RegionParticipant(smr.Client(groups.NameOf(0)), groups));
         if (actors is not null)
             history?.StartArchiver();
         return new Running(region, requested, groups, isProxy, metrics);

@@ -103,7 +103,7 @@ internal sealed class RegionLog(string region) : TimerActor
     }
 
     /// <summary>The plan that this node now follows.</summary>
-    internal sealed record PlanApplied(RegionPlan Plan) : ILocalMessage;
+    internal sealed record PlanApplied(RegionPlan Plan) : INoSerializationVerificationNeeded;
 
     private enum Signal
     {

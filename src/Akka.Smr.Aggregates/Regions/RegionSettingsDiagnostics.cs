@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Regions;
 internal static class RegionSettingsDiagnostics
 {
     /// <summary>Logs the warnings about the defaults of all regions.</summary>
-    public static void WarnOfDefaults(ActorSystem system) => Warn(system, "akka.smr.region");
+    public static void WarnOfDefaults(ActorSystem system) => RegionSections.LogWarnings(system, name: null, RegionSettings.Reference);
 
     /// <summary>Logs the warnings about one region, and throws if a name or an address is misspelled.</summary>
     /// <param name="system">The actor system.</param>
@@ -17,30 +17,20 @@ internal static class RegionSettingsDiagnostics
     /// <param name="isProxy">True if this node only sends requests.</param>
     public static void Check(ExtendedActorSystem system, RegionSettings settings, bool isProxy)
     {
-        var path = $"akka.smr.regions.{settings.Name}";
-        Warn(system, path);
-        var errors = new ValidationErrors(path);
-        var config = system.Settings.Config;
-        if (settings.BootstrapNodes == 0 && SettingsWarnings.SectionInOtherCase(config, "akka.smr.regions", settings.Name) is { } other)
-            errors.Require(false, "members", "[]", other);
-
-        // An unlisted node counts as one that joins later, so the region would wait forever for the misspelled one.
-        if (!isProxy && MemberList.Misspelling(settings.Members, settings.NodeName, system.Provider.DefaultAddress) is { } cause)
-            errors.Require(false, "members", string.Join(", ", settings.Members.Select(static member => member.Name)), cause);
-        errors.Throw();
+        RegionSections.LogWarnings(system, settings.Name, RegionSettings.Reference);
+        RegionSections.CheckSpelling(
+            system, settings.Name, settings.BootstrapNodes == 0 ? null : settings.Members, isProxy ? null : settings.NodeName);
     }
 
     /// <summary>Throws if the region's settings do not fit those of the sites.</summary>
-    /// <inheritdoc cref="Check" path="/param" />
-    public static void CheckSites(ExtendedActorSystem system, RegionSettings settings, bool isProxy)
+    public static void CheckSites(ExtendedActorSystem system, RegionApi node, RegionSettings settings, bool isProxy)
     {
-        var (context, errors) = (SiteContext.Of(system), new ValidationErrors($"akka.smr.regions.{settings.Name}"));
-        var site = context.Settings;
+        var (site, errors) = (node.SiteSettings, new ValidationErrors($"akka.smr.regions.{settings.Name}"));
         errors.Require(
-            settings.History.Length == 0 || context.Covers(settings.History) == context.Covers(settings.Name), "history", settings.History,
+            settings.History.Length == 0 || node.SharesSitesWith(settings.History), "history", settings.History,
             "only one of the region and this journal is in akka.smr.site.local-groups, so the history would not match the region at the "
             + "other site. List both there, or neither");
-        if (context.Covers(settings.Name))
+        if (node.HasStandby)
         {
             var other = settings.Members.FirstOrDefault(one => StandbyPlacement.Find(site.OtherNodes, one.Name, one.Address) is not null);
             errors.Require(
@@ -57,11 +47,5 @@ internal static class RegionSettingsDiagnostics
         }
 
         errors.Throw();
-    }
-
-    private static void Warn(ActorSystem system, string path)
-    {
-        SettingsWarnings.Log(system, path, RegionSettings.Reference.GetValue("akka.smr.region"));
-        SettingsWarnings.Log(system, $"{path}.group", SmrSettings.Reference.GetValue("akka.smr.group"));
     }
 }

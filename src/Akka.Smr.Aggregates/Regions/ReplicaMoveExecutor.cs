@@ -4,8 +4,6 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
@@ -44,16 +42,16 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
                 break;
             case RequestCompleted { About: MemberStatusSurvey survey } completed:
                 if (survey == _survey)
-                    OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
+                    OnStatus(survey, completed.Result.Value as GroupStatus);
                 break;
             case Signal.LeaverSilent:
                 if (_survey is { } waiting)
                     Decide(waiting);
                 break;
-            case RequestCompleted { About: ChangeMembership, Result.IsDone: true }:
+            case RequestCompleted { About: Request.ChangeMembers, Result.IsDone: true }:
                 _replyTo.Tell(_reply);
                 break;
-            case RequestCompleted { About: TransferLeadership, Result.IsDone: true }:
+            case RequestCompleted { About: Request.MoveLeadership, Result.IsDone: true }:
                 FindLeader();
                 break;
             case RequestCompleted completed:
@@ -150,17 +148,20 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
         if (isDone && status.IntendedMembers.Count == 0)
             _replyTo.Tell(_reply);
         else if (_addition is { } add)
-            Ask(new ChangeMembership(MembershipStep.Add, add.Node, add.Address), leader);
+            _group.AddMember(add.Node, add.Address, leader, new ActorCompletion(Self, Request.ChangeMembers));
         else if (status.Node == _node && status.Members.Count > 1)
-            Ask(new TransferLeadership("") { IsAutomatic = true }, leader);
+            _group.MoveLeadership("", leader, new ActorCompletion(Self, Request.MoveLeadership));
         else
-            Ask(new ChangeMembership(MembershipStep.Remove, _node, ""), leader);
+            _group.RemoveMember(_node, leader, new ActorCompletion(Self, Request.ChangeMembers));
     }
 
-    private void Ask(ISmrMessage message, string? address) =>
-        _group.SubmitAdmin(message, new ActorCompletion(Self, message), address);
-
     private void Fail(string reason) => _replyTo.Tell(new Status.Failure(new InvalidOperationException(reason)));
+
+    private enum Request
+    {
+        ChangeMembers,
+        MoveLeadership,
+    }
 
     private enum Signal
     {

@@ -4,8 +4,6 @@ using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -29,7 +27,11 @@ internal sealed class ReplicaReconciler(
             return;
         _nextRoundAt = now + settings.AwayAfter;
         foreach (var group in plan.Groups.Where(group => !group.IsMoving && group.Members.Contains(settings.NodeName)))
-            SendToReplica(new ReplicaCheck(group.Number, PreferredLeaderOf(group, plan)), GetStatus.Instance);
+        {
+            var check = new ReplicaCheck(group.Number, PreferredLeaderOf(group, plan));
+            ProxyOf(check).RequestStatus(address, new ActorCompletion(region, check));
+        }
+
         if (SeedNodeAffinity.Of(plan, [.. settings.CoordinatorMembers.Select(static member => member.Name)], settings.NodeName) is { } move)
             SendToCoordinator(move, new ReplicaCheck(0, settings.NodeName));
     }
@@ -39,7 +41,7 @@ internal sealed class ReplicaReconciler(
     {
         if (completed.About is not ReplicaCheck check)
             return false;
-        if (completed.Result.Value is not StatusReport { Status: var status })
+        if (completed.Result.Value is not GroupStatus status)
             return true;
         if (status.FaultKind == ReplicaFault.NotAMember)
         {
@@ -51,7 +53,7 @@ internal sealed class ReplicaReconciler(
         // The replica refuses the transfer while its target is down or still replaying. The next round repeats it.
         _unrecognized.Remove(check.Group);
         if (status.IsLeader() && status.IntendedMembers.Count == 0 && check.PreferredLeader != settings.NodeName && check.Group > 0)
-            SendToReplica(check, new TransferLeadership(check.PreferredLeader) { IsAutomatic = true });
+            ProxyOf(check).MoveLeadership(check.PreferredLeader, address, new ActorCompletion(region, check));
         return true;
     }
 
@@ -67,8 +69,7 @@ internal sealed class ReplicaReconciler(
     private void SendToCoordinator(object command, ReplicaCheck check) =>
         coordinator.Submit(command, MessageKind.Command, new ActorCompletion(region, check));
 
-    private void SendToReplica(ReplicaCheck check, ISmrMessage message) =>
-        groups.Proxy(check.Group, [address]).SubmitAdmin(message, new ActorCompletion(region, check), address);
+    private IActorRef ProxyOf(ReplicaCheck check) => groups.Proxy(check.Group, [address]);
 
     /// <summary>Identifies a request to a group's local replica.</summary>
     private sealed record ReplicaCheck(int Group, string PreferredLeader);

@@ -151,7 +151,7 @@ internal sealed class RequestRouter(
         request,
         SmrRejection.NotPrimary,
         $"The region \"{settings.Name}\" cannot take the request here, because this site is not the primary: its role is {Site.Role}. "
-        + $"Send the request to the site \"{Site.Record.Primary}\".");
+        + $"Send the request to the site \"{Site.Primary}\".");
 
     private void Reject(RequestCompletion? completion, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {

@@ -1,10 +1,9 @@
 using System.Runtime.Serialization;
-using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Serialization;
-using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -12,10 +11,9 @@ namespace Akka.Smr.Aggregates.Regions;
 /// This node's <c>restore-from</c> for a region. An unreadable file does not stop the node, because the setting is ignored once the region
 /// exists. It does prevent a bootstrap, which would otherwise create an empty region. So does a restore setting that has no effect.
 /// </summary>
-internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
+internal sealed class RestoreSource(RegionSettings settings, Smr smr)
 {
-    private readonly RestoreAudit _audit = RestoreAudit.Of(system);
-    private readonly RestoreTarget _region = new(settings.Name, IsRegion: true);
+    private readonly BackupApi _backups = new(smr, settings.Name);
     private BackupSeed? _seed;
     private string? _fault;
     private string? _unusedSetting;
@@ -23,7 +21,7 @@ internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
 
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
     public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null
-        : (_unusedSetting = FindUnusedSetting()) is null ? Seed()
+        : (_unusedSetting = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group)) is null ? Seed()
         : new BackupSeed("", []);
 
     /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
@@ -53,7 +51,7 @@ internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
             Log(LogLevel.ErrorLevel, $"it cannot start, because {obstacle}");
         }
 
-        _audit.SetWarning(_region, warning);
+        _backups.SetRestoreWarning(warning);
     }
 
     /// <summary>Returns the settings of a local replica. A restored shard is bootstrapped from its backup or not at all.</summary>
@@ -85,32 +83,21 @@ internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
         var id => $"the backup {id}",
     };
 
-    private string? FindUnusedSetting() => settings.RestoreFrom.Length == 0
-        ? _audit.ObstacleFor(_region, settings.Group)
-        : _audit.ObstacleToInheritedFile(_region, settings.RestoreFrom);
-
     private BackupSeed? Seed()
     {
         if (settings.RestoreFrom.Length == 0 || _seed is not null)
             return _seed;
         try
         {
-            var archive = BackupArchive.Open(settings.RestoreFrom);
-            if (archive.Manifest.PlanOf(settings.Name) is not { } plan)
-            {
-                throw new InvalidDataException(archive.Manifest.Region is not null
-                    ? $"It is a backup of {archive.Manifest.ListContents()}, and can be restored only under that name."
-                    : "It is the backup of a single group. Take a region's backup with RegionClient.Backup.");
-            }
-
+            var (id, plan) = _backups.OpenForRestore(settings.RestoreFrom);
             PackedPlan.Read(plan);
-            return _seed = new BackupSeed(archive.Id, plan);
+            return _seed = new BackupSeed(id, plan);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException
             or SerializationException)
         {
             _fault = $"it cannot be restored from \"{settings.RestoreFrom}\": {failure.Message} The region waits for a usable file. "
-                + $"To start it empty, set {_region.Section}.restore-from = \"\".";
+                + $"To start it empty, set akka.smr.regions.{settings.Name}.restore-from = \"\".";
             return new BackupSeed("", []);
         }
     }
@@ -121,8 +108,8 @@ internal sealed class RestoreSource(RegionSettings settings, ActorSystem system)
             return;
         _logged = message;
         if (level == LogLevel.ErrorLevel)
-            system.Log.Error("Region {0}: {1}", settings.Name, message);
+            smr.System.Log.Error("Region {0}: {1}", settings.Name, message);
         else
-            system.Log.Warning("Region {0}: {1}", settings.Name, message);
+            smr.System.Log.Warning("Region {0}: {1}", settings.Name, message);
     }
 }

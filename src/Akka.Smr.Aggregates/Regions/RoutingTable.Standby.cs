@@ -1,6 +1,6 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -42,9 +42,9 @@ internal sealed partial class RoutingTable
             timers.StartSingleTimer(
                 request, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * attempts, _settings.RetryInterval.Ticks)));
 
-        bool MayExist(int number) => groups.Site.Cut?.Find(groups.NameOf(number)) is not null;
+        bool MayExist(int number) => groups.Site.IsInCut(groups.NameOf(number));
     }
 
     /// <summary>A query, and the shard to ask next.</summary>
-    internal sealed record RedirectedQuery(RoutedRequest Request, int Shard) : ILocalMessage;
+    internal sealed record RedirectedQuery(RoutedRequest Request, int Shard) : INoSerializationVerificationNeeded;
 }

@@ -167,7 +167,7 @@ internal sealed partial class RoutingTable(
     /// <summary>A lookup of a slice's owner.</summary>
     /// <param name="Slice">The slice.</param>
     /// <param name="Attempts">The number of unsuccessful attempts.</param>
-    internal sealed record OwnerLookup(int Slice, int Attempts) : ILocalMessage;
+    internal sealed record OwnerLookup(int Slice, int Attempts) : INoSerializationVerificationNeeded;
 
     /// <param name="Shard">Zero until the region has started.</param>
     /// <param name="IsResolving">

@@ -4,10 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Clients.Recovery;
-using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
-using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -24,10 +21,10 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard, bool isStandby) : UntypedActor
 {
     private readonly string _node = groups.Settings.NodeName;
+    private readonly FormerReplica _replica = new(Context, groups.NameOf(shard));
 
     // Null once its result has been acted on.
     private MemberStatusSurvey? _survey;
-    private SurvivorReport? _leader;
     private bool _isClean;
 
     public static Props Props(RegionGroups groups, RegionPlan plan, int shard, bool isStandby = false) =>
@@ -63,10 +60,9 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         {
             case RequestCompleted { About: MemberStatusSurvey survey } completed:
                 if (survey == _survey)
-                    OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
+                    OnStatus(survey, completed.Result.Value as GroupStatus);
                 break;
-            case RequestCompleted { Result.Value: List<SurvivorReport> reports } when reports.Find(IsLeader) is { } leader:
-                _leader = leader;
+            case RequestCompleted completed when _replica.TryTakeReport(completed.Result):
                 var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
                 PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), query, MessageKind.Query, new ActorCompletion(Self, query));
                 break;
@@ -74,14 +70,14 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                 when (update.Plan ?? plan) is var latest && latest.Find(shard) is { } group && latest.MayErase(group, _node):
                 Erase();
                 break;
-            case Erased erased:
-                if (erased.Failure is { } failure)
+            case var _ when FormerReplica.IsResult(message, out var failure):
+                if (failure is not null)
                     Context.GetLogger().Warning(
                         "Group {0}: the local data of former member {1} could not be erased; retrying later: {2}",
                         groups.NameOf(shard),
                         _node,
                         failure);
-                Finish(isClean: erased.Failure is null);
+                Finish(isClean: failure is null);
                 break;
             case RequestCompleted or Terminated:
                 Finish(isClean: false);
@@ -92,17 +88,14 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         }
     }
 
-    private static bool IsLeader(SurvivorReport report) => report.IsLeader;
-
     private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
         survey.Add(status);
         if (survey.IsIndependentOf(_node))
         {
             _survey = null;
-            var (inspect, members) = (new RecoveryRequest(groups.NameOf(shard), RecoveryStep.Inspect), plan.AddressesOf(shard));
-            var request = new SurveyRequest(inspect, members, IsLeader, new ActorCompletion(Self, inspect)) { NeedsOnlyOne = true };
-            groups.Proxy(shard, members).Tell(request, ActorRefs.NoSender);
+            var members = plan.AddressesOf(shard);
+            _replica.AskLeader(groups.Proxy(shard, members), members, new ActorCompletion(Self, _replica));
         }
         else if (survey.IsComplete)
         {
@@ -110,18 +103,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         }
     }
 
-    private void Erase()
-    {
-        try
-        {
-            var replica = isStandby ? groups.ForStandby(shard, replicatesDecisions: false) : groups.ForReplica(plan.Find(shard)!, plan);
-            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(replica, _leader)));
-        }
-        catch (Configuration.ConfigurationException invalid)
-        {
-            Self.Tell(new Erased(invalid.Message));
-        }
-    }
+    private void Erase() =>
+        _replica.Erase(isStandby ? groups.ForStandby(shard, replicatesDecisions: false) : groups.ForReplica(plan.Find(shard)!, plan));
 
     private void Finish(bool isClean)
     {
@@ -130,5 +113,5 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     }
 
     /// <summary>Sent to the parent once. Reports whether all data of the shard is erased.</summary>
-    internal sealed record CleanupCompleted(bool IsClean) : ILocalMessage;
+    internal sealed record CleanupCompleted(bool IsClean) : INoSerializationVerificationNeeded;
 }

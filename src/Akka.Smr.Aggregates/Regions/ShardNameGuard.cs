@@ -4,7 +4,6 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Node;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -25,8 +24,9 @@ internal sealed class ShardNameGuard(Smr smr, RegionGroups groups, IActorRef reg
     public RegionPlan? Admit(RegionPlan plan)
     {
         var name = groups.Settings.Name;
-        var taken = plan.Groups.Where(shard => !smr.Names.TryClaim(groups.NameOf(shard.Number), name)).ToList();
-        var conflict = taken is [var first, ..] ? GroupNames.DescribeConflict(groups.NameOf(first.Number), name) : null;
+        var refused = plan.Groups.Select(shard => (Shard: shard, Conflict: groups.Node.TryClaim(groups.NameOf(shard.Number))))
+            .Where(static claim => claim.Conflict is not null).ToList();
+        var (taken, conflict) = (refused.ConvertAll(static claim => claim.Shard), refused.FirstOrDefault().Conflict);
         if (conflict is not null && conflict != Conflict)
             smr.System.Log.Error("Region {0}: {1}", name, conflict);
         Conflict = conflict;

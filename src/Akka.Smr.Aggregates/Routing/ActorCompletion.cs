@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Routing;
 
@@ -13,4 +12,4 @@ internal sealed class ActorCompletion(IActorRef actor, object about) : RequestCo
 /// <summary>The outcome of a request.</summary>
 /// <param name="About">The request.</param>
 /// <param name="Result">The outcome.</param>
-internal sealed record RequestCompleted(object About, SmrResult<object?> Result) : ILocalMessage;
+internal sealed record RequestCompleted(object About, SmrResult<object?> Result) : INoSerializationVerificationNeeded;

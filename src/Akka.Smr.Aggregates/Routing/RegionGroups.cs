@@ -2,8 +2,8 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Routing;
 
@@ -15,7 +15,6 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     // A former address stays excluded in later plans, because an answer from there may arrive late. The oldest are dropped first.
     private const int MaxFormerAddresses = 1024;
 
-    private readonly SiteContext _sites = SiteContext.Of(smr.System);
     private readonly string _address = smr.System.Provider.DefaultAddress.ToString();
 #pragma warning disable RS0030 // Clients create proxies on their own threads, and must not send an older list after a newer one.
     private readonly Lock _exclusions = new();
@@ -28,20 +27,22 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     public RegionSettings Settings => settings;
 
+    /// <summary>This node's operations for the region.</summary>
+    public RegionApi Node { get; } = new(smr, settings.Name);
+
+    public BackupApi Backups { get; } = new(smr, settings.Name);
+
     /// <summary>The addresses that this node may use.</summary>
     public PlannedAddresses Addresses => _addresses;
 
     /// <summary>The role of this node's site for the region.</summary>
-    public SiteView Site => _sites.ViewFor(settings.Name);
+    public SiteView Site => Node.Site;
 
     /// <summary>The reason why this site does not bootstrap the region, with the remedy; null if this node is not waiting.</summary>
-    public string? SiteObstacle =>
-        _sites.Waiting.TryGetValue(NameOf(0), out var waiting) ? _sites.BootstrapObstacle(Site, waiting.Owner) : null;
+    public string? SiteObstacle => Node.SiteObstacleOf(NameOf(0));
 
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
-    public StandbyPlacement? Standby => field ??= _sites.Covers(settings.Name)
-        ? new StandbyPlacement(settings, _sites.Settings, _address)
-        : null;
+    public StandbyPlacement? Standby => field ??= Node.HasStandby ? new StandbyPlacement(settings, Node.SiteSettings, _address) : null;
 
     /// <summary>Returns the name of a group.</summary>
     public string NameOf(int number) => NameOf(settings.Name, number);
@@ -85,8 +86,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Returns the address at which a plan has this node, if the node has left it; otherwise null.</summary>
     /// <remarks>A node of the other site may have the same name.</remarks>
     public Address? FormerAddressIn(RegionPlan plan) =>
-        plan.Find(settings.NodeName)?.Address is { } planned && planned != _address && AddressCache.TryParse(planned, out var former)
-        && former.Host is not null && _sites.Settings.OtherNodes.All(node => node.Address != planned)
+        plan.Find(settings.NodeName)?.Address is { } planned && planned != _address && Address.TryParse(planned, out var former)
+        && former.Host is not null && Node.SiteSettings.OtherNodes.All(node => node.Address != planned)
             ? former
             : null;
 
@@ -199,8 +200,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _unjudged, .. _addresses.Unconfirmed];
 
-    private IEnumerable<int> StartedNumbers() =>
-        smr.Groups.Where(group => smr.Names.RegionOf(group.Name) == settings.Name).Select(group => NumberOf(group.Name)).OfType<int>();
+    private IEnumerable<int> StartedNumbers() => Node.StartedGroups.Select(NumberOf).OfType<int>();
 
     private GroupSettings Of(int number) => number > 0
         ? settings.Group with { Name = NameOf(number), Region = settings.Name, IsShard = true, Backup = Unscheduled, Feed = ShardFeed }

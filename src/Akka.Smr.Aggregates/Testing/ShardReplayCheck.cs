@@ -3,8 +3,7 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
-using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Testing;
@@ -55,9 +54,7 @@ public static class ShardReplayCheck
         ArgumentNullException.ThrowIfNull(aggregate);
         ArgumentException.ThrowIfNullOrEmpty(backup);
         ArgumentException.ThrowIfNullOrEmpty(region);
-        var manifest = BackupArchive.Open(ValueText.ExpandHome(backup)).Manifest;
-        var plan = PackedPlan.Read(manifest.PlanOf(region)
-            ?? throw new InvalidDataException($"The file has no region \"{region}\". It holds {manifest.ListContents()}."));
+        var plan = PackedPlan.Read(BackupApi.PlanIn(backup, region));
         using var system = StartSystem(config);
         var total = new ReplayReport(0, 0, 0);
         foreach (var shard in plan.Groups)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -28,9 +29,28 @@ internal static class ProxyApi
     /// <summary>Wraps an idempotent command so that it needs no session, and runs even if the session table is full.</summary>
     public static object Idempotent(object command) => new IdempotentCommand(command);
 
-    /// <summary>Submits an admin request to the replica at an address or, if that is null, to whichever replica can handle it.</summary>
-    public static void SubmitAdmin(this IActorRef proxy, ISmrMessage message, RequestCompletion caller, string? address) =>
-        proxy.Tell(new AdministrationRequest(message, caller) { At = address }, ActorRefs.NoSender);
+    /// <summary>The long poll of <see cref="SmrClient.WaitForIndexAfter"/>, for an actor. Only the result's outcome matters.</summary>
+    public static void WaitForIndexAfter(this IActorRef proxy, long index, RequestCompletion caller) =>
+        proxy.Tell(new IndexRequest(index, caller), ActorRefs.NoSender);
+
+    /// <summary>Asks the replica at an address for its <see cref="GroupStatus"/>, which is the result's value.</summary>
+    public static void RequestStatus(this IActorRef proxy, string address, RequestCompletion caller) =>
+        Administer(proxy, GetStatus.Instance, address, new StatusCompletion(caller));
+
+    /// <summary>Adds a voter. If the leader's address is null, the proxy finds the leader.</summary>
+    public static void AddMember(this IActorRef proxy, string node, string address, string? leader, RequestCompletion caller) =>
+        Administer(proxy, new ChangeMembership(MembershipStep.Add, node, address), leader, caller);
+
+    /// <summary>Removes a member. If the leader's address is null, the proxy finds the leader.</summary>
+    public static void RemoveMember(this IActorRef proxy, string node, string? leader, RequestCompletion caller) =>
+        Administer(proxy, new ChangeMembership(MembershipStep.Remove, node, ""), leader, caller);
+
+    /// <summary>Transfers leadership to a member, or to any if its name is empty. It does not count as an operator's transfer.</summary>
+    public static void MoveLeadership(this IActorRef proxy, string node, string? leader, RequestCompletion caller) =>
+        Administer(proxy, new TransferLeadership(node) { IsAutomatic = true }, leader, caller);
+
+    /// <summary>Returns false for a message that must be neither forwarded nor rejected. Rejecting a failure could loop.</summary>
+    public static bool IsUserMessage(object message) => message is not (ISmrMessage or Status);
 
     /// <summary>Gives the proxy member addresses that are newer than its settings.</summary>
     public static void UpdateMembers(this IActorRef proxy, IReadOnlyList<string> addresses) =>
@@ -61,5 +81,14 @@ internal static class ProxyApi
         var traced = message as TracedMessage;
         (message, span) = traced is null ? (message, default) : (traced.Message, traced.Caller);
         return traced is not null;
+    }
+
+    private static void Administer(IActorRef proxy, ISmrMessage message, string? address, RequestCompletion caller) =>
+        proxy.Tell(new AdministrationRequest(message, caller) { At = address }, ActorRefs.NoSender);
+
+    private sealed class StatusCompletion(RequestCompletion caller) : RequestCompletion
+    {
+        public override void Answer(in SmrResult<object?> result) =>
+            caller.Answer(result with { Value = (result.Value as StatusReport)?.Status });
     }
 }

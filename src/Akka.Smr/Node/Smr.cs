@@ -14,7 +14,6 @@ using Akka.Smr.Sites;
 using Akka.Smr.Sites.Leases;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
-using Akka.Smr.Storage.Tables;
 using Akka.Smr.Transport;
 using Akka.Smr.Transport.Batching;
 using Akka.Smr.Transport.Liveness;
@@ -206,50 +205,12 @@ public sealed class Smr : IExtension
     /// <summary>The actor system that this extension belongs to.</summary>
     internal ExtendedActorSystem System => _system;
 
-    /// <summary>Runs a replica of a group that was started here as a proxy; see <see cref="RunningGroup.StartReplica"/>.</summary>
-    internal void StartReplica(GroupSettings settings, Props stateMachine, Props? effects) =>
-        Running(settings.Name).StartReplica(settings, stateMachine, effects);
-
-    /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.StopReplica"/>.</summary>
-    internal void StopReplica(string group, IReadOnlyList<string> addresses) => Running(group).StopReplica(addresses);
-
-    /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
-    internal void UpdateMembers(GroupSettings settings) => Running(settings.Name).UpdateMembers(settings.Members);
-
-    /// <inheritdoc cref="RunningGroup.PreferLeader" />
-    internal void PreferLeader(string group, LeaderPreference preference) => Running(group).PreferLeader(preference);
-
-    /// <inheritdoc cref="RunningGroup.RequestDecisions" />
-    internal void RequestDecisions(string group) => Running(group).RequestDecisions();
-
-    /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
-    internal void AllowBootstrap(string group) => Running(group).AllowBootstrap();
-
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings, SurvivorReport? leader = null)
     {
         Names.Claim(settings.Name, settings.Region);
         return EraserActor.Props(_system, settings, leader);
     }
-
-    /// <summary>
-    /// Props of an actor that keeps a region's origin on this node, and sends <see cref="OriginRead"/> to its parent. Null if the shards do
-    /// not outlive the process, or if their storage is misconfigured, which their own start reports.
-    /// </summary>
-    internal Props? OriginStoreOf(GroupSettings coordinator)
-    {
-        try
-        {
-            return coordinator.AllowVolatileJournal ? null : Storage.Ownership.RegionOriginStore.Props(_system, coordinator);
-        }
-        catch (ConfigurationException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Throws a <see cref="ConfigurationException"/> if a group with these settings could not keep its state on disk.</summary>
-    internal void RequireTableStorage(GroupSettings settings) => TableStorages.For(_system, settings);
 
     internal void StartDeclaredGroups()
     {
@@ -265,7 +226,7 @@ public sealed class Smr : IExtension
         }
     }
 
-    private RunningGroup Running(string group) =>
+    internal RunningGroup Running(string group) =>
         _running.TryGetValue(group, out var running)
             ? running.Value
             : throw new InvalidOperationException($"The group \"{group}\" was not started on this node: call Start or StartProxy first.");

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -50,4 +51,4 @@ internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage
 internal sealed record ForgetRegion(string Region, bool IgnoresOpen) : IRegionMessage;
 
 /// <summary>A local message from a shard's leader to its region: these transactions have been open for too long.</summary>
-internal sealed record OverdueTransactions(IReadOnlyList<OpenPart> Parts) : Runtime.ILocalMessage;
+internal sealed record OverdueTransactions(IReadOnlyList<OpenPart> Parts) : INoSerializationVerificationNeeded;

@@ -62,7 +62,8 @@ internal sealed class AuditActor : TimerActor
     /// <param name="Patience">The time to wait for the reply.</param>
     /// <param name="Caller">Receives the <see cref="AuditFindings"/> as the value.</param>
     internal sealed record AskNode(
-        string Address, string Region, IReadOnlyList<int> LostShards, TimeSpan Patience, RequestCompletion Caller) : ILocalMessage;
+        string Address, string Region, IReadOnlyList<int> LostShards, TimeSpan Patience, RequestCompletion Caller)
+            : INoSerializationVerificationNeeded;
 
-    private sealed record Overdue(long Number) : ILocalMessage;
+    private sealed record Overdue(long Number) : INoSerializationVerificationNeeded;
 }

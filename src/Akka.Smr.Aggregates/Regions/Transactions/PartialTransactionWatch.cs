@@ -3,7 +3,6 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
@@ -77,9 +76,9 @@ internal sealed class PartialTransactionWatch(ActorSystem system, RegionGroups g
         if (problem is not null && problem != metrics.PartialTransactions)
             Logging.GetLogger(system, typeof(PartialTransactionWatch)).Error("{0}", problem);
         metrics.PartialTransactions = problem;
-        var (reports, affected) = (PartialTransactionReports.Of(system), _losses.Keys.Select(static lost => lost.Shard).ToHashSet());
+        var affected = _losses.Keys.Select(static lost => lost.Shard).ToHashSet();
         foreach (var shard in plan.Groups)
-            reports[groups.NameOf(shard.Number)] = affected.Contains(shard.Number) ? problem : null;
+            groups.Node.ReportPartialTransactions(groups.NameOf(shard.Number), affected.Contains(shard.Number) ? problem : null);
     }
 
     /// <summary>Asks whether another region relies on a stamp of a shard above the last one that the shard has kept.</summary>

@@ -1,5 +1,5 @@
+using Akka.Actor;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
@@ -7,4 +7,4 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// <param name="Slice">The slice.</param>
 /// <param name="Message">The message for the shard's proxy.</param>
 /// <param name="Completion">Receives the result.</param>
-internal sealed record RouteUnordered(int Slice, object Message, RequestCompletion Completion) : ILocalMessage;
+internal sealed record RouteUnordered(int Slice, object Message, RequestCompletion Completion) : INoSerializationVerificationNeeded;

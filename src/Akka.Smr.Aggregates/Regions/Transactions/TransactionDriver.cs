@@ -292,23 +292,23 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     /// <param name="Request">The steps.</param>
     /// <param name="Caller">Receives a <see cref="TransactionResult"/> as the value.</param>
     /// <param name="IsRead">True to take locks only if reading without them fails.</param>
-    internal sealed record Run(TransactionRequest Request, RequestCompletion Caller, bool IsRead) : ILocalMessage;
+    internal sealed record Run(TransactionRequest Request, RequestCompletion Caller, bool IsRead) : INoSerializationVerificationNeeded;
 
     /// <summary>Compares a restored region with another one, for a shard of this node that has refused their transaction.</summary>
-    internal sealed record CompareRegions(string Region, string Other) : ILocalMessage;
+    internal sealed record CompareRegions(string Region, string Other) : INoSerializationVerificationNeeded;
 
     /// <summary>Resolves overdue locks and records of a region.</summary>
-    internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : ILocalMessage;
+    internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : INoSerializationVerificationNeeded;
 
     /// <summary>
     /// Starts no further transaction, and replies with <see cref="Done"/> when the running ones have ended their locks. Otherwise those
     /// would block their aggregates until the shards resolve them.
     /// </summary>
-    internal sealed record Drain : ILocalMessage;
+    internal sealed record Drain : INoSerializationVerificationNeeded;
 
     private sealed record Callback(string Region, TransactionMessage Message, Action<SmrResult<object?>> OnResult);
 
-    private sealed record Delayed(Action Action) : ILocalMessage;
+    private sealed record Delayed(Action Action) : INoSerializationVerificationNeeded;
 
     private sealed class ForgetBatch
     {

@@ -5,34 +5,6 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
 
-/// <summary>A node's stored knowledge of its site. A change is published on the event stream, after it is durable.</summary>
-/// <param name="Role">The role of the node's site.</param>
-/// <param name="Record">The record from which the role follows.</param>
-[ExtensionApi]
-internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessage
-{
-    /// <summary>The view of a node without sites, and of a group in <c>local-groups</c>.</summary>
-    public static SiteView None { get; } = new(SiteRole.None, SiteRecord.Initial(""));
-
-    /// <summary>The cut up to which the standby's replicas may apply entries; null if there is none yet.</summary>
-    public SiteCut? Cut { get; init; }
-
-    /// <summary>The oldest cut that the standby is still receiving; null if there is none. Its groups need replicas too.</summary>
-    public SiteCut? NextCut { get; init; }
-
-    /// <inheritdoc cref="SiteState.Inventory" />
-    public SiteInventory? Inventory { get; init; }
-
-    /// <inheritdoc cref="SiteInventory.Hosted" />
-    public IReadOnlyList<HostedShards> Hosted => Inventory?.Hosted ?? [];
-
-    /// <summary>True if leaders at this site admit commands.</summary>
-    public bool TakesCommands => Role is SiteRole.None or SiteRole.Primary;
-
-    /// <summary>True if replicas at this site that are not members are copies of the other site's groups.</summary>
-    public bool HasCopies => Role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver;
-}
-
 /// <summary>The state that a node's site actor shares with its replicas, proxies and regions. Thread-safe.</summary>
 [ExtensionApi]
 internal sealed class SiteContext : IExtension

@@ -1,0 +1,77 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Node;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Tables;
+
+namespace Akka.Smr.Extensibility;
+
+/// <summary>
+/// A node's operations for one region, which is a changing set of groups: it owns their names, starts and stops their local replicas, and
+/// takes part in its site. A group must have been started, at least as a proxy, before an operation on its replica.
+/// </summary>
+[ExtensionApi]
+internal sealed class RegionApi(Smr smr, string region)
+{
+    private readonly SiteContext _sites = SiteContext.Of(smr.System);
+
+    /// <summary>The names of the region's groups that were started on this node, sorted.</summary>
+    public IEnumerable<string> StartedGroups =>
+        smr.Groups.Select(static group => group.Name).Where(group => smr.Names.RegionOf(group) == region);
+
+    /// <summary>The role of this node's site for the region.</summary>
+    public SiteView Site => _sites.ViewFor(region);
+
+    public SiteSettings SiteSettings => _sites.Settings;
+
+    /// <summary>True if the region runs at one site and is followed by the other.</summary>
+    public bool HasStandby => _sites.Covers(region);
+
+    /// <summary>Returns true if a standby follows both the region and another group, or neither.</summary>
+    public bool SharesSitesWith(string group) => _sites.Covers(group) == HasStandby;
+
+    /// <summary>Returns the reason why the site keeps a local replica from bootstrapping, with the remedy; null if it does not.</summary>
+    public string? SiteObstacleOf(string group) =>
+        _sites.Waiting.TryGetValue(group, out var waiting) ? _sites.BootstrapObstacle(Site, waiting.Owner) : null;
+
+    /// <summary>Includes the region in the site's cuts, promotions and switch-overs.</summary>
+    public void JoinSite(ISiteParticipant participant) => _sites.Participants[region] = participant;
+
+    /// <summary>Tells the site the sorted numbers of the groups that run here; see <see cref="SiteView.HaltedShardsOf"/>.</summary>
+    public void ReportHosted(int initialShards, IReadOnlyList<int> numbers) =>
+        _sites.Hosted[region] = new HostedShards(region, initialShards, numbers);
+
+    /// <summary>Sets or clears <see cref="GroupStatus.PartialTransactions"/> of a local replica.</summary>
+    public void ReportPartialTransactions(string group, string? report) => PartialTransactionReports.Of(smr.System)[group] = report;
+
+    /// <summary>Assigns a group name to the region. Throws a <see cref="ConfigurationException"/> if it has another owner.</summary>
+    public void Claim(string group) => smr.Names.Claim(group, region);
+
+    /// <summary>Like <see cref="Claim"/>, but returns the description of the conflict; null on success.</summary>
+    public string? TryClaim(string group) => smr.Names.TryClaim(group, region) ? null : GroupNames.DescribeConflict(group, region);
+
+    /// <summary>Throws a <see cref="ConfigurationException"/> if a group with these settings could not keep its state on disk.</summary>
+    public void RequireTableStorage(GroupSettings settings) => TableStorages.For(smr.System, settings);
+
+    /// <inheritdoc cref="RunningGroup.StartReplica" />
+    public void StartReplica(GroupSettings settings, Props stateMachine, Props? effects) =>
+        smr.Running(settings.Name).StartReplica(settings, stateMachine, effects);
+
+    /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.StopReplica"/>.</summary>
+    public void StopReplica(string group, IReadOnlyList<string> addresses) => smr.Running(group).StopReplica(addresses);
+
+    /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
+    public void UpdateMembers(GroupSettings settings) => smr.Running(settings.Name).UpdateMembers(settings.Members);
+
+    /// <summary>Tells a local replica which member should get leadership for <c>leader-zone</c>, and which must not.</summary>
+    public void PreferLeader(string group, string? preferred, IEnumerable<string> excluded) =>
+        smr.Running(group).PreferLeader(new LeaderPreference(preferred, [.. excluded]));
+
+    /// <inheritdoc cref="RunningGroup.RequestDecisions" />
+    public void RequestDecisions(string group) => smr.Running(group).RequestDecisions();
+
+    /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
+    public void AllowBootstrap(string group) => smr.Running(group).AllowBootstrap();
+}
