@@ -45,6 +45,26 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     }
 
     [BrowserFact]
+    public async Task Open_menu_of_a_member_follows_its_promotion()
+    {
+        var view = await _site.Get("smr/store/members");
+        var member = view["members"]!.AsArray().First(static each => (string?)each!["said"]?["role"] != "Leader")!;
+        var asVoter = view.ToJsonString();
+        member["kind"] = "learner";
+        var body = view.ToJsonString();
+        await using var tab = await Tab.Open();
+        await tab.Page.RouteAsync(
+            "**/smr/store/members", route => route.FulfillAsync(new() { ContentType = "application/json", Body = body }));
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
+        await tab.Press($"Manage {member["name"]}");
+        await tab.Shows("It becomes a voter.");
+
+        body = asVoter;
+
+        await tab.Shows("Transfer leadership to it");
+    }
+
+    [BrowserFact]
     public async Task Dashboard_works_by_keyboard_and_Enter_alone_confirms_nothing()
     {
         await using var tab = await Tab.Open();

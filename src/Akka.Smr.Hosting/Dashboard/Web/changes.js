@@ -85,9 +85,18 @@ function transferLeadership(to) {
   });
 }
 
+const isLeading = member => member.answers && member.said.role === "Leader";
+
+/** Keeps a member's open menu current. The menu may have been opened before the page learned of a change. */
+function refreshMenu(member) {
+  const shown = dialog.open && dialog.querySelector(".choices")?.member;
+  if (shown?.name !== member.name) return;
+  if (shown.kind !== member.kind || shown.priority !== member.priority || isLeading(shown) !== isLeading(member)) manageMember(member);
+}
+
 function manageMember(member) {
-  const { name, kind, said } = member;
-  const leads = member.answers && said.role === "Leader";
+  const { name, kind } = member;
+  const leads = isLeading(member);
   const choice = (title, text, click, grave) => element("button", { type: "button", className: grave ? "grave" : "", on: { click } }, element("b", {}, title), element("small", {}, text));
   const choices = [
     !leads && kind === "voter" && choice("Transfer leadership to it", "Commands wait for a moment.", () => transferLeadership(name)),
@@ -106,7 +115,9 @@ function manageMember(member) {
       verb: "Remove", grave: true, path: "members", body: { remove: { name } }, doing: `Removing ${name}`, done: `Done: ${name} is no longer a member.`,
     }), true),
   ];
-  openDialog(name, element("div", { className: "choices" }, ...choices.filter(Boolean)), element("div", { className: "buttons" }, cancel()));
+  const menu = element("div", { className: "choices" }, ...choices.filter(Boolean));
+  menu.member = member;
+  openDialog(name, menu, element("div", { className: "buttons" }, cancel()));
 }
 
 /** Opens a form that leads to a confirmation. Each field is [name, label, hint, properties]; options make it a drop-down list. */

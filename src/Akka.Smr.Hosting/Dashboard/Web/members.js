@@ -37,9 +37,10 @@ function memberRow(first) {
     node,
     update([member, view]) {
       node.member = member;
+      refreshMenu(member);
       manage.hidden = member.kind === "standby";
       const { said } = member;
-      const late = isLagging(member, view), leads = member.answers && said.role === "Leader";
+      const late = isLagging(member, view), leads = isLeading(member);
       setText(name, member.name);
       setText(here, member.name === view.node ? " this node" : "");
       setText(where, [member.address, member.said?.zone, member.priority && `priority ${member.priority}`].filter(Boolean).join(", "));
