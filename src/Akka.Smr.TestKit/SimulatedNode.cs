@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Akka.Remote;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
@@ -76,7 +75,7 @@ public sealed class SimulatedNode
             PowerUp();
         _process = new Incarnation(this, _loop, ++_starts);
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
-        var config = _releaseConfig ?? _config;
+        var config = new MergedConfig(_releaseConfig ?? _config);
         var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
             .And(new StoredIdsSetup(id => Disk.Snapshots.Rows.Of(id).Count > 0));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
@@ -111,10 +110,7 @@ public sealed class SimulatedNode
     /// <summary>Replaces the settings and the setup of the previous release, from the node's next start on.</summary>
     internal void Install(Config? overrides, ActorSystemSetup setup)
     {
-        // The root has all layers merged. Akka.NET's lookups take time that grows with the square of the number of layers.
-        _releaseConfig = overrides is { IsEmpty: false }
-            ? new Config(new HoconRoot(SimulatedConfiguration.For(Name, overrides.WithFallback(Given)).Root))
-            : null;
+        _releaseConfig = overrides is { IsEmpty: false } ? SimulatedConfiguration.For(Name, overrides.WithFallback(Given)) : null;
         _setup = setup;
     }
 

@@ -9,7 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Base class for tests of a proxy with fake replicas. A test fails if an error is logged.</summary>
-public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
+public abstract class ProxyTest : PollingTest
 {
     protected static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
 

@@ -18,7 +18,7 @@ namespace Akka.Smr.Tests.Journal;
 /// serialized here: the journal actors' messages never leave the process, and Akka.NET's journals do not support the setting (they lose the
 /// failures that they send to themselves, and one of them crashes). Events still go through their serializer.
 /// </summary>
-public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
+public abstract class JournalTest : PollingTest
 {
     private const string Defaults = """
         akka.loglevel = WARNING

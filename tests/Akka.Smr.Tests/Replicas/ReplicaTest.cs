@@ -19,7 +19,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// Base class for tests of a replica and its child actors, on a journal and a snapshot store with fault injection. A test fails if an
 /// unexpected error is logged or an expected one is not.
 /// </summary>
-public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
+public abstract class ReplicaTest : PollingTest
 {
     private protected const string Name = "bank";
 

@@ -14,7 +14,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Base class for tests that use a snapshot store. A test fails if an error is logged.</summary>
-public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
+public abstract class SnapshotTest : PollingTest
 {
     private protected const int PieceBytes = 100;
 
