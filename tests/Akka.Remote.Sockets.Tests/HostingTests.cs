@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Remote.Sockets.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class HostingTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Analyzers.Tests;
 
 /// <summary>Tests the code that the fixes produce, and that it compiles.</summary>
+[Trait("Category", "Slow")]
 public sealed class CodeFixTests
 {
     [Theory]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Checks that each configuration mistake produces an error that names the cause and the remedy.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConfigurationErrorTests
 {
     [Fact]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Akka.Smr.Sqlite.Tests;
 
 /// <summary>Real actor systems, with real threads and files.</summary>
+[Trait("Category", "Slow")]
 public sealed class NodeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -77,7 +78,6 @@ public sealed class NodeTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Replicated_systems_keep_the_tables_of_a_stopped_node()
     {
         await using var systems = await ReplicatedSystems.Start<Store>(new ReplicatedSystemsSettings { Nodes = 1 });

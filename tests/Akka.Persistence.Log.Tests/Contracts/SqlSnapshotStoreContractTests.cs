@@ -3,4 +3,5 @@ namespace Akka.Persistence.Log.Tests.Contracts;
 /// <summary>
 /// Runs the contract tests against the SQL snapshot store, to confirm that the contract is Akka's and not specific to this plugin.
 /// </summary>
+[Trait("Category", "Slow")]
 public class SqlSnapshotStoreContractTests() : SnapshotStoreContract(Configurations.Sqlite, Lacks.LowerBounds);

@@ -103,7 +103,9 @@ public abstract class PowerCutTests
 }
 
 /// <summary>Runs the tests on a journal in SQLite.</summary>
+[Trait("Category", "Slow")]
 public sealed class SqlitePowerCutTests() : PowerCutTests(Formats.Sqlite, operations: 12);
 
 /// <summary>Runs the tests on a journal in segments.</summary>
+[Trait("Category", "Slow")]
 public sealed class SegmentPowerCutTests() : PowerCutTests(Formats.SmallSegments, operations: 24);

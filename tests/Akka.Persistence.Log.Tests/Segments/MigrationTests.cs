@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Segments;
 
 /// <summary>Checks the choice of a folder's format, and the migration from SQLite to segments.</summary>
+[Trait("Category", "Slow")]
 public sealed class MigrationTests
 {
     private readonly SimulatedDisk _crashed;
@@ -79,7 +80,6 @@ public sealed class MigrationTests
     [InlineData(Fault.Error)]
     [InlineData(Fault.Full)]
     [InlineData(Fault.ShortWrite)]
-    [Trait("Category", "Slow")]
     public void Fault_at_any_step_of_a_migration_leaves_all_events_in_one_format(Fault fault)
     {
         var formats = new HashSet<JournalFormat?>();
@@ -107,7 +107,6 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void Power_cut_at_any_step_after_a_kill_that_left_the_marker_only_in_the_cache_keeps_all_events()
     {
         var killedAt = Enumerable.Range(1, 1000).First(step => FormatOf(Kill(step)) == JournalFormat.Segments);

@@ -7,6 +7,7 @@ namespace Akka.Persistence.Log.Tests.Snapshots;
 
 /// <summary>An acknowledged snapshot survives a failed save under the same number.</summary>
 [Hazard(81)]
+[Trait("Category", "Slow")]
 public sealed class RepeatedSaveTests : IDisposable
 {
     private static readonly SnapshotMetadata First = new("p", 5, DateTime.UnixEpoch);

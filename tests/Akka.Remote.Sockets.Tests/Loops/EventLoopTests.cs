@@ -7,6 +7,7 @@ using Akka.Remote.Sockets.Settings;
 namespace Akka.Remote.Sockets.Tests.Loops;
 
 /// <summary>Tests the tasks that run on a transport's event loops.</summary>
+[Trait("Category", "Slow")]
 public sealed class EventLoopTests : IAsyncLifetime
 {
     private const string OneLoop = "sockets.io-threads = 1";

@@ -17,6 +17,7 @@ namespace Akka.Smr.Aggregates.Tests.Handovers;
 /// snapshots.
 /// </summary>
 [Collection(nameof(OneSystem))]
+[Trait("Category", "Slow")]
 public sealed class HandoverProperties(OneSystem one)
 {
     private static readonly string[] Ids = ["a", "b", "c", "d", "e", "f"];

@@ -11,6 +11,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>The point from which a shard stores sequence numbers as keys, which version 1.1.0 cannot read.</summary>
+[Trait("Category", "Slow")]
 public sealed class KeyUpgradeTests
 {
     [Fact]

@@ -16,6 +16,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>Transactions with a session and a sequence number. Runs on simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class TransactionSessionTests
 {
     private const string FewReplies = "group.sessions.max-reply-bytes = 64 KiB";

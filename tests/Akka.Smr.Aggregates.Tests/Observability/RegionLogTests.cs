@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Observability;
 
 /// <summary>Tests the log of a region, with simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionLogTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);

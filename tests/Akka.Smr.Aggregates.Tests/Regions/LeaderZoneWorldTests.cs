@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Tests a region with <c>leader-zone</c> and zones on simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeaderZoneWorldTests
 {
     private const string Settings = "shards = 6\nreplace-after = 1 h\ngroup.leader-zone-delay = 3 s\ngroup.raft.sleep-after = 1 s\n";

@@ -11,6 +11,7 @@ namespace Akka.Smr.Aggregates.Tests.Transactions;
 /// <summary>
 /// Transactions under repeated messages, dead callers, unreachable homes, handovers and deployments. Runs on simulated nodes.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class TransactionFailureTests
 {
     [Fact]
@@ -72,7 +73,6 @@ public sealed class TransactionFailureTests
     });
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void Participant_keeps_its_lock_while_the_home_is_gone_for_an_hour_and_then_commits() => SimulatedWorld.Run(3, world =>
     {
         var bank = new AccountRegions(world, "beacon-interval = 30 s\naway-after = 2 m\ngroup.raft.heartbeat-interval = 200 ms", vault: "");
@@ -96,7 +96,6 @@ public sealed class TransactionFailureTests
     [Theory]
     [InlineData("memory")]
     [InlineData("disk")]
-    [Trait("Category", "Slow")]
     public void Splits_merges_restarts_and_new_versions_between_the_steps_leave_one_outcome_and_no_lock(string state) =>
         SimulatedWorld.Run(4, world =>
         {

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Events.Tests.Manual;
 
 /// <summary>What the package's manual shows is compiled and run here.</summary>
+[Trait("Category", "Slow")]
 public sealed class ManualTests
 {
     private const string Namespace = "namespace Akka.Smr.Events.Tests.Manual;\n\n";

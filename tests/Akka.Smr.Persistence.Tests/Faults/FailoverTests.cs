@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests actors and queries while members of the journal fail.</summary>
+[Trait("Category", "Slow")]
 public sealed class FailoverTests
 {
     public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Soak.Seeds(4, 100)).Select(seed => (ulong)seed)];

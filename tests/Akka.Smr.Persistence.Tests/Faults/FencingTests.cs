@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests that two incarnations of a persistent actor cannot fork its history.</summary>
+[Trait("Category", "Slow")]
 public sealed class FencingTests
 {
     [Fact]

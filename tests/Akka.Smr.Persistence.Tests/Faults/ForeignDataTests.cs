@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests a journal with data from another kind of node, or with snapshots from another store.</summary>
+[Trait("Category", "Slow")]
 public sealed class ForeignDataTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests writes that are larger than a frame.</summary>
+[Trait("Category", "Slow")]
 public sealed class LargeWriteTests
 {
     private const int Bytes = 5 << 20;

@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Queries;
 
 /// <summary>Tests the behavior of queries that the comparison with the SQL journal does not reach.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReadJournalTests
 {
     [Fact]

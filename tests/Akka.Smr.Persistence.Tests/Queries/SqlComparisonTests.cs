@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Queries;
 
 /// <summary>Runs the same random history on the replicated journal and on Akka.Persistence.Sql, and compares all reads.</summary>
+[Trait("Category", "Slow")]
 public sealed class SqlComparisonTests : IDisposable
 {
     private static readonly string[] Ids = ["a", "ab", "b", "é/😀", "A"];

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Files;
 
+[Trait("Category", "Slow")]
 public sealed class SqliteTableFileTests : TableFileContract, IDisposable
 {
     private readonly TemporaryFolder _folder = new();

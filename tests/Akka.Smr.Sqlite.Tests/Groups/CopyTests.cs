@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;
 
+[Trait("Category", "Slow")]
 public sealed class CopyTests
 {
     private const string SmallPages = "snapshot-chunk-bytes = 1 KiB, snapshot-window-chunks = 2";

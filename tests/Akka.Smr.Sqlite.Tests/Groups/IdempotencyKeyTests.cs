@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Sqlite.Tests.Groups;
 
 /// <summary>Idempotency keys of a group, with its state in memory and in tables.</summary>
+[Trait("Category", "Slow")]
 public sealed class IdempotencyKeyTests
 {
     public static TheoryData<Type> Machines => [typeof(TillInMemory), typeof(TillOnDisk)];

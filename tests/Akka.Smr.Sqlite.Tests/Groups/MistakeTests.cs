@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Sqlite.Tests.Groups;
 
 /// <summary>Changes to the code or the storage that would lose the state, and are reported instead.</summary>
+[Trait("Category", "Slow")]
 public sealed class MistakeTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;
 
+[Trait("Category", "Slow")]
 public sealed class OperationsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

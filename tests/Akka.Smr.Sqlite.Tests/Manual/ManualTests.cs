@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Manual;
 
+[Trait("Category", "Slow")]
 public sealed class ManualTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Docs;
 
 /// <summary>Runs the example of former names in the serialization guide.</summary>
+[Trait("Category", "Slow")]
 public sealed class SerializationPageTests : ChangedTypesTest
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests the exchange of digests at agreed indexes. A diverged member is reported on every node and stops serving.</summary>
 [Hazard(59)]
+[Trait("Category", "Slow")]
 public sealed class DivergenceTests : PeeredTest
 {
     [Fact]

@@ -9,6 +9,7 @@ using Kit = Akka.TestKit.Xunit2.TestKit;
 namespace Akka.Smr.Tests.Sites;
 
 /// <summary>Restarts one node of the initial primary, east, with different stores for the role of its site.</summary>
+[Trait("Category", "Slow")]
 public sealed class SiteStorageTests : IDisposable
 {
     private const string Embedded = "akka.persistence.snapshot-store.files";

@@ -11,6 +11,7 @@ namespace Akka.Smr.Tests.Versions;
 /// Tests a state machine with several versions on one replica. Each entry is run by the version that was active at its index.
 /// </summary>
 [Hazard(71)]
+[Trait("Category", "Slow")]
 public sealed class VersionChangeTests : MachineTest
 {
     [Fact]
