@@ -92,7 +92,13 @@ public sealed class SettingsOrderTests
 
     private static Config ConfigOf(Action<AkkaConfigurationBuilder> configure)
     {
-        using var host = TestHosts.Build(FreePorts.Take(1)[0], configure);
+        using var host = TestHosts.Build(FreePorts.Take(1)[0], akka =>
+        {
+            configure(akka);
+
+            // The shutdown would wait for its timeout to leave a cluster that the node has never joined.
+            akka.AddHocon("akka.coordinated-shutdown.run-by-actor-system-terminate = off", HoconAddMode.Prepend);
+        });
         var system = host.System();
         var config = system.Settings.Config;
         system.Terminate().Wait(Polling.DefaultTimeout);
