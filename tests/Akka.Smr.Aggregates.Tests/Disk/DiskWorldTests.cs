@@ -74,8 +74,7 @@ public sealed class DiskWorldTests : IDisposable
     });
 
     [Theory]
-    [InlineData(1UL)]
-    [InlineData(2UL)]
+    [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
     public void Each_aggregate_on_disk_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) =>
         GrowthWorldTests.RunUnderNemesis(
             seed, "state = disk, awake-aggregates = 2", static (world, plan) =>

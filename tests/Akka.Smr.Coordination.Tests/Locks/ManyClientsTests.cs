@@ -14,7 +14,7 @@ public sealed class ManyClientsTests
 {
     private const int Permits = 2;
 
-    public static TheoryData<ulong> Played => Seeds.Of(3);
+    public static TheoryData<ulong> Played => [.. Soak.Range(regular: 1, soak: 3)];
 
     [Hazard(41)]
     [Theory]

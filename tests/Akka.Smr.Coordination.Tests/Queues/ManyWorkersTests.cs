@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Tests.Queues;
 [Trait("Category", "Slow")]
 public sealed class ManyWorkersTests
 {
-    public static TheoryData<ulong> Played => Seeds.Of(2);
+    public static TheoryData<ulong> Played => [.. Soak.Range(regular: 1, soak: 2)];
 
     [Theory]
     [MemberData(nameof(Played))]

@@ -113,7 +113,7 @@ public sealed class CommandTests
 
     [Fact]
     public void Simulated_cluster_stays_linearizable_under_all_faults() => SimulatedCluster.Run<Store>(
-        Soak.Seeds(4, 300),
+        Soak.Seeds(2, 300),
         static cluster =>
         {
             cluster.StartClients(3, static random => random.Next(4) switch

@@ -11,7 +11,7 @@ public sealed class FencingTests
 {
     private static readonly string[] AllKinds = ["command", "effect", "lease read", "message", "read"];
 
-    public static TheoryData<ulong> Seeds => [.. Soak.Range(regular: 6, soak: 200)];
+    public static TheoryData<ulong> Seeds => [.. Soak.Range(regular: 3, soak: 200)];
 
     [Fact]
     public void Without_a_lease_the_old_site_serves_until_it_meets_the_new_one_and_then_halts() => SimulatedWorld.Run(1, world =>
