@@ -10,6 +10,8 @@ namespace Akka.Shared;
 /// </summary>
 internal static class DurableFiles
 {
+    private const string SkipVariable = "SMR_ALLOW_UNFLUSHED_FOLDERS";
+
     // These errno values are the same on Linux, macOS and FreeBSD.
     private const int Interrupted = 4;
     private const int BadDescriptor = 9;
@@ -106,22 +108,36 @@ internal static class DurableFiles
         }
     }
 
-    /// <summary>
-    /// Writes a folder's entries to the disk. Like SQLite, it accepts a file system that cannot flush folders and a folder that the
-    /// process may not open.
-    /// </summary>
+    /// <summary>Writes a folder's entries to the disk. Throws <see cref="IOException"/> if the system confirms that in no way.</summary>
     public static void FlushFolder(string path)
     {
-        if (OperatingSystem.IsWindows())
-        {
-            FlushFolderOnWindows(path);
-            return;
-        }
+        var isFlushed = OperatingSystem.IsWindows() ? TryFlushFolderOnWindows(path) : TryFlushFolderOnUnix(path);
+        if (!isFlushed && Environment.GetEnvironmentVariable(SkipVariable) != "1")
+            FlushThroughFile(path);
+    }
 
-        using var folder = OpenFolder(path);
-        var error = folder is null ? 0 : Sync(folder);
-        if (error is not (0 or InvalidArgument or BadDescriptor) && error != NotSupported)
-            throw FlushFailure(path, error);
+    /// <summary>
+    /// Takes the place of a folder flush that is unsupported or forbidden. It flushes a new file in the folder, which makes a journaling
+    /// file system commit its earlier changes. On Linux it also flushes that file's whole file system.
+    /// </summary>
+    public static void FlushThroughFile(string folder)
+    {
+        try
+        {
+            var path = Path.Combine(folder, $".flush-{Path.GetRandomFileName()}");
+            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, FileOptions.DeleteOnClose);
+            Flush(file, path);
+            if (OperatingSystem.IsLinux() && syncfs(file) != 0)
+                throw FlushFailure(path, Marshal.GetLastPInvokeError());
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"The system refuses to flush the folder {folder}, and flushing a new file in it has failed: {failure.Message} Give the "
+                + "process full access to the folder, or use another file system. To accept that a power cut can lose acknowledged data, "
+                + $"set the environment variable {SkipVariable} to 1.",
+                failure);
+        }
     }
 
     /// <summary>Opens a folder on Unix; child processes do not inherit it. Returns null if the process may not read the folder.</summary>
@@ -140,8 +156,19 @@ internal static class DurableFiles
         }
     }
 
+    private static bool TryFlushFolderOnUnix(string path)
+    {
+        using var folder = OpenFolder(path);
+        if (folder is null)
+            return false;
+        var error = Sync(folder);
+        if (error is not (0 or InvalidArgument or BadDescriptor) && error != NotSupported)
+            throw FlushFailure(path, error);
+        return error == 0;
+    }
+
     /// <summary>Flushing a folder's handle persists its entries and flushes the device ([MS-FSA], section 2.1.5.7).</summary>
-    private static void FlushFolderOnWindows(string path)
+    private static bool TryFlushFolderOnWindows(string path)
     {
         using var folder = CreateFileW(
             LongPath(path), GenericWrite, FileShare.ReadWrite | FileShare.Delete, security: 0, FileMode.Open, BackupSemantics, template: 0);
@@ -149,6 +176,7 @@ internal static class DurableFiles
         var isUnsupported = error is WindowsInvalidFunction or WindowsNotSupported or WindowsInvalidParameter;
         if (!isUnsupported && error is not (0 or WindowsAccessDenied or WindowsSharingViolation))
             throw FlushFailure(path, error);
+        return error == 0;
     }
 
     /// <summary>Returns errno, or 0. Only an interrupted call is retried: after a real failure, a second call reports success.</summary>
@@ -188,6 +216,9 @@ internal static class DurableFiles
 
     [DllImport("libc", SetLastError = true)]
     private static extern int fdatasync(SafeFileHandle file);
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int syncfs(SafeFileHandle file);
 
     [DllImport("libc", SetLastError = true)]
     private static extern int fcntl(SafeFileHandle file, int command);
