@@ -10,7 +10,12 @@ public sealed class Account : Aggregate<AccountState>
     {
         Command<Deposit>((_, c) => Persist(new Deposited(c.Amount)).Reply(s => s.Balance));
         Command<Close>((state, _) => Persist(new Deposited(-state.Balance)).Reply(state.Balance).End());
-        Event<Deposited>((state, e) => new AccountState(state.Balance + e.Amount));
+        Event<Deposited>((state, e) =>
+        {
+            if (state.Balance + e.Amount < 0)
+                Timers.StartSingleTimer("fee", new Deposit(-1), TimeSpan.FromDays(1));
+            return new AccountState(state.Balance + e.Amount);
+        });
         Query<GetBalance>(state => state.Balance);
     }
 }

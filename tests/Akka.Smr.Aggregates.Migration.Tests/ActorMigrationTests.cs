@@ -134,22 +134,39 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task State_that_only_a_later_snapshot_has_is_reported()
+    public async Task State_that_only_a_later_snapshot_has_is_imported_unless_events_are_preferred()
     {
         var store = Akka.Persistence.Persistence.Instance.Apply(_old).SnapshotStoreFor("");
-        foreach (var (id, cents) in new[] { ("ann", 2), ("bob", 99) })
+        foreach (var (id, copied, number, cents) in new[] { ("ann", 1, 2, 91), ("bob", 3, 1, 92), ("eve", 0, 0, 93), ("joe", 1, 2, 3) })
         {
             var actor = Start(id);
-            await PutIn(actor, times: 1);
+            await PutIn(actor, times: copied);
             await _migration.Copy($"account-{id}");
-            await PutIn(actor, times: 2);
-            var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", 2, DateTime.UnixEpoch), new SavedBalance(cents));
+            await PutIn(actor, times: 3 - copied);
+            var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", number, DateTime.UnixEpoch), new SavedBalance(90));
             await store.Ask<SaveSnapshotSuccess>(save, Patience);
+            _migration.PreferEvents = id == "joe";
+            await _migration.Copy($"account-{id}");
 
-            Assert.Equal(3, await _migration.Finish($"account-{id}"));
+            // This job could send no snapshot, and needs none.
+            var other = Wordy(letters: 200_000);
+            other.PreferEvents = _migration.PreferEvents;
+            Assert.Equal((3, cents / 100m), (await other.Finish($"account-{id}"), await Balance(id)));
         }
 
-        Assert.Equal(KeyValuePair.Create("account-bob", 2L), Assert.Single(_migration.UnmatchedSnapshots));
+        Assert.Empty(_migration.ImportedSnapshots);
+    }
+
+    [Fact]
+    public async Task Event_that_starts_a_timer_is_imported_only_on_request()
+    {
+        await Ask(Start("ann"), new PutIn(-5));
+
+        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Copy("account-ann"));
+
+        Assert.Contains("of ann start the timer \"fee\"", refused.Message, StringComparison.Ordinal);
+        _migration.SkipTimers = true;
+        Assert.Equal((1, -0.05m), (await _migration.Finish("account-ann"), await Balance("ann")));
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.StateMachines;
@@ -22,6 +24,28 @@ public sealed class EventImportTests(OneSystem one)
 
         Assert.Equal(3, shard.Run(new AggregateCommand("a", new Count(2))).Reply);
         Assert.Equal((1, 1), (shard.Agenda.Timers.Count, shard.Agenda.Effects.Count));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Refused_timer_changes_nothing_and_a_late_snapshot_replaces_only_the_state(bool decides)
+    {
+        var shard = new InMemoryShard(one.System, Props.Create<Eager>(), new ShardOptions { MaxActive = 0 }) { Decides = decides };
+        var three = new ImportEvents(0, [.. Enumerable.Repeat(Past.Events[0], 3)]);
+        var late = new ImportEvents(2, Past.Events) { Snapshot = new CountV1(50), SnapshotId = 7 };
+
+        Assert.Contains("\"again\"", Run(three with { RefusesTimers = true }).WhyNot, StringComparison.Ordinal);
+        Assert.Equal(3L, Run(three).Reply);
+        Assert.Equal(~3L, Run(late with { Events = [] }).Reply);
+        Assert.Equal(3L, Run(late).Reply);
+        Assert.Equal(~3L, Run(new ImportEvents(3, []) { IsComplete = true, SnapshotId = 8 }).Reply);
+        Assert.Equal(3L, Run(new ImportEvents(3, []) { IsComplete = true, SnapshotId = 7 }).Reply);
+
+        Assert.Equal(53, Run(new Count(2)).Reply);
+        Assert.Equal([(1L, 0L), (2, 0), (3, 0), (4, 0)], shard.TakeEvents().Select(static read => (read.Sequence, read.MissingBefore)));
+
+        (object? Reply, string? WhyNot) Run(object message) => shard.Run(new AggregateCommand("a", message));
     }
 
     [Fact]

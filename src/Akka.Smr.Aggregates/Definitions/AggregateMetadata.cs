@@ -18,6 +18,9 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     /// <summary>The <see cref="AggregateEvent.MissingBefore"/> of the next event. It is not part of the shard's digest.</summary>
     public long Unpublished { get; init; }
 
+    /// <summary>The <see cref="Protocol.ImportEvents.SnapshotId"/> of an incomplete import. It is not part of the digest.</summary>
+    public long SnapshotId { get; init; }
+
     /// <summary>True while the import is incomplete.</summary>
     public bool IsImporting { get; init; }
 

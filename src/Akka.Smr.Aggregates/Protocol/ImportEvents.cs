@@ -12,6 +12,16 @@ internal sealed record ImportEvents(long After, IReadOnlyList<ImportedEvent> Eve
     /// <summary>The state as of <see cref="After"/>; null if there is no snapshot.</summary>
     public object? Snapshot { get; init; }
 
+    /// <summary>
+    /// Identifies the source's snapshot from which the aggregate's state must derive; zero for any. If it derives from another, it is
+    /// computed again from <see cref="Snapshot"/> and the events after it. If this command lacks any of those, it changes nothing, and the
+    /// reply is the bitwise complement of the sequence number.
+    /// </summary>
+    public long SnapshotId { get; init; }
+
+    /// <summary>True to refuse the import if its events would leave a timer pending, instead of discarding the timer.</summary>
+    public bool RefusesTimers { get; init; }
+
     /// <summary>True for the last batch, after which the aggregate accepts commands.</summary>
     public bool IsComplete { get; init; }
 

@@ -1,7 +1,5 @@
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -23,10 +21,6 @@ internal sealed record AggregateReport(
     /// <summary>The number of the aggregate's last events that an imported snapshot has replaced.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Unpublished { get; init; }
-
-    /// <summary>Returns true if a state is displayed like this one, apart from the notation of numbers and the order of members.</summary>
-    public bool HasState(object state) =>
-        !DisplayJson.IsFailure(State) && JsonNode.DeepEquals(JsonNode.Parse(State), JsonNode.Parse(DisplayJson.Of(state)));
 }
 
 /// <summary>A pending timer of an aggregate.</summary>

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -30,6 +31,8 @@ internal sealed class AggregateChange(string id)
 
     public long Fork { get; set; }
 
+    public long SnapshotId { get; set; }
+
     public long Unpublished { get; set; }
 
     public List<ReadOnlyMemory<byte>> Events { get; } = new(1);
@@ -40,14 +43,7 @@ internal sealed class AggregateChange(string id)
 
     public bool IsEnd { get; set; }
 
-    public (uint Shape, uint Value) Fingerprint { get; set; }
-
-    public (uint Shape, uint Value) FullFingerprint { get; set; }
-
-    public uint Summary { get; set; }
-
-    /// <summary>The summary without the members that have their declared defaults; null if it equals <see cref="Summary"/>.</summary>
-    public uint? SummaryWithoutDefaults { get; set; }
+    public StateHashes Hashes { get; set; }
 
     public ReadOnlyMemory<byte> TimerAnswers { get; set; }
 
@@ -77,7 +73,7 @@ internal sealed class AggregateChange(string id)
         if (Sequence > 0)
             metadata = metadata.AfterEvent(Fork) with { Unpublished = Unpublished };
         if (Import != ImportStage.None)
-            metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence };
+            metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence, SnapshotId = SnapshotId };
         var after = new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state);
         return after.IsEmpty ? null : after;
     }
@@ -107,15 +103,18 @@ internal sealed class AggregateChange(string id)
         foreach (var effect in Effects)
             writer.Bytes(8, effect.Span);
         writer.Bool(9, IsEnd);
-        writer.Fixed64(10, Join(Fingerprint));
+        writer.Fixed64(10, Join(Hashes.Sample));
         writer.Bytes(11, TimerAnswers.Span);
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
-        writer.UInt64(14, Summary);
-        writer.UInt64(300, SummaryWithoutDefaults ?? 0);
-        writer.Fixed64(410, Join(FullFingerprint));
+        writer.UInt64(14, Hashes.Summary);
+        writer.UInt64(300, Hashes.SummaryWithoutDefaults ?? 0);
+        writer.Fixed64(410, Join(Hashes.Full));
         writer.Int64(100, Sequence > 0 ? Fork : 0);
         writer.Int64(420, Unpublished);
+        writer.UInt64(530, Hashes.FullSummaryShape);
+        writer.Fixed64(531, Join(Hashes.FullSummaries));
+        writer.Int64(532, SnapshotId);
         return writer.ToArray();
     }
 
@@ -159,10 +158,10 @@ internal sealed class AggregateChange(string id)
                 IsEnd = reader.Bool();
                 break;
             case 10:
-                Fingerprint = Split(reader.Fixed64());
+                Hashes = Hashes with { Sample = Split(reader.Fixed64()) };
                 break;
             case 410:
-                FullFingerprint = Split(reader.Fixed64());
+                Hashes = Hashes with { Full = Split(reader.Fixed64()) };
                 break;
             case 11:
                 TimerAnswers = reader.Bytes();
@@ -174,16 +173,25 @@ internal sealed class AggregateChange(string id)
                 StartState = reader.Bytes();
                 break;
             case 14:
-                Summary = (uint)reader.UInt64();
+                Hashes = Hashes with { Summary = (uint)reader.UInt64() };
                 break;
             case 300:
-                SummaryWithoutDefaults = (uint)reader.UInt64();
+                Hashes = Hashes with { SummaryWithoutDefaults = (uint)reader.UInt64() };
                 break;
             case 100:
                 Fork = reader.Count();
                 break;
             case 420:
                 Unpublished = reader.Count();
+                break;
+            case 530:
+                Hashes = Hashes with { FullSummaryShape = (uint)reader.UInt64() };
+                break;
+            case 531:
+                Hashes = Hashes with { FullSummaries = Split(reader.Fixed64()) };
+                break;
+            case 532:
+                SnapshotId = reader.Count();
                 break;
         }
     }

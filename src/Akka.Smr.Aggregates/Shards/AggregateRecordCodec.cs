@@ -66,6 +66,7 @@ internal sealed class AggregateRecordCodec
         writer.Bytes(9, transactions);
         writer.Int64(100, record.Metadata.Fork);
         writer.Int64(420, record.Metadata.Unpublished);
+        writer.Int64(532, record.Metadata.SnapshotId);
         return record.Bytes = writer.ToArray();
     }
 
@@ -132,6 +133,9 @@ internal sealed class AggregateRecordCodec
                     break;
                 case 420:
                     metadata = metadata with { Unpublished = reader.Count() };
+                    break;
+                case 532:
+                    metadata = metadata with { SnapshotId = reader.Count() };
                     break;
             }
         }

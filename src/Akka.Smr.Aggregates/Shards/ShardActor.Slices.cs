@@ -74,7 +74,7 @@ internal sealed partial class ShardActor
         var sessions = _api.Sessions;
         var bytes = _store.EstimateBytes() + _store.Keys.BytesInMemory + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         return new ShardStats(
-            Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands + _decider.Applied, Apply.ClusterTime)
+            Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands + _changes.Applied, Apply.ClusterTime)
         {
             Locks = TransactionTimers().Count(static timer => timer.IsOfLock),
         };

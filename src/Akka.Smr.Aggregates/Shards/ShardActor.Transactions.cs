@@ -19,7 +19,9 @@ internal sealed partial class ShardActor
     {
         var system = ((IInternalActor)this).ActorContext.System;
         var steps = new StepRunner(_decider, _aggregate, Apply, _slices, system.Serialization, _api.Losses);
-        var transactions = new TransactionDecider(_decider, steps, _api, Apply, _store, _slices, options, system);
+        var transactions = new TransactionDecider(
+            _decider, _changes, steps, new TransactionProtocol(steps, Apply, _store, _slices, options, system),
+            new TransactionApplier(_changes, _api, Apply, _store, _slices, system.Serialization));
         _api.DeclareDecider(new KeyDecider(transactions, new KeyContext(_store.Keys, _slices, _api, options), Apply, system.Serialization));
         _api.Declare(new Handler<FindKey>(
             query => Enter(query.Id) is { } redirect ? redirect with { IsQuery = true } : Find(query), isQuery: true));

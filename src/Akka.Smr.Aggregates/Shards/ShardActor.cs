@@ -26,6 +26,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private readonly AggregateStore _store;
     private readonly PendingAggregateUpdate _pending;
     private readonly ShardDecider _decider;
+    private readonly ChangeApplier _changes;
     private long _passivationFailures;
 
     // The aggregate is constructed first, because the actor that is constructed last receives the messages.
@@ -56,7 +57,10 @@ internal sealed partial class ShardActor : StateMachineBase
             OmitsMembers = codec.MayHaveEarlierReplicas,
         };
         _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
-        _decider = new ShardDecider(aggregate, _api, Apply, _store, _slices, ((IInternalActor)this).ActorContext.System.Serialization);
+        var serialization = ((IInternalActor)this).ActorContext.System.Serialization;
+        var states = new StateBuilder(aggregate, _api, Apply, serialization);
+        _decider = new ShardDecider(aggregate, states, _api, Apply, _store, _slices, serialization);
+        _changes = new ChangeApplier(aggregate, states, _api, Apply, _store, _slices, serialization);
         _api.Losses.IsSourceChecked = () => _slices.IsSourceChecked;
         DeclareHandovers();
         DeclareTransactions(options);

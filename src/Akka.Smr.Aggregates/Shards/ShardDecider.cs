@@ -1,7 +1,6 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -12,24 +11,16 @@ namespace Akka.Smr.Aggregates.Shards;
 /// Decides the commands of a shard's aggregates on the leader. Each handler gets a private copy of any mutable state, so neither the
 /// applied state nor an earlier speculation ever changes.
 /// </summary>
-internal sealed partial class ShardDecider(
-    AggregateBase aggregate, StateMachineApi shard, ApplyContext apply, AggregateStore store, HandoverParticipant slices,
-    Akka.Serialization.Serialization serialization) : ICommandDecider
+internal sealed class ShardDecider(
+    AggregateBase aggregate, StateBuilder states, StateMachineApi shard, ApplyContext apply, AggregateStore store,
+    HandoverParticipant slices, Akka.Serialization.Serialization serialization)
 {
     private readonly AggregateDefinition _definition = aggregate.Definition;
-    private readonly StateCodec _states = new(serialization, aggregate.Definition.StateType);
 
     // For each type of event that was decided here, the message with which the other members are asked about it.
     private readonly Dictionary<Type, RequiredMessage> _eventSamples = [];
 
-    /// <summary>The number of decisions that were applied.</summary>
-    public long Applied { get; private set; }
-
-    private InitialState Initial => field ??= new InitialState(_definition.Initial, _states, serialization);
-
-    public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
-
-    public CommandTarget? TargetOf(object command) => command switch
+    public static CommandTarget? TargetOf(object command) => command switch
     {
         AggregateEnvelope envelope => new CommandTarget(envelope.Id, Slices.Of(envelope.Id)),
         EffectGivenUp { Message: AggregateEffect effect } => new CommandTarget(effect.Id, Slices.Of(effect.Id)),
@@ -54,11 +45,11 @@ internal sealed partial class ShardDecider(
         var offsets = slices.OffsetsOf(slice);
         context.Shift = (offsets.Index, offsets.Ticks);
         var turn = new RecordingTurn(id, record?.Metadata ?? default, context);
-        var state = PrivateState(record);
+        var state = states.PrivateState(record);
         var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
             ? Task.FromResult<IDecision?>(null)
             : aggregate.AggregateContext.Run(turn, () => ((AsyncHandler)HandlerOf(message)!).Start(state, message, cancellationToken));
-        return new StartedHandler(this, decision, turn, state, () =>
+        return new StartedHandler(shard, decision, turn, state, () =>
             slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets));
     }
 
@@ -99,7 +90,7 @@ internal sealed partial class ShardDecider(
         }
     }
 
-    public byte[] ChangeOfFailure(object command) => command is AggregateCommand ? [] : NewChange(command).Encode();
+    public static byte[] ChangeOfFailure(object command) => command is AggregateCommand ? [] : NewChange(command).Encode();
 
     /// <summary>Creates the change of a command that only consumes its timer or effect.</summary>
     private static AggregateChange NewChange(object command) => command switch
@@ -120,38 +111,14 @@ internal sealed partial class ShardDecider(
 
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
 
-    /// <summary>
-    /// Adds no fingerprint for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
-    /// </summary>
-    private void AddFingerprint(AggregateChange change, object? state)
-    {
-        if (state is not null && shard.Losses.ToleratesPublicLoss(serialization, state))
-            return;
-        change.Fingerprint = Fingerprint.Of(state, _definition.StateType, out var isSample);
-        if (isSample)
-        {
-            var bytes = change.StartState.Length + change.Events.Sum(static published => (long)published.Length);
-            var budget = FullFingerprint.BudgetAt(change.Sequence, change.Events.Count, bytes);
-            change.FullFingerprint = FullFingerprint.Of(state, _definition.StateType, serialization, budget);
-        }
-
-        change.Summary = FingerprintSummary.Of(state);
-        if (change.Summary != 0 && FingerprintSummary.Of(state, omitsDefaults: true) is var summary && summary != change.Summary)
-            change.SummaryWithoutDefaults = summary;
-    }
-
-    private object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
-
-    private object? PrivateState(AggregateRecord? record) => StateCopy.Of(StateOf(record));
-
     private IDecision RunHandler(object message, AggregateRecord? record, RecordingTurn turn, StartedHandler? started)
     {
-        var state = started is null ? aggregate.State = PrivateState(record) : started.State;
+        var state = started is null ? aggregate.State = states.PrivateState(record) : started.State;
         if (started is not null)
             turn.Continue(started.Turn);
         var decision = (started is null ? HandlerOf(message)!.Run(message) as IDecision : started.Decision.GetAwaiter().GetResult())
             ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
-        if (!ReferenceEquals(state, StateOf(record)) && FingerprintOf(state) != FingerprintOf(StateOf(record)))
+        if (states.Hasher.IsChanged(state, states.StateOf(record)))
             throw new InvalidOperationException(
                 $"The handler of {message.GetType().Name} has changed its {_definition.StateType.Name}. Only event handlers may change the "
                 + "state, because other replicas run no command handler. Persist an event for the change.");
@@ -161,7 +128,7 @@ internal sealed partial class ShardDecider(
     private DecisionDraft Complete(ChangeWriter writer, IDecision decision, Prepared prepared, RecordingTurn turn)
     {
         var (change, record) = (writer.Change, prepared.After);
-        var state = StateOf(record);
+        var state = states.StateOf(record);
         if (decision.Events.Count > 0)
         {
             var events = new object[decision.Events.Count];
@@ -169,13 +136,13 @@ internal sealed partial class ShardDecider(
             for (var i = 0; i < events.Length; i++)
                 (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
-            change.StartState = record?.Sequence > 0 ? default : Initial.BytesFor(shard);
-            state = RunEventHandlers(StartOfEvents(change, record), events);
+            change.StartState = record?.Sequence > 0 ? default : states.Initial.BytesFor(shard);
+            state = states.RunEventHandlers(states.StartOfEvents(change, record), events);
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
             for (var i = 0; i < events.Length; i++)
                 writer.Publish(++change.Sequence, (bodies[i], events[i]), apply.UtcNow, isLast: decision.IsEnd && i == events.Length - 1);
-            AddFingerprint(change, state);
+            change.Hashes = states.Hasher.Of(state);
         }
 
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
@@ -198,22 +165,29 @@ internal sealed partial class ShardDecider(
         if (batch.Refusal is not null)
             return null;
         if (!batch.IsStored)
-            return Draft(writer, batch.Sequence, record, StateOf(record), turn: null);
+            return Draft(writer, batch.Sequence, record, states.StateOf(record), turn: null);
 
-        change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(snapshot)
-            : record?.Sequence > 0 ? null
-            : Initial.BytesFor(shard);
         if (batch.Snapshot is not null)
-            change.Unpublished += import.After - (record?.Sequence ?? 0);
+            change.Unpublished += Math.Max(0, import.After - (record?.Sequence ?? 0));
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
-        aggregate.AggregateContext.Enter(new AggregateTurn(change.Id, default, apply));
+        var turn = new ImportTurn(change.Id, apply);
+        aggregate.AggregateContext.Enter(turn);
         try
         {
-            var state = RunEventHandlers(StartOfEvents(change, record), [.. events.Select(static imported => imported.Read.Event)]);
+            change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(states.RunEventHandlers(snapshot, batch.Repeated)!)
+                : record?.Sequence > 0 ? null
+                : states.Initial.BytesFor(shard);
+            var state = states.RunEventHandlers(states.StartOfEvents(change, record), [.. events.Select(static one => one.Read.Event)]);
+            if (import.RefusesTimers && turn.Refusal is { } pendingTimer)
+            {
+                refusal = pendingTimer;
+                return null;
+            }
+
             foreach (var (sequence, at, read) in events)
                 writer.Publish(sequence, read, at, isLast: false);
-            change.Sequence = batch.Sequence;
-            AddFingerprint(change, state);
+            (change.Sequence, change.SnapshotId) = (batch.Sequence, batch.SnapshotId);
+            change.Hashes = states.Hasher.Of(state);
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);
         }
@@ -233,25 +207,13 @@ internal sealed partial class ShardDecider(
         };
     }
 
-    /// <summary>
-    /// A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.
-    /// </summary>
-    internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
-    {
-        /// <summary>The speculations of other aggregates and of keys, for a command that needs them; otherwise null.</summary>
-        public ISpeculations? Others { get; init; }
-
-        /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
-        public bool IsForEnded { get; init; }
-    }
-
     private sealed record StartedHandler(
-        ShardDecider Owner, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
+        StateMachineApi Shard, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
         : IAsyncDecision
     {
         public Task Completion => Decision;
 
         // No other command of the aggregate is decided meanwhile, so only a handover or a new version can change its state.
-        public bool IsCurrent => Turn.Apply.ActiveVersion == Owner.ActiveVersion && IsServed();
+        public bool IsCurrent => Turn.Apply.ActiveVersion == Shard.ActiveVersion && IsServed();
     }
 }

@@ -73,11 +73,17 @@ internal sealed class CodecSamples(ActorSystem system)
             """);
         yield return CodecSample.Of(
             "ImportEvents",
-            new ImportEvents(1, [new(Body, 2), new(new EventGroup([Body]), 3)]) { Snapshot = Body, IsComplete = true },
+            new ImportEvents(1, [new(Body, 2), new(new EventGroup([Body]), 3)])
+            {
+                Snapshot = Body,
+                IsComplete = true,
+                SnapshotId = 4,
+                RefusesTimers = true,
+            },
             value => ImportEventsCodec.Write(value, system.Serialization), bytes => ImportEventsCodec.Read(bytes, system.Serialization),
             $$"""
             'after': 1, 'events': [{ 'event': {{_body}}, 'utc_ticks': 2 }, { 'parts': [{{_body}}], 'utc_ticks': 3, 'is_group': true }],
-            'snapshot': {{_body}}, 'is_complete': true, 'starts_no_scheduled_work': true
+            'snapshot': {{_body}}, 'is_complete': true, 'starts_no_scheduled_work': true, 'snapshot_id': 4, 'refuses_timers': true
             """);
     }
 
@@ -177,13 +183,11 @@ internal sealed class CodecSamples(ActorSystem system)
                 Timers = { new("k", Bytes("tick"), 5, 6) },
                 Effects = { Bytes("mail") },
                 IsEnd = true,
-                Fingerprint = (1, 0),
                 TimerAnswers = Bytes("true"),
                 Import = AggregateChange.ImportStage.Complete,
                 StartState = Bytes("init"),
-                Summary = 7,
-                SummaryWithoutDefaults = 8,
-                FullFingerprint = (0, 9),
+                Hashes = new((1, 0), 7, 8, (0, 9), 12, (0, 13)),
+                SnapshotId = 14,
                 Fork = 10,
                 Unpublished = 11,
             },
@@ -192,7 +196,8 @@ internal sealed class CodecSamples(ActorSystem system)
             'id': 'a', 'fired_timer': 'f', 'answers_effect': true, 'sequence': 3, 'created_at_index': 4, 'events': ['body'],
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
-            'summary_without_defaults': 8, 'full_fingerprint': 9, 'fork': 10, 'unpublished': 11
+            'summary_without_defaults': 8, 'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'full_summary_shape': 12,
+            'full_summaries': 13, 'snapshot_id': 14
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };
@@ -212,7 +217,7 @@ internal sealed class CodecSamples(ActorSystem system)
     {
         var codec = new AggregateRecordCodec(system.Serialization, new AggregateDefinition(typeof(byte[]), null));
         var state = Json(UserPayload.MarkAsState(system.Serialization, UserPayload.EncodeByName(system.Serialization, Body)));
-        var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6, Unpublished = 7 };
+        var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6, Unpublished = 7, SnapshotId = 9 };
         var staged = new AggregateRecord(8, default, Body);
         yield return CodecSample.Of(
             "AggregateRecord",
@@ -220,7 +225,7 @@ internal sealed class CodecSamples(ActorSystem system)
             codec.Write, bytes => codec.Read(bytes) with { Bytes = null },
             $$"""
             'sequence': 2, 'created_at_index': 3, 'pending_effects': -4, 'timers': ['k'], 'state': {{state}}, 'last_imported': 5,
-            'is_importing': true, 'fork': 6, 'unpublished': 7, 'transactions': { 'commits': [{{CommitJson}}],
+            'is_importing': true, 'fork': 6, 'unpublished': 7, 'snapshot_id': 9, 'transactions': { 'commits': [{{CommitJson}}],
                 'lock': { {{LockFields}}, 'changes': [{{ChangeJson}}], 'staged': { 'sequence': 8, 'state': {{state}} } } }
             """);
 

@@ -30,6 +30,8 @@ internal static class ImportEventsCodec
             writer.Bytes(3, Encode(snapshot, serialization));
         writer.Bool(4, import.IsComplete);
         writer.Bool(5, !import.StartsScheduledWork);
+        writer.Int64(532, import.SnapshotId);
+        writer.Bool(533, import.RefusesTimers);
         return writer.ToArray();
     }
 
@@ -56,6 +58,12 @@ internal static class ImportEventsCodec
                     break;
                 case 5:
                     import = import with { StartsScheduledWork = !reader.Bool() };
+                    break;
+                case 532:
+                    import = import with { SnapshotId = reader.Count() };
+                    break;
+                case 533:
+                    import = import with { RefusesTimers = reader.Bool() };
                     break;
             }
         }

@@ -8,7 +8,6 @@ using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
-using Prepared = Akka.Smr.Aggregates.Shards.ShardDecider.Prepared;
 
 namespace Akka.Smr.Aggregates.Shards.Keys;
 

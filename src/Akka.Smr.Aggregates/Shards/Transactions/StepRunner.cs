@@ -154,9 +154,9 @@ internal sealed class StepRunner(
 
         apply.BeginStep(step.Index);
         var command = new AggregateCommand(outcome.Part.Id, step.Message!);
-        if (commands.Decide(command, new ShardDecider.Prepared(outcome.After, outcome.After), started, out refusal) is not { } draft)
+        if (commands.Decide(command, new Prepared(outcome.After, outcome.After), started, out refusal) is not { } draft)
             return null;
-        var staged = (ShardDecider.Staged)draft.Staged!;
+        var staged = (Staged)draft.Staged!;
         refusal = staged.Change.Events.Exists(static published => published.Length > MaxEventBytes)
             ? $"An event of {step.Message!.GetType().Name} exceeds the limit of {MaxEventBytes} bytes for an event in a transaction. "
                 + "Persist a reference to the data instead."

@@ -1,32 +1,22 @@
-using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
-using Prepared = Akka.Smr.Aggregates.Shards.ShardDecider.Prepared;
-using Staged = Akka.Smr.Aggregates.Shards.ShardDecider.Staged;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 
 /// <summary>
-/// Adds transactions to a shard's decider. It decides the messages of the transaction protocol, and passes all other commands on. The
-/// <see cref="ShardDecider"/> never sees a record with <see cref="OpenTransactions"/>.
+/// Passes the messages of transactions to the <see cref="TransactionProtocol"/>, and all other commands to the <see cref="ShardDecider"/>,
+/// which never sees a record with <see cref="OpenTransactions"/>. It divides logged decisions between the two appliers in the same way.
 /// </summary>
-/// <param name="commands">Decides single commands.</param>
-/// <param name="steps">Runs the steps of transactions.</param>
-/// <param name="shard">The shard's state machine.</param>
-/// <param name="apply">Its context.</param>
-/// <param name="store">The aggregates.</param>
-/// <param name="slices">The slices, and the clock that travels with them.</param>
-/// <param name="options">The shard's options.</param>
-/// <param name="system">The actor system.</param>
-internal sealed partial class TransactionDecider(
-    ShardDecider commands, StepRunner steps, StateMachineApi shard, ApplyContext apply, AggregateStore store, HandoverParticipant slices,
-    ShardOptions options, Actor.ActorSystem system) : ICommandDecider
+internal sealed class TransactionDecider(
+    ShardDecider commands, ChangeApplier changes, StepRunner steps, TransactionProtocol protocol, TransactionApplier transactions)
+    : ICommandDecider
 {
-    public bool MustDecide(ReadOnlyMemory<byte> command) => commands.MustDecide(command);
+    public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
 
     public CommandTarget? TargetOf(object command) =>
-        command is TransactionMessage message ? TargetOf(message.Id) : commands.TargetOf(command);
+        command is TransactionMessage message ? TransactionProtocol.TargetOf(message.Id) : ShardDecider.TargetOf(command);
 
     public object Prepare(object command, object? speculation, ISpeculations others) =>
         command is CommitSteps { Participants.Count: > 1 } or ForgetCommits { Commits.Count: > 1 }
@@ -36,10 +26,10 @@ internal sealed partial class TransactionDecider(
     public object Prepare(object command, object? speculation)
     {
         if (command is TransactionMessage message)
-            return SpeculationOf(RecordOf(message.Id, speculation));
+            return Prepared.Of(protocol.RecordOf(message.Id, speculation));
         var prepared = (Prepared)commands.Prepare(command, speculation);
         return prepared.Before is { Transactions: { } open } before
-            ? With(open, (Prepared)commands.Prepare(command, SpeculationOf(before.WithoutTransactions())))
+            ? With(open, (Prepared)commands.Prepare(command, Prepared.Of(before.WithoutTransactions())))
             : prepared;
     }
 
@@ -72,7 +62,7 @@ internal sealed partial class TransactionDecider(
     {
         var known = (Prepared)prepared;
         if (command is TransactionMessage message)
-            return Decide(message, known, started, out refusal);
+            return protocol.Decide(message, known, started, out refusal);
         if (known.Before?.Transactions is not { } open)
             return commands.Decide(command, prepared, started, out refusal);
         return commands.Decide(command, WithoutTransactions(known), started, out refusal) is { } draft
@@ -80,29 +70,25 @@ internal sealed partial class TransactionDecider(
             : null;
     }
 
-    public byte[] ChangeOfFailure(object command) => command is TransactionMessage ? [] : commands.ChangeOfFailure(command);
+    public byte[] ChangeOfFailure(object command) => command is TransactionMessage ? [] : ShardDecider.ChangeOfFailure(command);
 
     public object Stage(ReadOnlyMemory<byte> change, bool verifies)
     {
         if (TransactionChange.IsOne(change.Span))
-            return Stage(TransactionChange.Decode(change), verifies);
+            return transactions.Stage(TransactionChange.Decode(change), verifies);
         var decided = AggregateChange.Decode(change);
-        var before = decided.IsEmpty ? null : commands.Find(decided);
-        var staged = commands.Stage(decided, before?.WithoutTransactions(), verifies);
+        var before = decided.IsEmpty ? null : changes.Find(decided);
+        var staged = changes.Stage(decided, before?.WithoutTransactions(), verifies);
         return before?.Transactions is { } open ? With(open, staged)! : staged;
     }
 
     public void Commit(object staged)
     {
         if (staged is StagedTransaction transaction)
-            Commit(transaction);
+            transactions.Commit(transaction);
         else
-            commands.Commit(staged);
+            changes.Commit((Staged)staged);
     }
-
-    private static CommandTarget TargetOf(string id) => new(id, Slices.Of(id));
-
-    private static Prepared SpeculationOf(AggregateRecord? record) => new(record, record);
 
     private static Prepared WithoutTransactions(Prepared prepared) => prepared.Before?.Transactions is null
         ? prepared
@@ -113,8 +99,6 @@ internal sealed partial class TransactionDecider(
 
     private static Staged? With(OpenTransactions open, Staged? staged) =>
         staged is null ? null : staged with { After = AggregateRecord.With(staged.After, open) };
-
-    private AggregateRecord? RecordOf(string id, object? speculation) => speculation is Prepared known ? known.After : store.Find(id);
 
     /// <summary>Stands for the asynchronous handler of a step that does not run, because its aggregate is locked.</summary>
     private sealed class SkippedHandler : IAsyncDecision

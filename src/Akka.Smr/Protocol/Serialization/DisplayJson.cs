@@ -15,11 +15,6 @@ internal static class DisplayJson
     // JSON readers accept 64 levels by default, and responses embed the object.
     private const int MaxDepth = 56;
 
-    private const string NotShown = "cannot be shown as JSON";
-
-    /// <summary>Returns true if a result of <see cref="Of"/> is only the reason for a failure.</summary>
-    public static bool IsFailure(string json) => json is ['"', ..] && json.Contains(NotShown, StringComparison.Ordinal);
-
     /// <summary>Renders the public members of an object. If that fails, the result is a JSON string with the reason.</summary>
     public static string Of(object? value)
     {
@@ -34,7 +29,7 @@ internal static class DisplayJson
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            return JsonConvert.ToString($"The {value.GetType().Name} {NotShown}: {failure.Message}");
+            return JsonConvert.ToString($"The {value.GetType().Name} cannot be shown as JSON: {failure.Message}");
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Numerics;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
@@ -9,7 +8,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// state and its deserialized copy. A false difference would stop a replica, so everything that may differ between correct replicas is left
 /// out. Fingerprints are stored in the log: the algorithm, which docs/internals/formats.md describes, must never change.
 /// </summary>
-[ExtensionApi]
 internal static class Fingerprint
 {
     private const int Budget = 256;
@@ -31,7 +29,7 @@ internal static class Fingerprint
     /// </param>
     public static (uint Shape, uint Value) Of(object? state, Type? declared = null) => Of(state, declared, out _);
 
-    /// <summary>Also tells whether the result has left out content that a <see cref="FullFingerprint"/> covers.</summary>
+    /// <summary>Also tells whether the result or the summary leaves out content that a <see cref="FullFingerprint"/> covers.</summary>
     public static (uint Shape, uint Value) Of(object? state, Type? declared, out bool isSample)
     {
         isSample = false;
@@ -135,7 +133,7 @@ internal static class Fingerprint
         {
             if (value is null || declared.Kind is TypeKind.Handle or TypeKind.Service)
             {
-                IsSample |= value is not null && DocumentContent.AppliesTo(value);
+                IsSample |= value is not null;
                 return 0;
             }
 
@@ -144,11 +142,11 @@ internal static class Fingerprint
             {
                 if (value is Enum)
                     Include(model);
-                IsSample |= value is string { Length: > MaxCharacters };
+                IsSample |= value is Enum or string { Length: > MaxCharacters };
                 return OfScalar(value);
             }
 
-            IsSample |= budget == 0 || depth == MaxDepth;
+            IsSample |= budget == 0 || depth >= FingerprintSummary.MaxDepth || model.Kind != TypeKind.Composite || model != declared;
             if (budget == 0 || depth == MaxDepth)
                 return 0;
             if (model.Kind == TypeKind.Collection)
@@ -156,9 +154,7 @@ internal static class Fingerprint
 
             Include(model);
             var (plan, hash) = (model.FingerprintPlan, 0UL);
-            IsSample |= tracksShape && (model.Kind == TypeKind.Composite
-                ? plan.StoredFields is not []
-                : model.Kind == TypeKind.LibraryValue || DocumentContent.AppliesTo(value));
+            IsSample |= tracksShape && (plan.StoredFields is not [] || (plan.Members is [] && !plan.HasShape));
             foreach (var member in plan.Members)
                 hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
             return hash;
@@ -172,7 +168,6 @@ internal static class Fingerprint
             if (declared?.Order == ItemOrder.Indexed && count is { } length)
             {
                 var (samples, sampled) = (Math.Min(length, Math.Min(MaxSamples, budget)), (ulong)length);
-                IsSample |= samples < length;
 
                 // The hash of a byte is its value. Reading it directly saves a box for each sample.
                 var bytes = item.Type == typeof(byte) && collection.GetType() == typeof(byte[]) ? (byte[])collection : null;
@@ -189,7 +184,6 @@ internal static class Fingerprint
             var isOrdered = declared?.Order == ItemOrder.Sequential;
             var limit = Math.Min(isOrdered ? MaxSamples : MaxUnorderedItems, budget);
             var size = count ?? actual.Items(collection).Cast<object?>().Take(limit + 1).Count();
-            IsSample |= size > limit;
             if (size == 0 || (size > limit && !isOrdered))
                 return (ulong)size;
             var (taken, left, hash) = (Math.Min(size, limit), Math.Min(size, limit), (ulong)size);

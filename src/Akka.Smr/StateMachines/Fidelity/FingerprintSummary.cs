@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
@@ -10,16 +9,15 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// between replicas whose state types differ. It is stored in the log: the algorithm, which docs/internals/formats.md describes, must never
 /// change.
 /// </summary>
-[ExtensionApi]
 internal static class FingerprintSummary
 {
-    private const int MaxDepth = 3;
+    public const int MaxDepth = 3;
 
     // For each type, the hashes that its members have when stored data lacks them; null if the type declares a dropped member.
     private static readonly ConcurrentDictionary<TypeModel, ulong[]?> Blanks = new();
     private static readonly ConcurrentDictionary<TypeModel, ulong[]?> Defaults = new();
 
-    /// <summary>Returns the summary; zero if there is none, because other versions of the type may have values that this one drops.</summary>
+    /// <summary>Returns the summary; zero if other versions of the type may have values that this one drops.</summary>
     /// <param name="state">The state.</param>
     /// <param name="omitsDefaults">True to also leave out the members that have the default which their parameter declares.</param>
     public static uint Of(object? state, bool omitsDefaults = false)
@@ -76,7 +74,7 @@ internal static class FingerprintSummary
     }
 
     /// <summary>Creates an instance as a deserializer does for data without members; null if that is not possible.</summary>
-    private static object? CreateBlank(Type type, bool hasDefaults)
+    public static object? CreateBlank(Type type, bool hasDefaults)
     {
         try
         {

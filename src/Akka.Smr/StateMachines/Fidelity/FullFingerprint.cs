@@ -1,136 +1,247 @@
-using System.Numerics;
-using Akka.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
+using System.Runtime.InteropServices;
+using Akka.Actor;
 using Newtonsoft.Json;
-using Newtonsoft.Json.Linq;
-using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Hashes what a <see cref="Fingerprint"/> only samples or leaves out: all items, all text, library values and stored private fields.
-/// The result is stored in the log: the algorithm, which docs/internals/formats.md describes, must never change.
+/// Hashes what a <see cref="Fingerprint"/> only samples or leaves out: all items, all text, library values and stored private fields. It
+/// does not visit the immutable parts that it has hashed in an earlier state. The result is stored in the log: the algorithm, which
+/// docs/internals/formats.md describes, must never change. An instance is not thread-safe.
 /// </summary>
-[ExtensionApi]
 internal sealed class FullFingerprint
 {
-    private const int ValuesPerEvent = 512;
-    private const int UnitsPerValue = 16;
-    private const int MaxDepth = 128;
+    /// <summary>The number of characters or bytes that take as long to hash as one other value.</summary>
+    public const int UnitsPerValue = 16;
 
-    // Bounds the pause for a state whose shared references multiply its size. Repeats are counted only after as many values.
-    private const long MaxRepeatedValues = 1 << 22;
-    private const long MaxPeriod = 1L << 40;
+    private const int MaxUncachedCharacters = 2048;
+    private const int MaxPathsInCycle = 16;
 
     private static readonly TypeModel Undeclared = TypeModel.Of(typeof(object));
 
-    private readonly HashSet<TypeModel> _types = [];
-    private readonly List<object> _ancestors = [];
     private readonly JsonSerializer? _json;
-    private HashSet<TypeModel>? _leaves;
-    private HashSet<object>? _visited;
-    private ulong _shape = 1;
-    private long _budget;
-    private long _spent;
-    private long _repeated;
-    private bool _isRepeat;
+    private readonly bool _isLossless;
+    private readonly HashedTypes _types = new();
+    private readonly HashCache _cache;
+    private readonly CollectionHasher _collections;
+    private readonly List<object> _ancestors = [];
 
-    private FullFingerprint(JsonSerializer? json, long budget) => (_json, _budget) = (json, budget);
+    // For each object that leads to a cycle, the number of paths on which the walk has reached it.
+    private Dictionary<object, int>? _paths;
 
-    /// <summary>
-    /// Returns the number of values that may be hashed after some events. It doubles at every second event, and again at every fourth, and
-    /// so on. A state of twice the size is therefore compared half as often, and the cost for each event grows only logarithmically.
-    /// </summary>
-    /// <param name="sequence">The number of the last event.</param>
-    /// <param name="events">The number of events.</param>
-    /// <param name="bytes">Their size. An event pays for the values that it brings.</param>
-    public static long BudgetAt(long sequence, int events, long bytes)
+    // Dense cycles have exponentially many paths. A second walk then follows cycles to the maximum depth, once for each object and depth.
+    private Dictionary<object, Dictionary<(TypeModel, int), ContentHash>>? _unrolled;
+    private bool _hasTooManyPaths;
+
+    /// <summary>Initializes a hasher for the states of one state machine.</summary>
+    /// <param name="json">The serializer of the states; null if it is not the JSON serializer.</param>
+    /// <param name="isLossless">False if some replicas may have lost comparers or other private content in a snapshot.</param>
+    public FullFingerprint(JsonSerializer? json, bool isLossless)
     {
-        var period = Math.Min(1L << BitOperations.Log2((ulong)(sequence ^ (sequence - events))), MaxPeriod);
-        return (ValuesPerEvent * period) + bytes;
+        (_json, _isLossless, _cache) = (json, isLossless, new HashCache(_types));
+        _collections = new CollectionHasher(this, _cache);
     }
 
-    /// <summary>Returns a shape and a value as a <see cref="Fingerprint"/> does. Both are 0 if the state exceeds the budget.</summary>
-    public static (uint Shape, uint Value) Of(
-        object? state, Type declared, Akka.Serialization.Serialization serialization, long budget = long.MaxValue)
+    /// <summary>A measure of the work that the last state took, in values.</summary>
+    public long Work => _cache.Position - _cache.WalkStart;
+
+    // Blank instances are hashed separately, because they are not part of the state, and need no summary.
+    private FullFingerprint BlankHasher => field ??= new FullFingerprint(_json, _isLossless) { IsForBlanks = true };
+
+    private bool IsForBlanks { get; init; }
+
+    /// <summary>
+    /// Returns the hashes of a state. Two exact hashes are comparable if the shapes are equal, and two summaries if the summary shapes are.
+    /// All are 0 if one of the application's collections throws when it is read.
+    /// </summary>
+    public (ulong Shape, ulong SummaryShape, ContentHash Content) Of(object? state, Type declared)
     {
         try
         {
-            var isJson = state is not null && serialization.FindSerializerFor(state) is NewtonSoftJsonSerializer;
-            var walk = new FullFingerprint(isJson ? UserJson.Of(serialization).MemberModel : null, budget);
-            var value = walk.Hash(state, TypeModel.Of(declared));
-            return walk._budget < 0 ? default : (Fingerprint.Fold(walk._shape), Fingerprint.Fold(value));
+            _cache.BeginWalk();
+            var content = Hash(state, TypeModel.Of(declared));
+            if (_hasTooManyPaths)
+            {
+                (_hasTooManyPaths, _unrolled) = (false, new(ReferenceEqualityComparer.Instance));
+                content = Hash(state, TypeModel.Of(declared));
+            }
+
+            var (shape, summaryShape) = _types.ShapesAfter(_cache.WalkStart);
+            var method = 2UL + (_isLossless ? 1UL : 0) + (_unrolled is null ? 0 : 2UL);
+            return (shape + method, summaryShape + method, content);
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
             return default;
         }
+        finally
+        {
+            _ancestors.Clear();
+            (_paths, _unrolled, _hasTooManyPaths) = (null, null, false);
+        }
     }
 
-    private bool TrySpend(long values)
+    /// <summary>Hashes a value inside the state that is being hashed.</summary>
+    public ContentHash Hash(object? value, TypeModel declared)
     {
-        _spent += values;
-        _budget = _isRepeat && (_repeated += values) > MaxRepeatedValues ? -1 : _budget - values;
-        return _budget >= 0;
-    }
-
-    private ulong Hash(object? value, TypeModel declared)
-    {
-        if (!TrySpend(1) || value is null)
-            return 0;
-        if (value is string text)
-            return TrySpend(text.Length / UnitsPerValue) ? Fingerprint.OfText(text) : 0;
+        _cache.Position++;
+        if (value is null)
+            return default;
+        if (value is string { Length: <= MaxUncachedCharacters } text)
+            return HashText(text);
         var model = declared.For(value);
+        if (model.Kind == TypeKind.Scalar && value is not string)
+        {
+            if (value is Enum)
+                Meet(model);
+            return ContentHash.Of(Fingerprint.OfScalar(value));
+        }
+
+        if (_hasTooManyPaths || _ancestors.Count == HashCache.MaxDepth || (_unrolled is null && IsAncestor(value)))
+        {
+            _cache.MarkCut();
+            return default;
+        }
+
+        if (_cache.Find(value, declared, _ancestors.Count) is { } known)
+            return known.Hash.Sum;
+        return _unrolled is null ? HashPart(value, model, declared) : HashUnrolled(value, model, declared);
+    }
+
+    private ContentHash HashUnrolled(object value, TypeModel model, TypeModel declared)
+    {
+        var byDepth = CollectionsMarshal.GetValueRefOrAddDefault(_unrolled!, value, out _) ??= [];
+        if (!byDepth.TryGetValue((declared, _ancestors.Count), out var hash))
+            return byDepth[(declared, _ancestors.Count)] = HashPart(value, model, declared);
+        _cache.MarkCut();
+        return hash;
+    }
+
+    private ContentHash HashPart(object value, TypeModel model, TypeModel declared)
+    {
+        // A struct is read into a new box, so it changes only with its owner.
+        var (scope, hasIdentity) = (_cache.Begin(_ancestors.Count), !declared.Type.IsValueType);
+        if (model.CopyPlan is { IsImmutable: false, IsImmutableCollection: false } plan
+            && (model.Kind != TypeKind.Composite ? hasIdentity || plan.Fields is not [] : hasIdentity && plan.HasWritableFields))
+            _cache.MarkMutable();
+        var mutableAt = _cache.MutableAt;
+        var hash = HashContent(value, model, declared);
+
+        // The stored form of an immutable value consists of temporary, mutable objects.
+        if (model.CopyPlan.IsImmutable)
+            _cache.MutableAt = mutableAt;
+        if (hasIdentity && _unrolled is null && _cache.HasCut(scope))
+        {
+            _paths ??= new(ReferenceEqualityComparer.Instance);
+            _hasTooManyPaths |= ++CollectionsMarshal.GetValueRefOrAddDefault(_paths, value, out _) > MaxPathsInCycle;
+        }
+
+        _cache.End(scope, hasIdentity ? value : null, declared, ItemsHash.Empty with { Sum = hash });
+        return hash;
+    }
+
+    private ContentHash HashContent(object value, TypeModel model, TypeModel declared)
+    {
+        if (value is string text)
+            return HashText(text);
         if (model.Kind is TypeKind.LibraryValue or TypeKind.Handle or TypeKind.Service && DocumentContent.AppliesTo(value))
         {
             var (content, declaration) = DocumentContent.Of(value);
             return Hash(content, declaration);
         }
 
-        if (declared.Kind is TypeKind.Handle or TypeKind.Service)
-            return 0;
-        if (model.Kind == TypeKind.LibraryValue)
-            return HashStoredForm(value, model);
-        Include(model);
-        if (model.Kind == TypeKind.Scalar)
-            return Fingerprint.OfScalar(value);
-        if (_ancestors.Count == MaxDepth || IsAncestor(value))
-            return 0;
+        // A system that cannot reach an address reads its refs as dead letters, so its states are not comparable with those of others.
+        if (value is DeadLetterActorRef)
+            Meet(TypeModel.Of(typeof(DeadLetterActorRef))).StoredFormShape = Fingerprint.OfText(nameof(DeadLetterActorRef));
+        if (model.Kind is TypeKind.Handle or TypeKind.Service || declared.Kind == TypeKind.Service)
+            return HashText(LibraryContent.OfHandle(value));
 
-        var wasRepeat = _isRepeat;
-        if (_spent > MaxRepeatedValues && !model.Type.IsValueType)
-            _isRepeat |= !(_visited ??= new(ReferenceEqualityComparer.Instance)).Add(value);
         _ancestors.Add(value);
         var hash = model.Kind == TypeKind.Collection
-            ? HashItems(value, model.Collection, declared.Kind == TypeKind.Collection ? declared.Collection : null)
-            : Append(Append(0, value, model.FingerprintPlan.Members), value, model.FingerprintPlan.StoredFields);
+            ? HashItems(value, model, declared.Kind == TypeKind.Collection ? declared.Collection : null)
+            : HashMembers(value, Meet(model), isSubtype: model != declared);
         _ancestors.RemoveAt(_ancestors.Count - 1);
-        _isRepeat = wasRepeat;
         return hash;
     }
 
-    /// <summary>Hashes a library's value by its JSON. Its converter and members count as shape, because they may change.</summary>
-    private ulong HashStoredForm(object value, TypeModel model)
+    private ContentHash HashText(ReadOnlySpan<char> text)
     {
-        if (_json is null)
-            return 0;
-        if ((_leaves ??= []).Add(model))
+        _cache.Position += text.Length / UnitsPerValue;
+        return ContentHash.Of(Fingerprint.OfText(text));
+    }
+
+    // Only the declared type promises an order, because a serializer may replace the collection with any other that fits it.
+    private ContentHash HashItems(object collection, TypeModel model, CollectionModel? declared)
+    {
+        var items = _collections.Hash(collection, model, declared?.Item ?? Undeclared, _ancestors.Count);
+        var exact = declared is { Order: not ItemOrder.None } ? items.Ordered : items.Sum.Exact;
+
+        // An empty collection may have been read back from a null.
+        if (_isLossless && model.Collection.IsSet && items != ItemsHash.Empty)
+            exact += Fingerprint.OfText(LibraryContent.OfComparer(model.Collection.CustomComparer(collection)));
+        return items.Sum with { Exact = exact };
+    }
+
+    private ContentHash HashMembers(object owner, HashedType type, bool isSubtype)
+    {
+        if (type.Members is [] && !type.Model.FingerprintPlan.HasShape)
+            return HashStoredForm(owner, type);
+        var blanks = type.Blanks ??= BlanksOf(type);
+        var (exact, summary, withoutDefaults) = ContentHash.Of(isSubtype ? type.Name : 0);
+        for (var i = 0; i < type.Members.Length; i++)
         {
-            var contract = _json.ContractResolver.ResolveContract(model.Type);
-            var members = (contract as JsonObjectContract)?.Properties.Where(static one => !one.Ignored) ?? [];
-            _shape += Fingerprint.OfText($"{model.Type.Name}:{contract.Converter?.GetType().Name}({string.Join(",", members)})");
+            var member = type.Members[i];
+            var hash = Hash(member.Get(owner), member.Model);
+            exact = Fingerprint.Append(exact, hash.Exact);
+            if (hash.Exact == blanks[i].Unset)
+                continue;
+
+            // A zero counts if the member's initializer gives another value.
+            var zero = hash.Exact == 0 ? Fingerprint.Mix(1) : 0;
+            summary += Fingerprint.Mix(hash.Summary + zero);
+            withoutDefaults += hash.Exact == blanks[i].Default ? 0 : Fingerprint.Mix(hash.WithoutDefaults + zero);
         }
 
-        try
+        return new ContentHash(exact, summary, withoutDefaults);
+    }
+
+    private ContentHash HashStoredForm(object value, HashedType type)
+    {
+        if (_json is null || (type.Model.Kind != TypeKind.LibraryValue && !_isLossless))
+            return default;
+        if (type.StoredFormShape == 0)
+            type.StoredFormShape = Fingerprint.OfText(LibraryContent.Describe(type.Model.Type, _json));
+        return Hash(LibraryContent.StoredForm(value, type.Model, _json), Undeclared);
+    }
+
+    private (ulong Unset, ulong Default)[] BlanksOf(HashedType type)
+    {
+        if (IsForBlanks || !type.Model.FingerprintPlan.HasShape)
+            return new (ulong, ulong)[type.Members.Length];
+        var (unset, defaults) = (Create(hasDefaults: false), Create(hasDefaults: true));
+        return Array.ConvertAll(type.Members, member => (HashIn(unset, member), HashIn(defaults, member)));
+
+        ulong HashIn(object? blank, StateMember member) => blank is null ? 0 : BlankHasher.Of(member.Get(blank), member.Type).Content.Exact;
+
+        object? Create(bool hasDefaults)
         {
-            return Hash(JToken.FromObject(value, _json), Undeclared);
+            try
+            {
+                return FingerprintSummary.CreateBlank(type.Model.Type, hasDefaults);
+            }
+            catch (Exception thrown) when (thrown is NotSupportedException or ArgumentException)
+            {
+                // Reflection cannot pass a span.
+                return null;
+            }
         }
-        catch (JsonException)
-        {
-            // Only a converter on the member can store this value.
-            return 0;
-        }
+    }
+
+    private HashedType Meet(TypeModel model)
+    {
+        var type = _types.Of(model);
+        type.MetAt = _cache.Position;
+        return type;
     }
 
     // A serializer keeps the identity of the objects in a cycle, but not that of every collection.
@@ -143,52 +254,5 @@ internal sealed class FullFingerprint
         }
 
         return false;
-    }
-
-    private ulong Append(ulong hash, object owner, StateMember[] members)
-    {
-        foreach (var member in members)
-            hash = Fingerprint.Append(hash, Hash(member.Get(owner), member.Model));
-        return hash;
-    }
-
-    // Only the declared type promises an order, because a serializer may replace the collection with any other that fits it.
-    private ulong HashItems(object collection, CollectionModel actual, CollectionModel? declared)
-    {
-        var (hash, isOrdered) = (0UL, declared is { Order: not ItemOrder.None });
-        if (collection.GetType() == typeof(byte[]))
-        {
-            var bytes = (byte[])collection;
-            foreach (var one in TrySpend(bytes.Length / UnitsPerValue) ? bytes : [])
-                Add(one);
-            return hash;
-        }
-
-        if (actual.Count(collection) > _budget)
-            _budget = -1;
-        foreach (var item in actual.Items(collection))
-        {
-            if (_budget < 0)
-                break;
-            Add(Hash(item, declared?.Item ?? Undeclared));
-        }
-
-        return hash;
-
-        void Add(ulong item) => hash = isOrdered ? Fingerprint.Append(hash, item + 1) : hash + Fingerprint.Mix(item + 1);
-    }
-
-    private void Include(TypeModel model)
-    {
-        if (!model.FingerprintPlan.HasShape || _types.Contains(model))
-            return;
-        foreach (var type in model.FingerprintPlan.Reachable.Types)
-        {
-            if (!_types.Add(type))
-                continue;
-            _shape += type.FingerprintPlan.OwnShape;
-            foreach (var stored in type.FingerprintPlan.StoredFields)
-                _shape += Fingerprint.OfText($"{stored.Name}:{KnownTypes.NameOf(stored.Type)}");
-        }
     }
 }

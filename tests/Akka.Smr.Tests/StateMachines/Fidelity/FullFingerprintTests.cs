@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Akka.Actor;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Tests.Serialization;
 using Newtonsoft.Json;
@@ -29,6 +31,9 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         static value => Holding(new Version(1, value)),
         static value => Holding(new System.Numerics.Vector2(0.1f, value)),
         static value => Holding(new System.Runtime.CompilerServices.StrongBox<int>(value)),
+        static value => Holding(new EnumerationOptions { BufferSize = value }),
+        static value => Holding(ActorPath.Parse($"akka://a/user/{value}")),
+        static value => new Stock { ByName = new(value == 1 ? StringComparer.OrdinalIgnoreCase : null) { ["a"] = 1 } },
     ];
 
     [Fact]
@@ -79,39 +84,118 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         (1209581348u, 1917224592u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
 
     [Fact]
-    public void Larger_state_is_hashed_less_often_even_if_decisions_skip_numbers()
+    public void Actor_ref_is_hashed_by_its_path_whether_or_not_the_actor_exists()
     {
-        var state = new Stock { Items = [.. new int[3000]] };
+        var (provider, actor) = (((ExtendedActorSystem)Sys).Provider, Sys.ActorOf(Props.Empty, "one"));
 
-        var hashed = Enumerable.Range(1, 8).Select(static decision => 3 * decision)
-            .Where(sequence => Of(state, FullFingerprint.BudgetAt(sequence, 3, bytes: 0)) != default);
-
-        Assert.Equal([9, 18, 24], hashed);
+        Assert.Equal(Of(Holding(actor)), Of(Holding(provider.ResolveActorRef($"{actor.Path}#{actor.Path.Uid ^ 1}"))));
+        Assert.NotEqual(Of(Holding(actor)).Value, Of(Holding(provider.ResolveActorRef(actor.Path.Parent / "two"))).Value);
     }
 
     [Fact]
-    public void State_of_any_size_is_hashed_eventually()
+    public void Changed_immutable_collection_is_hashed_like_its_items_without_visiting_them_all()
     {
-        var state = new Stock { Items = [.. new int[4_300_000]] };
+        var numbers = Enumerable.Range(0, 20_000).Select(static number => (long)number).ToList();
+        var pairs = numbers.ToDictionary(static number => number, static number => new Line(number));
 
-        Assert.Equal(default, Of(state, FullFingerprint.BudgetAt(8192, 1, bytes: 0)));
-        Assert.NotEqual(default, Of(state, FullFingerprint.BudgetAt(16_384, 1, bytes: 0)));
+        // This key has the hash code of 1.
+        const long Colliding = 1L << 32;
+        Check(pairs.Values.ToImmutableList(), static list => list.Insert(7000, new Line(-1)), typeof(IReadOnlyList<Line>));
+        Check(numbers.ToImmutableHashSet(), static set => set.Add(Colliding), typeof(IEnumerable<long>));
+        Check(numbers.ToImmutableSortedSet(), static set => set.Remove(5), typeof(IEnumerable<long>));
+        Check(pairs.ToImmutableDictionary(), static all => all.Add(Colliding, new Line(1)), typeof(IDictionary<long, Line>));
+        Check(pairs.ToImmutableSortedDictionary(), static all => all.SetItem(9, new Line(1)), typeof(IDictionary<long, Line>));
+
+        static void Check<T>(T before, Func<T, T> change, Type declared)
+            where T : System.Collections.IEnumerable
+        {
+            var (hasher, after) = (NewHasher(), change(before));
+            Assert.NotEqual(hasher.Of(before, declared), hasher.Of(after, declared));
+            Assert.InRange(hasher.Work, 1, 5000);
+            Assert.Equal(NewHasher().Of(new Queue<object>(after.Cast<object>()), declared), hasher.Of(after, declared));
+        }
     }
 
     [Fact]
-    public void Walk_ends_if_shared_references_multiply_the_size()
+    public void Cached_hashes_hide_no_change_in_place()
     {
-        var doubled = Enumerable.Range(0, 60).Aggregate((object)new string('a', 1000), static (half, _) => new[] { half, half });
+        var (hasher, random, inner) = (NewHasher(), new Random(1), new Stock());
+        List<object> list = [.. Enumerable.Range(0, 2000).Select(static number => new Line(number))];
+        list.Insert(1000, new Holder<Stock>(inner));
+        var state = Tuple.Create(list, list.ToImmutableList());
+        for (var i = 0; i < 30; i++)
+        {
+            inner.Items.Add(i);
+            list.RemoveAt(random.Next(list.Count));
+            list.Insert(random.Next(list.Count), i == 5 ? DayOfWeek.Friday : new Line(i));
 
-        Assert.Equal(default, Of(new Stock { Other = doubled }));
+            Assert.Equal(NewHasher().Of(state, state.GetType()), hasher.Of(state, state.GetType()));
+        }
     }
 
-    private (uint Shape, uint Value) Of(Stock state, long budget = long.MaxValue) =>
-        FullFingerprint.Of(state, typeof(Stock), Sys.Serialization, budget);
+    [Fact]
+    public void Graph_with_exponentially_many_paths_is_hashed()
+    {
+        Assert.All(new[] { Doubled, Dense }, graph =>
+        {
+            Assert.Equal(Of(graph(1)), Of(graph(1)));
+            Assert.Equal(Of(graph(1)).Shape, Of(graph(2)).Shape);
+            Assert.NotEqual(Of(graph(1)).Value, Of(graph(2)).Value);
+        });
+
+        static Stock Doubled(int value) =>
+            new() { Other = Enumerable.Range(0, 60).Aggregate((object)value, static (half, _) => new[] { half, half }) };
+
+        static Stock Dense(int value)
+        {
+            var all = Enumerable.Range(0, 20).Select(number => new Stock { Items = [number == 19 ? value : 0] }).ToList();
+            all.ForEach(one => one.Other = all.ToArray());
+            return all[0];
+        }
+    }
+
+    [Fact]
+    public void Items_are_compared_although_their_type_has_changed()
+    {
+        var logged = HasherOf<Holder<Line[]>>().Of(new Holder<Line[]>([new Line(5, DayOfWeek.Monday)]));
+
+        Assert.False(Differs(new WiderLine(5, DayOfWeek.Monday)));
+        Assert.False(Differs(new WiderLine(5, DayOfWeek.Monday, IsActive: false)));
+        Assert.False(Differs(new NarrowerLine(DayOfWeek.Monday)));
+        Assert.True(Differs(new WiderLine(6, DayOfWeek.Monday)));
+        Assert.True(Differs(new WiderLine(5, DayOfWeek.Friday)));
+
+        bool Differs<T>(T line) => HasherOf<Holder<T[]>>().Differs(logged, new Holder<T[]>([line]), out _);
+    }
+
+    [Fact]
+    public void Other_subtype_with_the_same_values_is_a_difference() =>
+        Assert.True(HasherOf<object>().Differs(HasherOf<object>().Of(new Holder<int>(1)), new StoredCaches(1), out _));
+
+    [Fact]
+    public void Change_of_a_copy_is_found_outside_the_sample() =>
+        Assert.All(States, state =>
+        {
+            Assert.False(HasherOf<Stock>().IsChanged(StateCopy.Of(state(1)), state(1)));
+            Assert.True(HasherOf<Stock>().IsChanged(state(2), state(1)));
+        });
+
+    private static FullFingerprint NewHasher() => new(json: null, isLossless: true);
+
+    private StateHasher HasherOf<T>() => new(typeof(T), Sys.Serialization, new LossPolicy());
+
+    private (uint Shape, uint Value) Of(Stock state) => HasherOf<Stock>().Of(state).Full;
 
     private static Stock Holding<T>(T value) => new() { Other = new Holder<T>(value) };
 
     private sealed record Holder<T>(T Value);
+
+    private sealed record Line(long Cents, DayOfWeek Day = default);
+
+    private sealed record WiderLine(decimal Price, DayOfWeek Day, bool IsActive = true, string? Note = null);
+
+    [DroppedMember("Cents")]
+    private sealed record NarrowerLine(DayOfWeek Day);
 
     private sealed record StoredCaches(int Value)
     {

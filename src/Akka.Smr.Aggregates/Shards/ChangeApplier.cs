@@ -7,28 +7,25 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
-using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>
+/// <summary>
 /// Applies logged decisions. Only event handlers run, and the timers and effects that they request are those in the decision.
-/// </content>
-internal sealed partial class ShardDecider
+/// </summary>
+internal sealed class ChangeApplier(
+    AggregateBase aggregate, StateBuilder states, StateMachineApi shard, ApplyContext apply, AggregateStore store,
+    HandoverParticipant slices, Akka.Serialization.Serialization serialization)
 {
     private const string OtherState = "gives another state here than on the leader.";
 
     private const string EventHandlerRemedy =
         "Event handlers must be deterministic, and one that computes another state than before needs a new [StateMachineVersion].";
 
-    private int ActiveVersion => shard.ActiveVersion;
+    private readonly AggregateDefinition _definition = aggregate.Definition;
 
-    public object Stage(ReadOnlyMemory<byte> change, bool verifies)
-    {
-        var decided = AggregateChange.Decode(change);
-        return Stage(decided, decided.IsEmpty ? null : Find(decided), verifies);
-    }
+    /// <summary>The number of decisions that were applied.</summary>
+    public long Applied { get; private set; }
 
     /// <summary>Returns the record to which a change applies. Reading it may run the user's serializer and upgrade.</summary>
     public AggregateRecord? Find(AggregateChange decided)
@@ -64,8 +61,10 @@ internal sealed partial class ShardDecider
         shard.Watch.Enter(events.Length > 0 ? events[0] : decided);
         try
         {
-            var state = decided.Sequence == 0 ? StateOf(before) : RunEventHandlers(StartOfEvents(decided, before), events);
-            if (verifies && decided.Fingerprint != default)
+            var state = decided.Sequence == 0
+                ? states.StateOf(before)
+                : states.RunEventHandlers(states.StartOfEvents(decided, before), events);
+            if (verifies && decided.Hashes.Sample != default)
                 Verify(decided, events, state);
             return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
         }
@@ -81,11 +80,11 @@ internal sealed partial class ShardDecider
         }
     }
 
-    public void Commit(object staged)
+    public void Commit(Staged staged)
     {
-        var (change, after, lastImported) = (Staged)staged;
+        var (change, after, lastImported) = staged;
         Applied++;
-        foreach (var tell in CollectionsMarshal.AsSpan(((Staged)staged).Tells))
+        foreach (var tell in CollectionsMarshal.AsSpan(staged.Tells))
             shard.Tell(tell);
         if (change.IsEmpty)
             return;
@@ -113,26 +112,17 @@ internal sealed partial class ShardDecider
 
     private void Verify(AggregateChange change, object[] events, object? state)
     {
-        var own = FingerprintOf(state);
-        if (own.Shape == change.Fingerprint.Shape)
-        {
-            if (own.Value != change.Fingerprint.Value || DiffersInFull(change, state))
-                throw new ResultMismatchException($"{Describe(change, events)} {OtherState} {EventHandlerRemedy}");
+        var differs = states.Hasher.Differs(change.Hashes, state, out var hasOtherTypes);
+        if (hasOtherTypes)
+            ThrowIfEventIsIncomplete(change, events);
+        if (!differs)
             return;
-        }
-
-        // The states have different members, so only their summaries can be compared.
-        ThrowIfEventIsIncomplete(change, events);
-        if (change.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != change.Summary
-            && FingerprintSummary.Of(state, omitsDefaults: true) != (change.SummaryWithoutDefaults ?? change.Summary))
-            throw new ResultMismatchException(
-                $"{Describe(change, events)} {OtherState} The members of {_definition.StateType.Name} have changed too. A new member must "
-                + $"stay unset for existing events, and a removed one needs [DroppedMember]. {EventHandlerRemedy}");
+        var members = hasOtherTypes
+            ? $"The members of {_definition.StateType.Name} have changed too. A new member must stay unset for existing events, and a "
+                + "removed one needs [DroppedMember]. "
+            : "";
+        throw new ResultMismatchException($"{Describe(change, events)} {OtherState} {members}{EventHandlerRemedy}");
     }
-
-    private bool DiffersInFull(AggregateChange change, object? state) => change.FullFingerprint != default
-        && FullFingerprint.Of(state, _definition.StateType, serialization) is var own
-        && own.Shape == change.FullFingerprint.Shape && own.Value != change.FullFingerprint.Value;
 
     /// <summary>Throws if an event has a value that this code skips, and that may be part of the leader's state.</summary>
     private void ThrowIfEventIsIncomplete(AggregateChange change, object[] events)
@@ -157,32 +147,6 @@ internal sealed partial class ShardDecider
         $"Applying {string.Join(", ", events.Select(static one => one.GetType().Name).Distinct().DefaultIfEmpty("a decision"))} "
         + $"to the aggregate \"{change.Id}\"";
 
-    private (uint Shape, uint Value) FingerprintOf(object? state) => Fingerprint.Of(state, _definition.StateType);
-
-    /// <summary>Returns a private copy of the state to which a change's events apply.</summary>
-    private object? StartOfEvents(AggregateChange change, AggregateRecord? record)
-    {
-        try
-        {
-            return change.StartState.IsEmpty ? PrivateState(record)
-                : Initial.Matches(change.StartState.Span) ? PrivateState(null)
-                : _states.Decode(change.StartState);
-        }
-        catch (UnreadablePartException unreadable)
-        {
-            throw new UnreadableStateException(unreadable);
-        }
-    }
-
-    private object? RunEventHandlers(object? state, ReadOnlySpan<object> events)
-    {
-        apply.BeginEvents();
-        aggregate.State = state;
-        foreach (var @event in events)
-            _definition.HandlingOf(@event).Apply(@event);
-        return aggregate.State;
-    }
-
     /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
     private object ReadEvent(ReadOnlyMemory<byte> published)
     {
@@ -201,15 +165,5 @@ internal sealed partial class ShardDecider
         return _definition.IsEvent(@event.GetType())
             ? @event
             : throw StateMachineApi.Unsupported($"The event {@event.GetType()} has no handler.");
-    }
-
-    /// <summary>A change with its result.</summary>
-    /// <param name="Change">The change.</param>
-    /// <param name="After">The aggregate's record afterwards; null if it does not exist.</param>
-    /// <param name="LastImported">The last imported event of the aggregate before the change.</param>
-    internal sealed record Staged(AggregateChange Change, AggregateRecord? After, long LastImported)
-    {
-        /// <summary>The messages to send. They exist only on the leader that made the decision.</summary>
-        public List<PendingTell>? Tells { get; init; }
     }
 }

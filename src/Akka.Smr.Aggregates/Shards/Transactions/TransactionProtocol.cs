@@ -1,14 +1,14 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
-using Prepared = Akka.Smr.Aggregates.Shards.ShardDecider.Prepared;
-using Staged = Akka.Smr.Aggregates.Shards.ShardDecider.Staged;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 
-/// <content>Decides the messages of the transaction protocol on the leader.</content>
-internal sealed partial class TransactionDecider
+/// <summary>Decides the messages of the transaction protocol on the leader.</summary>
+internal sealed class TransactionProtocol(
+    StepRunner steps, ApplyContext apply, AggregateStore store, HandoverParticipant slices, ShardOptions options, Actor.ActorSystem system)
 {
     // The greatest stamp and fence in this leader's decisions, applied or not. Those of a void decision do no harm.
     private long _issuedStamp;
@@ -16,7 +16,11 @@ internal sealed partial class TransactionDecider
 
     private long Fence => Math.Max(_issuedFence, slices.Clock.Fence);
 
-    private DecisionDraft? Decide(TransactionMessage message, Prepared prepared, IAsyncDecision? started, out string refusal)
+    public static CommandTarget TargetOf(string id) => new(id, Slices.Of(id));
+
+    public AggregateRecord? RecordOf(string id, object? speculation) => speculation is Prepared known ? known.After : store.Find(id);
+
+    public DecisionDraft? Decide(TransactionMessage message, Prepared prepared, IAsyncDecision? started, out string refusal)
     {
         refusal = "";
         if (message is QueryAfterLock query)
@@ -208,17 +212,17 @@ internal sealed partial class TransactionDecider
         var (others, required) = (new List<(CommandTarget, object)>(), new List<RequiredMessage>());
         foreach (var (outcome, before) in parts)
         {
-            var part = StagePart(change, outcome, before);
+            var part = TransactionApplier.StagePart(change, outcome, before);
             change.Parts.Add(outcome.Part);
             staged.Parts.Add(part);
             required.AddRange(outcome.Required);
             if (outcome.Part.Id == message.Id)
                 own = part.After;
             else
-                others.Add((TargetOf(outcome.Part.Id), SpeculationOf(part.After)));
+                others.Add((TargetOf(outcome.Part.Id), Prepared.Of(part.After)));
         }
 
         reply = InReplyTo(message, reply) with { Stamp = change.Stamp };
-        return new DecisionDraft(change.Encode(), reply, SpeculationOf(own)) { Staged = staged, Others = others, Required = required };
+        return new DecisionDraft(change.Encode(), reply, Prepared.Of(own)) { Staged = staged, Others = others, Required = required };
     }
 }

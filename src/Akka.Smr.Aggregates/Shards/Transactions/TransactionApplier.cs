@@ -2,16 +2,18 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
-using Staged = Akka.Smr.Aggregates.Shards.ShardDecider.Staged;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 
-/// <content>
+/// <summary>
 /// Applies the decisions of the transaction protocol. Event handlers run when a lock is taken, so no user code runs when it ends, and a
 /// committed transaction cannot fail.
-/// </content>
-internal sealed partial class TransactionDecider
+/// </summary>
+internal sealed class TransactionApplier(
+    ChangeApplier commands, StateMachineApi shard, ApplyContext apply, AggregateStore store, HandoverParticipant slices,
+    Akka.Serialization.Serialization serialization)
 {
     // These determine the replicated timers, so all members must have the same values.
     private static readonly TimeSpan CompleteAfter = TimeSpan.FromSeconds(5);
@@ -20,7 +22,7 @@ internal sealed partial class TransactionDecider
     // The messages that the steps of each lock send after the commit. Only the leader that has run the steps has them.
     private readonly Dictionary<string, (long Ticket, List<PendingTell> Tells)> _tells = new(StringComparer.Ordinal);
 
-    private StagedTransaction Stage(TransactionChange change, bool verifies)
+    public StagedTransaction Stage(TransactionChange change, bool verifies)
     {
         var staged = new StagedTransaction(change);
         foreach (var part in change.Parts)
@@ -41,7 +43,7 @@ internal sealed partial class TransactionDecider
     }
 
     /// <summary>Computes an aggregate's record after a change, on the leader and on every other replica.</summary>
-    private static StagedPart StagePart(TransactionChange change, StepsOutcome outcome, AggregateRecord? before)
+    public static StagedPart StagePart(TransactionChange change, StepsOutcome outcome, AggregateRecord? before)
     {
         var (part, open, record) = (outcome.Part, before?.Transactions ?? OpenTransactions.None, before?.WithoutTransactions());
         var staged = new StagedPart(part, open, record?.Metadata.LastImported ?? 0) { Tells = outcome.Tells };
@@ -74,7 +76,7 @@ internal sealed partial class TransactionDecider
         return staged;
     }
 
-    private void Commit(StagedTransaction staged)
+    public void Commit(StagedTransaction staged)
     {
         slices.Clock = slices.Clock.Advance(staged.Change.Stamp, staged.Change.Fence, staged.Change.Dependencies);
         foreach (var part in staged.Parts)
@@ -132,27 +134,8 @@ internal sealed partial class TransactionDecider
 
         void Start(string prefix, bool isOfLock, TimeSpan delay) => shard.ImportTimer(
             prefix + id,
-            UserPayload.EncodeByName(system.Serialization, new TransactionTimer(id, isOfLock)),
+            UserPayload.EncodeByName(serialization, new TransactionTimer(id, isOfLock)),
             delay.Ticks,
             (isOfLock ? RepeatInterval : CompleteAfter).Ticks);
-    }
-
-    private sealed record StagedTransaction(TransactionChange Change)
-    {
-        public List<StagedPart> Parts { get; } = new(2);
-    }
-
-    /// <summary>The change to one aggregate, with its result.</summary>
-    /// <param name="Change">The change.</param>
-    /// <param name="Before">The aggregate's transactions before it.</param>
-    /// <param name="LastImported">The last imported event of the aggregate before it.</param>
-    private sealed record StagedPart(PartChange Change, OpenTransactions Before, long LastImported)
-    {
-        public AggregateRecord? After { get; set; }
-
-        /// <summary>The changes of steps that take effect now, with the id and stamp of their transaction; null for none.</summary>
-        public (List<AggregateChange> Changes, string Transaction, long Stamp)? Applied { get; set; }
-
-        public List<PendingTell>? Tells { get; init; }
     }
 }

@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Clients;
+
+namespace Akka.Smr.Aggregates.Migration;
+
+/// <summary>Sends the commands and queries of a migration to its region.</summary>
+internal sealed class ImportTarget(ActorSystem system, IActorRef region)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly RetryLoop _retries = new(system, RetryDelay) { AlsoAfter = IsWorthRetrying };
+
+    // A state that is too large for a reply stays so, and that outcome must not be retried.
+    private readonly RetryLoop _inspections = new(system, RetryDelay);
+
+    /// <inheritdoc cref="ActorMigration.SkipTimers" />
+    public bool SkipTimers { get; set; }
+
+    /// <summary>Returns the sequence number in the reply to an import with a <see cref="ImportEvents.SnapshotId"/>.</summary>
+    public static long SequenceIn(long reply) => reply < 0 ? ~reply : reply;
+
+    public Task<AggregateReport> Inspect(string id, CancellationToken cancellationToken) =>
+        AskWithRetry<AggregateReport>(
+            id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken, _inspections);
+
+    /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
+    public async Task<long> SendImport(string id, ImportEvents import, CancellationToken cancellationToken)
+    {
+        import = import with { RefusesTimers = !SkipTimers };
+        try
+        {
+            object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;
+            return await AskWithRetry<long>(id, command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected)
+            when (rejected.Reason == SmrRejection.TooLarge && import is { Events.Count: > 1, Snapshot: null })
+        {
+            var half = import.Events.Count / 2;
+            await SendImport(id, new ImportEvents(import.After, [.. import.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
+            return await SendImport(id, new ImportEvents(import.After + half, [.. import.Events.Skip(half)]), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge)
+        {
+            var what = import.Snapshot is null ? $"Event {import.After + 1}" : "The snapshot";
+            throw new SmrRejectedException(
+                rejected.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
+        }
+    }
+
+    /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
+    public Task<T> AskWithRetry<T>(string id, object message, CancellationToken cancellationToken, RetryLoop? loop = null) =>
+        (loop ?? _retries).Run(() => region.Ask<T>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken), cancellationToken);
+
+    private static bool IsWorthRetrying(Exception failure) =>
+        failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NotYetHandled };
+}

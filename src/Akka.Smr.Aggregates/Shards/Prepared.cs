@@ -1,0 +1,18 @@
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>
+/// A speculation: the aggregate's record before a command and after it. Null stands for an aggregate that does not exist.
+/// </summary>
+internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
+{
+    /// <summary>The speculations of other aggregates and of keys, for a command that needs them; otherwise null.</summary>
+    public ISpeculations? Others { get; init; }
+
+    /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
+    public bool IsForEnded { get; init; }
+
+    /// <summary>Returns the speculation in which a record stays as it is.</summary>
+    public static Prepared Of(AggregateRecord? record) => new(record, record);
+}
