@@ -136,6 +136,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Creates the exception for an event, timer message or effect that cannot be read back.</summary>
     public static Exception Unreadable(string purpose, Type type, string error) => WorkEncoder.Unreadable(purpose, type, error);
 
+    /// <summary>Returns the result with which a handler refuses its message.</summary>
+    public static object Fail(string reason) => new CommandFailure(reason);
+
     /// <summary>Sends a message once the current command is committed, if this replica is the leader.</summary>
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 

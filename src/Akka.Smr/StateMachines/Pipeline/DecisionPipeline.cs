@@ -1,9 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -13,142 +11,89 @@ namespace Akka.Smr.StateMachines.Pipeline;
 /// Decides commands in the leader's state machine, for one leadership. It does not wait for a decision to commit: the next command of the
 /// same entity is decided on speculative state. It answers no caller, so nothing speculative becomes visible.
 /// </summary>
-/// <remarks>
-/// Every result that is sent to the replica is either applied, void, refused or returned. After anything but the expected outcome, the
-/// pipeline drains: it waits for all results that are in the log, discards its speculations, and decides the remaining commands again in
-/// their order.
-/// </remarks>
-internal sealed partial class DecisionPipeline
+internal sealed class DecisionPipeline
 {
-    private readonly StateMachineVersions _versions;
-    private readonly EntryRunner _entries;
-    private readonly GroupSettings _settings;
-    private readonly IActorRef _self;
-    private readonly IActorRef _replica;
-    private readonly ILoggingAdapter _log;
-    private readonly IScheduler _scheduler;
-    private readonly TimeSpan _clusterTimeOffset;
-
-    private readonly Dictionary<string, EntityQueue> _queues = new(StringComparer.Ordinal);
+    private readonly PipelineContext _context;
+    private readonly EntityQueues _queues = new();
+    private readonly PartitionBarriers _barriers = new();
+    private readonly DueWork _work;
+    private readonly ResultsInFlight _results;
+    private readonly ParkedCommands _parked;
+    private readonly AwaitedHandlers _handlers;
+    private readonly DecisionMaker _maker;
+    private readonly QueueRunner _runner;
 
     // The commands that arrived and have not been assigned to their entity, in order.
     private readonly Queue<PendingCommand> _arrivals = new();
 
-    // The commands whose results were sent to the replica, in log order.
-    private readonly Queue<PendingCommand> _inFlight = new();
-    private readonly HashSet<(long Session, long Sequence)> _inFlightSessions = [];
-
-    // The commands to decide again after the drain.
-    private readonly List<PendingCommand> _voided = [];
-
-    // For each entity with a refused command, that command's number. Until the drain is over, the entity's later commands are refused
-    // too, because they would overtake its retry.
-    private readonly Dictionary<string, long> _refusedFrom = new(StringComparer.Ordinal);
-
-    // The queues in which a command may have become ready.
-    private readonly Queue<EntityQueue> _runnable = new();
-
-    // The commands that wait for all earlier commands of their partition, each with the number of those.
-    private readonly List<(PendingCommand Command, int Partition, int Earlier)> _barriers = [];
-
-    private List<DecidedCommand> _results = [];
-    private List<long> _dropped = [];
-    private Xoshiro _seeds;
-    private EntryId _next;
-    private long _round;
-    private long _lastNumber;
-    private long _lastTicket;
-    private bool _isDraining;
+    private ICancelable? _wakeUp;
+    private TimeSpan _wakeUpAt = TimeSpan.MaxValue;
+    private TimeSpan _notifyAgainAt;
 
     public DecisionPipeline(
         StartDeciding start, StateMachineVersions versions, EntryRunner entries, GroupSettings settings, IActorContext actor,
         ILoggingAdapter log)
     {
-        (_versions, _entries, _settings, _self, _replica, _log) = (versions, entries, settings, actor.Self, actor.Parent, log);
-        _scheduler = DedicatedThreadScheduler.Of(actor.System);
-        (_round, _next, _clusterTimeOffset) = (start.Round, start.Next, start.ClusterTimeOffset);
-        var seed = start.Seed;
-        _seeds = Xoshiro.From(ref seed);
+        _context = new PipelineContext(versions, entries, settings, actor, log, start.ClusterTimeOffset);
+        _work = new DueWork(_context);
+        _results = new ResultsInFlight(start, _context, _queues, _barriers, _work);
+        _parked = new ParkedCommands(_context, _queues, _results);
+        _handlers = new AwaitedHandlers(_context, _queues);
+        _maker = new DecisionMaker(_context, _queues, _results, start.Seed);
+        _runner = new QueueRunner(_context, _queues, _results, _maker, _parked, _handlers);
     }
-
-    private DecisionRunner Runner => _versions.Current.Decisions!;
-
-    private TimeSpan Clock => _scheduler.MonotonicClock;
-
-    private long ClusterTimeTicks => Math.Max((Clock + _clusterTimeOffset).Ticks, _entries.Position.ClusterTimeTicks);
 
     public void Add(DecideCommands request)
     {
-        SkipTo(request.NextIndex);
-        var now = Clock;
+        _results.SkipTo(request.NextIndex);
+        var now = _context.Clock;
         foreach (var (proposal, command) in request.Commands)
-            _arrivals.Enqueue(new PendingCommand(++_lastNumber, proposal, now) { Command = command });
+            _arrivals.Enqueue(new PendingCommand(_context.NextNumber(), proposal, now) { Command = command });
     }
 
-    /// <summary>Takes back the results that the replica has not logged.</summary>
-    public void OnReturned(DecisionsReturned returned)
+    /// <inheritdoc cref="ResultsInFlight.OnReturned" />
+    public void OnReturned(DecisionsReturned returned) => _results.OnReturned(returned);
+
+    /// <inheritdoc cref="ResultsInFlight.StagedFor" />
+    public object? StagedFor(long waiter) => _results.StagedFor(waiter);
+
+    /// <inheritdoc cref="ResultsInFlight.OnApplied" />
+    public void OnApplied(Entry entry, long waiter, in Outcome outcome) => _results.OnApplied(entry, waiter, outcome);
+
+    public void OnContinue(ContinueDeciding signal)
     {
-        (_round, _next, _isDraining) = (returned.Round, _next with { Index = returned.NextIndex }, true);
-        var refused = returned.Refused.ToHashSet();
-        for (var count = _inFlight.Count; count > 0; count--)
-        {
-            var command = _inFlight.Dequeue();
-            if (refused.Contains(command.Ticket) || command.Ticket == returned.Rejected)
-                OnRefused(command, isRetried: command.Ticket != returned.Rejected);
-            else if (command.Ticket >= returned.FirstUnused)
-                Void(command);
-            else
-                _inFlight.Enqueue(command);
-        }
-    }
-
-    /// <summary>Returns the staged result of the entry with this waiter, if this pipeline has computed it.</summary>
-    public object? StagedFor(long waiter) => _inFlight.TryPeek(out var first) && first.Proposal.Waiter == waiter ? first.Staged : null;
-
-    /// <summary>Called after each applied entry.</summary>
-    public void OnApplied(Entry entry, long waiter, in Outcome outcome)
-    {
-        _isDraining |= _entries.ScheduledWork.Decisions.InvalidatedAt == entry.Index;
-        if (!_inFlight.TryPeek(out var command) || command.Proposal.Waiter != waiter)
-            return;
-        _inFlight.Dequeue();
-        if (outcome.Kind == ReplyKind.Refused)
-        {
-            Void(command);
-            return;
-        }
-
-        EndFlight(command);
-        Resolve(command);
+        if (signal.Entity is null)
+            _wakeUpAt = TimeSpan.MaxValue;
+        else
+            _handlers.OnCompleted(signal.Entity);
     }
 
     /// <summary>Decides all commands that are ready, and sends the results to the replica. Called after every message.</summary>
     public void Run()
     {
-        if (_isDraining && _inFlight.Count == 0)
-            Restart();
-        ExpireHandlers();
-        if (!_isDraining)
+        if (_results.IsDrained)
         {
-            SkipTo(_entries.Position.At.Index.Next);
-            if (_unparkAt != TimeSpan.MaxValue && Clock >= _unparkAt)
-                UnparkAll();
-            while (_runnable.TryDequeue(out var queue))
-                Advance(queue);
-            AddDueTimers();
+            _parked.UnparkAll();
+            _results.Restart();
+        }
+
+        _handlers.Expire();
+        if (!_results.IsDraining)
+        {
+            _results.SkipTo(_context.Entries.Position.At.Index.Next);
+            if (_parked.UnparkAt != TimeSpan.MaxValue && _context.Clock >= _parked.UnparkAt)
+                _parked.UnparkAll();
+            while (_queues.TryTakeRunnable(out var queue))
+                _runner.Advance(queue);
+            _work.AddDueTimers(_arrivals, _parked.Timers);
             while (_arrivals.TryDequeue(out var command))
                 Assign(command);
-            ReleaseBarriers();
-            _refusedFrom.Clear();
+            while (_barriers.TakeReleased() is { } released)
+                _results.SendUndecided(released);
+            _results.ForgetRefusals();
         }
 
-        var deferred = TakeDeferred();
-        if (_results.Count > 0 || _dropped.Count > 0 || deferred.Count > 0)
-        {
-            _replica.Tell(new CommandsDecided(_round, _results) { Deferred = deferred, Dropped = _dropped }, _self);
-            (_results, _dropped) = ([], []);
-        }
-
+        _results.Flush(TakeDeferred());
         ScheduleWakeUp();
     }
 
@@ -156,30 +101,7 @@ internal sealed partial class DecisionPipeline
     public void Stop()
     {
         _wakeUp?.Cancel();
-        foreach (var queue in _awaiting)
-            queue.Handler?.Cancel();
-    }
-
-    /// <summary>
-    /// Accounts for entries that the replica has logged on its own. With results in flight, the replica returns them instead.
-    /// </summary>
-    private void SkipTo(LogIndex next)
-    {
-        if (_inFlight.Count == 0 && next > _next.Index)
-            _next = _next with { Index = next };
-    }
-
-    private void Restart()
-    {
-        _isDraining = false;
-        UnparkAll();
-        _voided.Sort(static (one, other) => one.Ticket.CompareTo(other.Ticket));
-        for (var i = _voided.Count - 1; i >= 0; i--)
-            _voided[i].Queue?.Waiting.AddFirst(_voided[i]);
-        SkipTo(_entries.Position.At.Index.Next);
-        foreach (var command in _voided.Where(static command => command.Queue is null))
-            SendUndecided(command);
-        _voided.Clear();
+        _handlers.CancelAll();
     }
 
     /// <summary>Puts a new command in the queue of its entity, or sends it on.</summary>
@@ -187,27 +109,24 @@ internal sealed partial class DecisionPipeline
     {
         if (!TryUnwrap(command) || (command.Command is null && command.Body.IsEmpty))
         {
-            SendUndecided(command);
+            _results.SendUndecided(command);
             return;
         }
 
-        if (ReadCommand(command) is not { } message)
+        if (_maker.ReadCommand(command) is not { } message)
             return;
-        switch (Runner.Decider.TargetOf(message))
+        switch (_context.Runner.Decider.TargetOf(message))
         {
             case { Entity: { } entity, Partition: var partition }:
-                if (!_queues.TryGetValue(entity, out var queue))
-                    _queues.Add(entity, queue = new EntityQueue(entity, partition));
-                command.Queue = queue;
+                var queue = command.Queue = _queues.GetOrAdd(entity, partition);
                 queue.Waiting.AddLast(command);
-                Advance(queue);
+                _runner.Advance(queue);
                 break;
             case { Partition: var partition }:
-                var earlier = _queues.Values.Where(other => other.Partition == partition).Sum(static one => one.Count);
-                _barriers.Add((command, partition, earlier));
+                _barriers.Add(command, partition, _queues.CountIn(partition));
                 break;
             default:
-                SendUndecided(command);
+                _results.SendUndecided(command);
                 break;
         }
     }
@@ -222,7 +141,7 @@ internal sealed partial class DecisionPipeline
         }
         else if (kind == EntryKind.EffectAnswer)
         {
-            if (!EffectResult.TryDecode(payload, out var result) || _entries.ScheduledWork.CommandFor(result) is not { } body)
+            if (!EffectResult.TryDecode(payload, out var result) || _context.Entries.ScheduledWork.CommandFor(result) is not { } body)
                 return false;
             (command.Body, command.Origin, command.Command) = (body, new DecisionOrigin(Effect: result.EffectId), null);
         }
@@ -240,82 +159,35 @@ internal sealed partial class DecisionPipeline
         return true;
     }
 
-    private void ReleaseBarriers()
+    /// <summary>
+    /// Returns the waiters whose proxies must be notified that their commands wait for a handler or a lock. The notification is repeated,
+    /// because a proxy takes silence for a dead leader.
+    /// </summary>
+    private List<long> TakeDeferred()
     {
-        if (_barriers.Count == 0)
+        List<long> deferred = [];
+        if (_handlers.IsEmpty && !_parked.HasWaitersToNotify)
+            return deferred;
+        var repeats = _context.Clock >= _notifyAgainAt;
+        if (repeats)
+            _notifyAgainAt = _context.Clock + (_context.Settings.RetryInterval / 3);
+        _parked.AddWaiters(deferred, repeats);
+        _handlers.AddWaiters(deferred, repeats);
+        return deferred;
+    }
+
+    private void ScheduleWakeUp()
+    {
+        var due = _results.IsDraining ? TimeSpan.MaxValue : _work.NextTimerAt;
+        if (_handlers.NextDeadline is { } deadline)
+            due = new[] { due, deadline, _notifyAgainAt }.Min();
+        if (!_parked.IsEmpty)
+            due = new[] { due, _results.IsDraining ? TimeSpan.MaxValue : _parked.UnparkAt, _notifyAgainAt }.Min();
+        if (due >= _wakeUpAt)
             return;
-        foreach (var barrier in _barriers.Where(static barrier => barrier.Earlier == 0))
-            SendUndecided(barrier.Command);
-        _barriers.RemoveAll(static barrier => barrier.Earlier == 0);
-    }
-
-    /// <summary>Logs a command as it is. If it would have to run a handler when it is applied, it is void.</summary>
-    private void SendUndecided(PendingCommand command) => Send(command, parts: null, required: []);
-
-    private void Send(PendingCommand command, byte[][]? parts, IReadOnlyList<RequiredMessage> required)
-    {
-        command.Ticket = ++_lastTicket;
-        _results.Add(new DecidedCommand(command.Ticket, command.Proposal, _next.Index, parts, required));
-        _next = _next with { Index = new LogIndex(_next.Index.Value + (parts?.Length ?? 1)) };
-        _inFlight.Enqueue(command);
-        if (command.Queue is { } queue)
-            queue.InFlight++;
-    }
-
-    private void Void(PendingCommand command)
-    {
-        _isDraining = true;
-        EndFlight(command);
-        _voided.Add(command);
-    }
-
-    private void OnRefused(PendingCommand command, bool isRetried)
-    {
-        if (isRetried && command is { IsFromClient: true, Queue.Entity: var entity })
-            _refusedFrom.TryAdd(entity, command.Number);
-        EndFlight(command);
-        Resolve(command);
-        if (command.Timer is not null)
-            _timersPausedUntil = Clock + _settings.Raft.HeartbeatInterval;
-    }
-
-    /// <summary>Records that a command's result is no longer in flight. A speculation ends with the last result that it includes.</summary>
-    private void EndFlight(PendingCommand command)
-    {
-        if (command.SessionKey is { } key)
-            _inFlightSessions.Remove(key);
-        (command.SessionKey, command.Staged) = (null, null);
-        if (command.OtherQueues is not null)
-            Leave(command);
-        if (command.Queue is { } queue)
-            EndFlight(queue);
-    }
-
-    private void EndFlight(EntityQueue queue)
-    {
-        if (--queue.InFlight > 0)
-            return;
-        queue.Speculation = null;
-        _runnable.Enqueue(queue);
-    }
-
-    /// <summary>Removes a command from the pipeline.</summary>
-    private void Resolve(PendingCommand command)
-    {
-        if (command.Timer is { } timer)
-            _firing.Remove(timer.Key);
-        for (var i = 0; i < _barriers.Count; i++)
-        {
-            if (_barriers[i].Partition == command.Queue?.Partition && command.Number < _barriers[i].Command.Number)
-                _barriers[i] = _barriers[i] with { Earlier = _barriers[i].Earlier - 1 };
-        }
-    }
-
-    /// <summary>Removes a command that has no result. Its sender retries.</summary>
-    private void Drop(PendingCommand command)
-    {
-        Resolve(command);
-        if (command.Timer is null)
-            _dropped.Add(command.Proposal.Waiter);
+        _wakeUp?.Cancel();
+        _wakeUpAt = due;
+        var delay = TimeSpan.FromTicks(Math.Max((due - _context.Clock).Ticks, TimeSpan.TicksPerMillisecond));
+        _wakeUp = _context.Scheduler.ScheduleTellOnceCancelable(delay, _context.Self, new ContinueDeciding(Entity: null), _context.Self);
     }
 }

@@ -1,0 +1,77 @@
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>Answers the queries for one aggregate: those of the user, of an operator and of a migration.</summary>
+internal sealed class AggregateQueries(ShardContext shard)
+{
+    public object? Run(AggregateQuery query, bool ignoresLock)
+    {
+        if (shard.Enter(query.Id) is { } redirect)
+            return redirect with { IsQuery = true };
+        if (query.Message is GetEndedImport)
+            return shard.Store.EndedImports.Find(query.Id);
+        if (query.Message is InspectAggregate)
+            return Inspect(query.Id);
+        var record = shard.Store.Find(query.Id);
+        if (record is { HasPendingChanges: true } && !ignoresLock)
+            return Locked(query.Id);
+        record = record?.WithoutTransactions();
+        shard.EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, shard.Apply, shard.Api));
+        if (record is not null)
+            shard.Aggregate.State = StateCopy.Of(record.State);
+        try
+        {
+            return shard.Definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
+            {
+                IDecision { Refusal: { } refusal } => StateMachineApi.Fail(refusal),
+                IDecision => throw new InvalidOperationException(
+                    $"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
+                var answer => answer,
+            };
+        }
+        finally
+        {
+            shard.Aggregate.AggregateContext.Exit();
+        }
+    }
+
+    /// <summary>The reply to a query for an aggregate whose transaction may have committed.</summary>
+    private WrongShard Locked(string id) => new(shard.Handovers.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
+
+    private AggregateReport Inspect(string id)
+    {
+        var record = shard.Store.Find(id)?.WithoutTransactions();
+        var (state, metadata) = record is null ? (shard.Definition.Initial, default) : (record.State, record.Metadata);
+        return new AggregateReport(
+            record is not null,
+            record?.Sequence ?? 0,
+            (state?.GetType() ?? shard.Definition.StateType).ToString(),
+            DisplayJson.Of(state),
+            TimersOf(id, metadata),
+            metadata.PendingEffects,
+            metadata.IsImporting)
+        {
+            Unpublished = metadata.Unpublished,
+        };
+    }
+
+    private List<TimerReport> TimersOf(string id, AggregateMetadata metadata)
+    {
+        // Timers are due in the shard's own cluster time, not in that of the aggregate's slice.
+        var now = shard.Apply.ClusterTime.Ticks - shard.Apply.Shift.Ticks;
+        var timers = new List<TimerReport>();
+        foreach (var key in metadata.Timers ?? [])
+        {
+            if (shard.Api.FindTimer(AggregateTurn.TimerName(id, key)) is var (due, interval))
+                timers.Add(new TimerReport(key, new TimeSpan(Math.Max(0, due - now)), new TimeSpan(interval)));
+        }
+
+        return timers;
+    }
+}

@@ -1,0 +1,132 @@
+using System.Runtime.InteropServices;
+using Akka.Smr.Aggregates.Model;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>The aggregates of a shard that are in memory. It limits the active ones by passivating the least recently used.</summary>
+internal sealed class ResidentAggregates(int maxActive, Action<string, Exception> onPassivationFailed)
+{
+    private ActiveAggregate? _newest;
+
+    /// <summary>By slice and id: an <see cref="ActiveAggregate"/>, or a serialized record. A shard on disk has only the former.</summary>
+    public Dictionary<int, Dictionary<string, object>> BySlice { get; } = [];
+
+    /// <summary>The total length of the serialized records.</summary>
+    public long PassivatedBytes { get; set; }
+
+    /// <summary>The next active aggregate to be passivated.</summary>
+    public ActiveAggregate? Oldest { get; private set; }
+
+    /// <summary>The number of active aggregates.</summary>
+    public int ActiveCount { get; private set; }
+
+    public Dictionary<string, object> SliceOf(string id) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(BySlice, Slices.Of(id), out _) ??= new(StringComparer.Ordinal);
+
+    public ActiveAggregate? ActiveOf(string id) => BySlice.GetValueOrDefault(Slices.Of(id))?.GetValueOrDefault(id) as ActiveAggregate;
+
+    /// <summary>Makes an aggregate the most recently used.</summary>
+    public void Touch(ActiveAggregate active)
+    {
+        Unlink(active);
+        Link(active);
+    }
+
+    /// <summary>Adds an active aggregate in place of any serialized record, and passivates another if there are too many.</summary>
+    public void Activate(ActiveAggregate active, IPassivatedAggregates passivated)
+    {
+        ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(SliceOf(active.Id), active.Id, out _);
+        PassivatedBytes -= (stored as byte[])?.Length ?? 0;
+        stored = active;
+        Link(active);
+        if (ActiveCount > maxActive)
+            Passivate(Oldest!, passivated);
+    }
+
+    /// <summary>Removes an aggregate.</summary>
+    public void Remove(string id)
+    {
+        if (SliceOf(id).Remove(id, out var stored))
+            Forget(stored);
+    }
+
+    /// <summary>Removes all aggregates of a slice.</summary>
+    public void Drop(int slice)
+    {
+        if (!BySlice.Remove(slice, out var aggregates))
+            return;
+        foreach (var stored in aggregates.Values)
+            Forget(stored);
+    }
+
+    public void Clear()
+    {
+        BySlice.Clear();
+        (_newest, Oldest, ActiveCount, PassivatedBytes) = (null, null, 0, 0);
+    }
+
+    /// <summary>Returns a <see cref="AggregateStore.View()"/> of the given slices.</summary>
+    public KeyValuePair<string, object>[] View(IEnumerable<int> slices)
+    {
+        var found = slices.Where(BySlice.ContainsKey).Select(slice => BySlice[slice]).ToList();
+        var view = new KeyValuePair<string, object>[found.Sum(static slice => slice.Count)];
+        var next = 0;
+        foreach (var slice in found)
+        {
+            foreach (var (id, stored) in slice)
+            {
+                var active = stored as ActiveAggregate;
+                active?.IsInView = true;
+                view[next++] = KeyValuePair.Create(id, active?.Record ?? stored);
+            }
+        }
+
+        return view;
+    }
+
+    public void Link(ActiveAggregate active)
+    {
+        (active.Newer, active.Older) = (null, _newest);
+        if (_newest is not null)
+            _newest.Newer = active;
+        _newest = active;
+        Oldest ??= active;
+        ActiveCount++;
+    }
+
+    private void Unlink(ActiveAggregate active)
+    {
+        if (active.Newer is { } newer)
+            newer.Older = active.Older;
+        else
+            _newest = active.Older;
+        if (active.Older is { } older)
+            older.Newer = active.Newer;
+        else
+            Oldest = active.Newer;
+        ActiveCount--;
+    }
+
+    private void Forget(object stored)
+    {
+        if (stored is ActiveAggregate active)
+            Unlink(active);
+        else
+            PassivatedBytes -= ((byte[])stored).Length;
+    }
+
+    private void Passivate(ActiveAggregate active, IPassivatedAggregates passivated)
+    {
+        Unlink(active);
+        try
+        {
+            passivated.Passivate(active);
+        }
+        catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
+        {
+            // The objects are still valid, so the aggregate stays active. Passivation is retried after all other active aggregates.
+            Link(active);
+            onPassivationFailed(active.Id, thrown);
+        }
+    }
+}

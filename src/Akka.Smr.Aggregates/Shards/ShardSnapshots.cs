@@ -1,0 +1,110 @@
+using System.Buffers;
+using System.Text.Json;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <summary>Takes and restores the snapshots of a shard, computes its digest, and carries its state into the next version.</summary>
+internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec codec)
+{
+    /// <summary>
+    /// The slice ownership as snapshot parts. Empty for a shard without handovers, so that its snapshot and digest match those of versions
+    /// that do not support handovers.
+    /// </summary>
+    private SliceOwnership[] OwnershipParts =>
+        ReferenceEquals(shard.Handovers.Ownership, SliceOwnership.Untouched) ? [] : [shard.Handovers.Ownership];
+
+    private ForkedSlices[] ForkParts => shard.Handovers.HasForkedSlices ? [new ForkedSlices()] : [];
+
+    public void Declare()
+    {
+        shard.Api.DeclareSnapshot<IShardPart>(
+            () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
+                .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts()),
+            () =>
+            {
+                shard.Store.Clear();
+                shard.Handovers.Restore(SliceOwnership.Untouched);
+            },
+            part => RestorePart(part, static record => record.ToArray()));
+        shard.Api.DeclareDigest(destination =>
+        {
+            ShardParts.Digest(shard.Store.InOrder(), codec, shard.Definition, destination);
+            DigestLayout(destination);
+            shard.Store.Keys.Digest(destination);
+            foreach (var ownership in OwnershipParts)
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest()));
+        });
+        if (shard.Definition.Upgrade is { } upgrade)
+            shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), part =>
+                RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion), UpgradeLossyAggregates);
+    }
+
+    private void RestorePart(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
+    {
+        if (part is ForkedSlices)
+            return;
+        if (part is SliceOwnership ownership)
+        {
+            shard.Handovers.Restore(ownership);
+            return;
+        }
+
+        if (part is KeyPart keys)
+        {
+            shard.Store.Keys.Restore(keys);
+            return;
+        }
+
+        if (part is DiskLayout layout)
+        {
+            shard.Store.Restore(layout);
+            shard.ReportDisk();
+            return;
+        }
+
+        foreach (var (id, record) in ((ShardPart)part).Aggregates)
+            shard.Store.Add(id, keep(record.Span));
+        foreach (var ended in ((ShardPart)part).EndedImports)
+            shard.Store.EndedImports.Restore(ended);
+    }
+
+    /// <summary>Writes the layout without its sizes, which may differ between replicas.</summary>
+    private void DigestLayout(IBufferWriter<byte> destination)
+    {
+        if (shard.Store.Rows?.Layout is not { } layout)
+            return;
+        var incoming = layout.Incoming is { } pages ? pages with { Segments = WithoutSizes(pages.Segments) } : null;
+        layout = layout with { Segments = WithoutSizes(layout.Segments), Incoming = incoming };
+        destination.Write(JsonSerializer.SerializeToUtf8Bytes(layout));
+
+        static SegmentInfo[] WithoutSizes(SegmentInfo[] segments) => [.. segments.Select(static segment => segment with { Bytes = 0 })];
+    }
+
+    /// <summary>Takes over as objects the aggregates that cannot be serialized whole. The new version may correct their state.</summary>
+    private void UpgradeLossyAggregates(StateMachineBase previous)
+    {
+        var old = ((ShardActor)previous).Shard;
+
+        // The loss policy depends on the ownership, and adding an aggregate may passivate another.
+        shard.Handovers.Restore(old.Handovers.Ownership);
+        if (old.Store.Rows is not null)
+        {
+            shard.Store.UpgradeFrom(old.Store, state => shard.Definition.Upgrade!.Convert(StateCopy.Of(state)));
+            shard.ReportDisk();
+            return;
+        }
+
+        shard.Store.RowCodec.Records.ConvertsToSecondFormat = shard.Api.MayHaveEarlierReplicas;
+        foreach (var (id, stored) in old.Store.View())
+        {
+            if (stored is not AggregateRecord record || !old.Store.IsLossy(record))
+                continue;
+            shard.Store.Put(id, record.Convert(state => shard.Definition.Upgrade!.Convert(StateCopy.Of(state))));
+            old.Store.Remove(id);
+        }
+    }
+}

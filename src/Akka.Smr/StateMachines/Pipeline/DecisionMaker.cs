@@ -1,0 +1,132 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.StateMachines.Pipeline;
+
+/// <summary>Runs the handlers of a command that is ready, and encodes its decision for the next position in the log.</summary>
+internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues, ResultsInFlight results, ulong seed)
+{
+    private Xoshiro _seeds = Xoshiro.From(ref seed);
+
+    // A decision must fit in the log as a whole, next to what is there.
+    private long MaxDecisionBytes =>
+        Math.Min(Math.Min(context.Settings.Raft.MaxUncommittedBytes, context.Settings.Raft.MaxLogBytes) / 2, 1 << 30);
+
+    /// <summary>Returns the deserialized command, or drops it and returns null if the active version cannot run it.</summary>
+    public object? ReadCommand(PendingCommand command)
+    {
+        if (command.Command is { } known
+            && context.Versions.Current.Definition.Handlers.Find(known.GetType())?.ValidationError(known) is null)
+            return known;
+        try
+        {
+            return command.Command = context.Versions.Current.Commands.ReadVetted(command.Body);
+        }
+        catch (UnknownCommandException unknown)
+        {
+            results.Block(command, unknown.Message);
+            return null;
+        }
+    }
+
+    /// <summary>Returns the speculation for a command, or null if the command is finished because its entity's state is unusable.</summary>
+    public object? Prepare(PendingCommand command, object message, EntityQueue queue)
+    {
+        try
+        {
+            queues.PreparedSession = command.Origin.Session;
+            return context.Runner.Decider.Prepare(message, queue.Speculation, queues);
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        {
+            // A failure would consume the timer or the effect's result, which corrected code can still run.
+            var failure = HeadOf(command, parts: 1).Failed(CommandRunner.MessageOf(thrown));
+            if (command.IsFromClient)
+                results.Send(command, DecisionParts.OfFailure(failure, context.Settings.Raft.MaxCommandBytes), required: []);
+            else
+                results.Block(command, CommandRunner.MessageOf(thrown));
+            return null;
+        }
+    }
+
+    public RunningHandler StartHandler(PendingCommand command, object message, object prepared)
+    {
+        var cancellation = new CancellationTokenSource();
+        Watch(command, message, HeadOf(command, parts: 1));
+        var decision = context.Runner.Start(message, prepared, command.Failure, cancellation.Token);
+        context.Versions.Current.Definition.Watch.Exit();
+        var handler = new RunningHandler(decision, context.Clock + context.Settings.EffectiveCommandAsyncTimeout, cancellation);
+        (command.Handler, command.Command) = (handler, null);
+        return handler;
+    }
+
+    /// <summary>
+    /// Decides a command for the index of its last entry. That index depends on the decision's size, so a large one is made again.
+    /// </summary>
+    public void Decide(EntityQueue queue, PendingCommand command, object prepared)
+    {
+        for (var parts = 1; ;)
+        {
+            var message = command.Command ?? context.Versions.Current.Commands.ReadVetted(command.Body);
+            command.Command = null;
+            var head = HeadOf(command, parts);
+            Watch(command, message, head);
+            var (decision, draft) = command.Handler is { HasTimedOut: true }
+                ? (command.Failure.Failed(TimeoutReason(message)), null)
+                : context.Runner.Decide(
+                    message, prepared, command.Handler?.Decision, command.Failure, UserPayload.FormatOf(command.Body));
+            context.Versions.Current.Definition.Watch.Exit();
+
+            // Most decisions fit in one entry, and are logged without another copy.
+            var single = decision.EncodeAfter([DecisionParts.First]);
+            var bytes = single.AsSpan(1);
+            if (bytes.Length > Math.Max(MaxDecisionBytes, context.Settings.Raft.MaxCommandBytes))
+            {
+                (single, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).EncodeAfter([DecisionParts.First]), null);
+                bytes = single.AsSpan(1);
+            }
+
+            var needed = DecisionParts.CountFor(bytes.Length, context.Settings.Raft.MaxCommandBytes);
+            if (needed > parts)
+            {
+                parts = needed;
+                continue;
+            }
+
+            (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
+            queue.IsUnlocked = draft is { Unlocks: true };
+            if (draft?.Others is { } others)
+                queues.Join(command, others);
+            results.Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
+            return;
+        }
+    }
+
+    /// <summary>Tells the watchdog that a command's handlers run now.</summary>
+    private void Watch(PendingCommand command, object message, in LoggedDecision head)
+    {
+        command.Failure = head with { Change = context.Runner.Decider.ChangeOfFailure(message) };
+        context.Versions.Current.Definition.Watch.Enter(message, command);
+    }
+
+    private LoggedDecision HeadOf(PendingCommand command, int parts) => new()
+    {
+        At = results.Next with { Index = new LogIndex(results.Next.Index.Value + parts - 1) },
+        Base = context.Entries.Position.At.Index,
+        ClusterTimeTicks = context.ClusterTimeTicks,
+        UtcTicks = context.Scheduler.Now.UtcTicks,
+        Seed = _seeds.Next(),
+        Origin = command.Origin,
+    };
+
+    private string TimeoutReason(object message) =>
+        $"The handler of {((message as ICommandEnvelope)?.Message ?? message).GetType().Name} did not complete within "
+        + $"{context.Settings.EffectiveCommandAsyncTimeout.TotalSeconds:0.###} s, so the command had no effect. Raise "
+        + "command-async-timeout and request-timeout, or run long work with Effects.Run.";
+
+    private string TooLargeReason(int bytes) =>
+        $"The command's events, timers, effects and reply have {bytes} bytes, but the limit is {MaxDecisionBytes}: half of the smaller of "
+        + "raft.max-uncommitted-bytes and raft.max-log-bytes. Split the command, or raise those settings.";
+}
