@@ -217,7 +217,8 @@ internal sealed class CodecSamples(ActorSystem system)
     {
         var codec = new AggregateRecordCodec(system.Serialization, new AggregateDefinition(typeof(byte[]), null));
         var state = Json(UserPayload.MarkAsState(system.Serialization, UserPayload.EncodeByName(system.Serialization, Body)));
-        var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6, Unpublished = 7, SnapshotId = 9 };
+        var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6 };
+        metadata = metadata with { Unpublished = 7, SnapshotId = 9 };
         var staged = new AggregateRecord(8, default, Body);
         yield return CodecSample.Of(
             "AggregateRecord",

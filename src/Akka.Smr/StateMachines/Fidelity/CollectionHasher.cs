@@ -6,7 +6,7 @@ namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
 /// Hashes the items of a collection for a <see cref="FullFingerprint"/>. It divides a large collection into parts that its next version
-/// will share: the subtrees of an immutable collection, or runs of objects in any other list.
+/// will share: the subtrees of an immutable collection, or runs of items in any other.
 /// </summary>
 internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
 {
@@ -21,11 +21,12 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
             return ItemsHash.Of(bytes);
         }
 
-        if (model.Collection.Count(collection) >= MinDividedItems)
+        if (model.Collection.Count(collection) is >= MinDividedItems and var count)
         {
             if (ImmutableTree.Of(model) is { } tree)
                 return HashTree(tree.Root(collection), tree, item, depth);
-            if (model.Collection.Order == ItemOrder.Indexed && collection is IReadOnlyList<object?> list)
+            using var list = ItemBuffer.Of(collection, model.Collection.ItemType, count);
+            if (list is not null)
                 return HashRuns(list, item, depth);
         }
 
@@ -63,12 +64,12 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
         return hash;
     }
 
-    private ItemsHash HashRuns(IReadOnlyList<object?> list, TypeModel item, int depth)
+    private ItemsHash HashRuns(ItemBuffer list, TypeModel item, int depth)
     {
         var hash = ItemsHash.Empty;
         for (var (next, count) = (0, list.Count); next < count;)
         {
-            var (start, isRun) = (next, StartsRun(list[next]));
+            var (start, isRun) = (next, StartsRun(list.IdentityAt(next)));
             if (isRun && cache.FindRun(list, start, item, depth) is { } known)
             {
                 (hash, next) = (hash.Concat(known.Hash), next + known.Run!.Length);
@@ -80,7 +81,7 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
             {
                 run = run.Concat(ItemsHash.Of(values.Hash(list[next++], item)));
             }
-            while (next < count && !StartsRun(list[next]));
+            while (next < count && !StartsRun(list.IdentityAt(next)));
 
             // The last run may still grow.
             if (isRun && next < count)

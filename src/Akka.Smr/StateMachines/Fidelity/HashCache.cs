@@ -43,19 +43,9 @@ internal sealed class HashCache(HashedTypes types)
     public Entry? Find(object part, TypeModel declared, int depth) =>
         _parts.TryGetValue(part, out var entry) ? Use(entry, declared, depth) : null;
 
-    /// <summary>Finds the hash of the items that start at an index, if an earlier list had the same objects in a row.</summary>
-    public Entry? FindRun(IReadOnlyList<object?> items, int start, TypeModel declared, int depth)
-    {
-        if (!_runs.TryGetValue(items[start]!, out var entry) || entry.Run!.Length > items.Count - start)
-            return null;
-        for (var i = 0; i < entry.Run.Length; i++)
-        {
-            if (!ReferenceEquals(entry.Run[i], items[start + i]))
-                return null;
-        }
-
-        return Use(entry, declared, depth);
-    }
+    /// <summary>Finds the hash of the items that start at an index, if an earlier collection had the same objects in a row.</summary>
+    public Entry? FindRun(ItemBuffer items, int start, TypeModel declared, int depth) =>
+        _runs.TryGetValue(items.IdentityAt(start)!, out var entry) && items.HasAt(start, entry.Run!) ? Use(entry, declared, depth) : null;
 
     /// <summary>Starts a part.</summary>
     public Scope Begin(int depth)
@@ -73,23 +63,17 @@ internal sealed class HashCache(HashedTypes types)
         _deepest = Math.Max(_deepest, scope.DeepestBefore);
     }
 
-    /// <summary>Ends a part that consists of consecutive items of a list.</summary>
-    public void EndRun(Scope scope, IReadOnlyList<object?> items, int start, int end, TypeModel declared, in ItemsHash hash)
+    /// <summary>Ends a part that consists of consecutive items.</summary>
+    public void EndRun(Scope scope, ItemBuffer items, int start, int end, TypeModel declared, in ItemsHash hash)
     {
         if (IsWorthKeeping(scope) && MutableAt <= scope.Start)
-        {
-            var run = new object?[end - start];
-            for (var i = 0; i < run.Length; i++)
-                run[i] = items[start + i];
-            _runs.AddOrUpdate(run[0]!, NewEntry(scope, declared, hash, run));
-        }
-
+            _runs.AddOrUpdate(items.IdentityAt(start)!, NewEntry(scope, declared, hash, items.Copy(start, end)));
         End(scope, part: null, declared, hash);
     }
 
     private bool IsWorthKeeping(Scope scope) => Position - scope.Start >= MinValues && !HasCut(scope);
 
-    private Entry NewEntry(Scope scope, TypeModel declared, in ItemsHash hash, object?[]? run) =>
+    private Entry NewEntry(Scope scope, TypeModel declared, in ItemsHash hash, Array? run) =>
         new(hash, declared, _deepest - scope.Depth, types.MetAfter(scope.Start), MutableAt > scope.Start ? WalkStart : 0, run);
 
     /// <summary>If an entry is valid here, records what a walk of its part would record.</summary>
@@ -116,5 +100,5 @@ internal sealed class HashCache(HashedTypes types)
     /// <param name="Types">The types in the part.</param>
     /// <param name="Walk">The start of the only walk for which the entry is valid; zero for all.</param>
     /// <param name="Run">The items, if the part is a run.</param>
-    internal sealed record Entry(ItemsHash Hash, TypeModel Declared, int Height, HashedType[] Types, long Walk, object?[]? Run);
+    internal sealed record Entry(ItemsHash Hash, TypeModel Declared, int Height, HashedType[] Types, long Walk, Array? Run);
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
@@ -8,6 +9,10 @@ namespace Akka.Smr.StateMachines.Fidelity;
 [ExtensionApi]
 internal sealed class StateHasher(Type declared, Akka.Serialization.Serialization serialization, LossPolicy losses)
 {
+    private const int MinRememberedWork = 1024;
+
+    // The last results for large states, which spare hashing the original of a copy.
+    private readonly ConditionalWeakTable<object, object> _known = [];
     private readonly Dictionary<(bool IsJson, bool IsLossless), FullFingerprint> _full = [];
 
     /// <summary>
@@ -51,7 +56,7 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     /// <summary>Returns true if a copy of a state was changed.</summary>
     public bool IsChanged(object? copy, object? original) => !ReferenceEquals(copy, original)
         && (Fingerprint.Of(copy, declared, out var isPartial) != Fingerprint.Of(original, declared)
-            || (isPartial && InFull(copy).Full != InFull(original).Full));
+            || (isPartial && !HasHashes(original!, InFull(copy))));
 
     /// <summary>Returns true if two states have the same content, including the private one.</summary>
     public static bool AreEqual(object? one, object? other) => StateComparison.Find(one, other) is null;
@@ -60,6 +65,9 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
         logged.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != logged.Summary
         && FingerprintSummary.Of(state, omitsDefaults: true) != (logged.SummaryWithoutDefaults ?? logged.Summary);
 
+    private bool HasHashes(object state, StateHashes full) =>
+        (_known.TryGetValue(state, out var known) && (StateHashes)known == full) || InFull(state) == full;
+
     private StateHashes InFull(object? state)
     {
         var isJson = state is not null && serialization.FindSerializerFor(state) is NewtonSoftJsonSerializer;
@@ -67,12 +75,15 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
         if (!_full.TryGetValue((isJson, isLossless), out var full))
             _full.Add((isJson, isLossless), full = new FullFingerprint(isJson ? UserJson.Of(serialization).MemberModel : null, isLossless));
         var (shape, summaryShape, content) = full.Of(state, declared);
-        return new StateHashes
+        var hashes = new StateHashes
         {
             Full = (Fingerprint.Fold(shape), Fingerprint.Fold(content.Exact)),
             FullSummaryShape = Fingerprint.Fold(summaryShape),
             FullSummaries = (Fingerprint.Fold(content.Summary), Fingerprint.Fold(content.WithoutDefaults)),
         };
+        if (full.Work >= MinRememberedWork)
+            _known.AddOrUpdate(state!, hashes);
+        return hashes;
     }
 }
 

@@ -81,7 +81,7 @@ public sealed class FullFingerprintTests : ChangedTypesTest
 
     [Fact]
     public void Stored_result_never_changes() => Assert.Equal(
-        (1209581348u, 1917224592u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
+        (2725840193u, 2818666024u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
 
     [Fact]
     public void Actor_ref_is_hashed_by_its_path_whether_or_not_the_actor_exists()
@@ -122,10 +122,12 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         var (hasher, random, inner) = (NewHasher(), new Random(1), new Stock());
         List<object> list = [.. Enumerable.Range(0, 2000).Select(static number => new Line(number))];
         list.Insert(1000, new Holder<Stock>(inner));
-        var state = Tuple.Create(list, list.ToImmutableList());
+        var prices = Enumerable.Range(0, 2000).ToDictionary(static number => $"{number}", static number => (decimal)number);
+        var state = Tuple.Create(list, list.ToImmutableList(), prices);
         for (var i = 0; i < 30; i++)
         {
             inner.Items.Add(i);
+            prices[$"{random.Next(prices.Count)}"]++;
             list.RemoveAt(random.Next(list.Count));
             list.Insert(random.Next(list.Count), i == 5 ? DayOfWeek.Friday : new Line(i));
 
