@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;

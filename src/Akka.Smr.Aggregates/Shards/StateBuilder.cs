@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
