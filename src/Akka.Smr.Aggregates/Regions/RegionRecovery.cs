@@ -1,6 +1,9 @@
+using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 
@@ -17,7 +20,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <item>Each shard keeps exactly the slices of which it has the latest copy, and returns to service. The plan adopts the result.</item>
 /// </list>
 /// </remarks>
-internal sealed partial class RegionRecovery(
+internal sealed class RegionRecovery(
     SmrClient coordinator, RegionGroups groups, IProgress<string>? progress, CancellationToken cancellationToken)
 {
     private readonly RecoveryCalls _calls = new(coordinator, groups, cancellationToken);
@@ -97,6 +100,37 @@ internal sealed partial class RegionRecovery(
 
         int[] NewAmong(IEnumerable<int> shards) =>
             [.. shards.Except(recoverer.Shards.Keys).Except(begun.AbandonedShards).Where(static shard => shard > 0).Order()];
+    }
+
+    /// <summary>
+    /// Returns a region to service on a site that has become the primary, and has already given each group its members. Does nothing to a
+    /// region that is in service at this site.
+    /// </summary>
+    /// <param name="members">The members of each group that runs at this site, by its number.</param>
+    /// <param name="options">The losses that the operator accepts.</param>
+    public async Task Adopt(IReadOnlyDictionary<int, IReadOnlyList<MemberAddress>> members, RecoveryOptions options)
+    {
+        await _calls.ReadPlan().ConfigureAwait(false);
+        if (!_calls.Plan.IsRecovering && !groups.Standby!.IsOfOtherSite(_calls.Plan))
+            return;
+        progress?.Report($"{Region}: placing the plan on the nodes of this site.");
+        await MoveToThisSite(members, options).ConfigureAwait(false);
+        if (!_calls.Plan.IsRecovering)
+            return;
+
+        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+        int[] shards = [.. _calls.Plan.Groups.Skip(1).Select(static group => group.Number).Except(_calls.Plan.AbandonedShards)];
+        if (shards.Length == 0)
+            throw _calls.Unavailable("this site has none of its shards. Restore a backup.");
+        progress?.Report($"{Region}: stopping the handovers of {shards.Length} shards.");
+        var held = await Task.WhenAll(shards.Select(shard => _calls.Execute<Holdings>(shard, new StopHandovers(begun.LastHandover))))
+            .ConfigureAwait(false);
+        var holdings = new SortedDictionary<int, Holdings>(shards.Zip(held).ToDictionary());
+        var slices = await Reconcile(holdings, _calls.Plan, options).ConfigureAwait(false);
+        var findings = new RecordFindings([.. shards.Where(shard => holdings[shard].IsUnconfirmed)], slices.Doubts);
+        var found = await Finish(findings, slices.Owners, holdings).ConfigureAwait(false);
+        if (findings.RecoveredShards.Count > 0 && found.Doubts.Count(static doubt => doubt > 0) is > 0 and var doubts)
+            progress?.Report($"{Region}: the shards disagreed about {doubts} slices, because they do not continue from one cut.");
     }
 
     private IEnumerable<string> WarningsOf(RecoveryPlan first, ShardRecoveryPlan[] shards, bool isInterrupted)
@@ -223,4 +257,112 @@ internal sealed partial class RegionRecovery(
                 .Select(doubt => new SliceInDoubt(doubt.Index, _calls.Plan.Slices[doubt.Index], (SliceDoubt)(doubt.Item - 1)))],
         };
     }
+
+    private async Task MoveToThisSite(IReadOnlyDictionary<int, IReadOnlyList<MemberAddress>> members, RecoveryOptions options)
+    {
+        if (!_calls.Plan.IsRecovering)
+        {
+            await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+            await _calls.ReadPlan().ConfigureAwait(false);
+
+            // Another call has finished meanwhile, so the members may have moved.
+            if (_calls.Plan.IsFounded && !groups.Standby!.IsOfOtherSite(_calls.Plan))
+                return;
+        }
+
+        var plan = _calls.Plan;
+
+        // A site that was the primary before may have shards that start only with the plan.
+        var absent = plan.Groups.Skip(1).Where(shard => !members.ContainsKey(shard.Number)
+            && (plan.AddressesOf(shard).Any(groups.Standby!.IsOfOtherSite) || (shard.IsUnused && !plan.IsHandingOver(shard.Number))))
+            .ToList();
+
+        // Only its source knows whether the new shard of a split has slices.
+        var splits = plan.Handovers.Where(open => !members.ContainsKey(open.To) && members.ContainsKey(open.From)).ToList();
+        var withData = await ShardsWithData.Read(groups, plan with { Handovers = [.. splits] }, cancellationToken).ConfigureAwait(false);
+        absent = [.. absent.Union(plan.Groups.Where(shard => splits.Exists(open => open.To == shard.Number)).Except(withData.Shards))];
+        int[] lost = [.. absent.Intersect(withData.Shards).Select(static shard => shard.Number)];
+        ThrowUnlessAccepted(options, [.. lost.Except(plan.AbandonedShards).Select(static shard => (shard, "has no replica at this site"))]);
+        if (lost.Length > 0)
+            await _calls.Execute<bool>(0, new RecordFindings([], []) { LostShards = lost, AbandonedShards = lost }).ConfigureAwait(false);
+
+        // A lost shard stays in the plan until its slices have new owners.
+        var placements = members.Concat(lost.Select(shard => KeyValuePair.Create(shard, groups.Standby!.MembersOf(shard))))
+            .Where(group => plan.Find(group.Key)?.Members.ToHashSet().SetEquals(group.Value.Select(static one => one.Name)) != true)
+            .OrderBy(static group => group.Key)
+            .Select(static group => new ShardPlacement(
+                group.Key, [.. group.Value.Select(static one => new RegionNode(one.Name, one.Address, ""))]));
+        foreach (var some in placements.Chunk(ShardRecoverer.PlacementsPerCommand))
+            await _calls.Execute<bool>(0, new PlaceShards(some)).ConfigureAwait(false);
+        var adopt = new AdoptSite([.. groups.Standby!.UnlistedIn(plan)], [.. absent.Select(static shard => shard.Number).Except(lost)]);
+        await _calls.Execute<bool>(0, adopt).ConfigureAwait(false);
+        await _calls.ReadPlan().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Stops a recovery that would leave a transaction partly applied. Runs while the recovered shards are out of service, so their clocks
+    /// are those at which their logs have ended.
+    /// </summary>
+    private async Task CheckTransactions(SortedDictionary<int, Holdings> holdings, RecoveryOptions options)
+    {
+        var recovered = holdings.Where(static shard => shard.Value.IsUnconfirmed).Select(static shard => shard.Key).ToList();
+        if (recovered.Count == 0)
+            return;
+        var audit = await TransactionAudit.Of(coordinator.System, ClocksOf(holdings), cancellationToken).ConfigureAwait(false);
+
+        // The lost part may have held the first transaction with a region that only the nodes of the shards have started.
+        var hosts = await Task.WhenAll(recovered.Select(shard => _calls.Query<Holdings>(shard, new GetHoldings()))).ConfigureAwait(false);
+        var lost = RestoredPlan.ShardsOf(_calls.Plan).Select(static shard => shard.Number).Except(holdings.Keys).ToList();
+        var own = new AuditFindings(audit.Losses(audit), audit.Obstacle) { Unread = audit.Unread };
+        var findings = await new RestoreComparison(coordinator.System, groups, _calls.Plan, cancellationToken)
+            .OnHosts(hosts.Select(static held => held.Host).OfType<ShardHost>(), own, lost)
+            .ConfigureAwait(false);
+        var losses = findings.Losses.Where(loss => loss.Region == Region && recovered.Contains(loss.Shard)).ToList();
+        var unaccepted =
+            (findings.Obstacle is null ? losses.Select(static loss => loss.Shard) : recovered).Except(options.AcceptLossOfShards).ToList();
+        if (unaccepted.Count > 0)
+        {
+            var cause = audit.Obstacle is { } obstacle
+                ? $"may leave transactions partly applied. {obstacle} Recover that region, and then this one again."
+                : findings.Obstacle is { } remote
+                ? $"may leave transactions partly applied. A node could not compare it with its other regions. {remote} Remove the cause, "
+                    + "or call on a node that has started all regions."
+                : $"would leave transactions partly applied: {string.Join("; ", losses)}. Restore a backup instead.";
+            throw new SmrRejectedException(
+                SmrRejection.InvalidChange,
+                $"The recovery of the region \"{Region}\" has stopped, because it {cause} To go on and correct the aggregates yourself, "
+                + $"recover again and name the shards {string.Join(", ", unaccepted.Order())} in "
+                + $"RecoveryOptions.{nameof(RecoveryOptions.AcceptLossOfShards)}, or with the tool's --accept-loss-of.");
+        }
+
+        // Stopping here would block the recovery of two unrelated regions that have both lost their majority.
+        _uncompared = findings.Unread;
+        foreach (var other in _uncompared)
+        {
+            var warning = $"{Region}: the region \"{other}\" has not answered, so the two were not compared. If their first transaction "
+                + "was in the lost part of a log, it is only partly applied. That is logged as an error when the region answers.";
+            progress?.Report(warning);
+            coordinator.System.Log.Warning("{0}", warning);
+        }
+
+        // The clock passes the lost stamps, so that no ticket is issued twice and the loss is not reported again.
+        foreach (var loss in losses)
+        {
+            progress?.Report($"{Region}: {loss}. That loss was accepted.");
+            await _calls.Execute<bool>(loss.Shard, new ConfirmTransactions(loss.Stamp)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Keeps a lost first transaction detectable. The other region may be silent now, or not be started on any node.</summary>
+    private async Task RequireComparisons(SortedDictionary<int, Holdings> holdings, RecoveryOptions options)
+    {
+        var (command, withoutEffect) = (new AwaitComparison([.. ClocksOf(holdings).Partners]), new StopHandovers(0));
+        await Task.WhenAll(
+            from shard in holdings
+            where shard.Value.IsUnconfirmed && !options.AcceptLossOfShards.Contains(shard.Key)
+            select _calls.Execute<Holdings>(shard.Key, command, older: withoutEffect)).ConfigureAwait(false);
+    }
+
+    private RegionClocks ClocksOf(SortedDictionary<int, Holdings> holdings) => new(
+        Region, holdings.ToDictionary(static shard => shard.Key, static shard => shard.Value.Transactions ?? TransactionClock.Zero), []);
 }

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
@@ -20,7 +22,7 @@ namespace Akka.Smr.Aggregates.Testing;
 /// All commands, states, events and replies are serialized and deserialized as in a cluster, so serialization problems show up in the test.
 /// Time advances only when the test advances it. Not thread-safe.
 /// </remarks>
-public sealed partial class AggregateTest
+public sealed class AggregateTest
 {
     private static readonly Lazy<ActorSystem> Shared = new(
         static () => ActorSystem.Create("aggregates", "akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
@@ -39,6 +41,23 @@ public sealed partial class AggregateTest
 
     /// <summary>The aggregate's effects that have no reply yet, in order.</summary>
     public IReadOnlyList<object> Calls => [.. _shard.PendingEffects().Select(static call => call.Message)];
+
+    /// <summary>
+    /// The events that the last transaction with this aggregate has persisted in it; empty if that transaction was refused.
+    /// </summary>
+    public IReadOnlyList<object> TransactionEvents { get; private set; } = [];
+
+    /// <summary>The aggregate's current version, for <see cref="AggregateTransaction.Expect"/>.</summary>
+    public AggregateVersion Version
+    {
+        get
+        {
+            var (reply, whyNot) = _shard.Ask(new ReadSteps([new Participant(_id, [new Step(0, StepKind.Version)])]));
+            return reply is TransactionReply { Results: [var read] }
+                ? read.Version
+                : throw new InvalidOperationException($"The version cannot be read: {whyNot ?? (reply as TransactionReply)?.Detail}");
+        }
+    }
 
     /// <summary>Creates a test for a new aggregate.</summary>
     /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
@@ -140,7 +159,44 @@ public sealed partial class AggregateTest
             throw new InvalidOperationException($"The state cannot be serialized and deserialized: {thrown.Message}", thrown);
     }
 
+    private static TransactionResult Commit(TransactionRequest request, Dictionary<AggregateAddress, AggregateTest> tests)
+    {
+        var participants = request.Steps.Select(static step => step.Aggregate).Concat(request.Owners()).Distinct().Select(address =>
+            tests.GetValueOrDefault(address) ?? throw new InvalidOperationException(
+                $"A step or a key addresses the aggregate {address}, which has no test. Pass one to AggregateTest.Transaction.")).ToList();
+        var host = new InMemoryTransactionHost(participants[0]._system.Serialization, address => tests[address]._shard);
+        var result = Verified(() => host.Run(request.WithKey(host.Serialization)));
+        foreach (var test in participants)
+            test.TransactionEvents = test.Outcome(default).Events;
+        return result;
+    }
+
     /// <summary>The former name of <see cref="AdvanceTime"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<AggregateOutcome> Pass(TimeSpan time) => AdvanceTime(time);
+
+    /// <summary>
+    /// Begins to declare a transaction across the aggregates of some tests. It runs the same protocol as in a cluster, on the caller's
+    /// thread, so the task of <see cref="AggregateTransaction.Commit"/> is already complete when it is returned. Without an
+    /// idempotency key, each commit runs the steps again.
+    /// </summary>
+    /// <param name="aggregates">Each test, with the name of the region by which the steps address its aggregate.</param>
+    /// <exception cref="ArgumentException">A test or an aggregate is listed twice, or the tests use different actor systems.</exception>
+    public static AggregateTransaction Transaction(params IEnumerable<(string Region, AggregateTest Test)> aggregates)
+    {
+        ArgumentNullException.ThrowIfNull(aggregates);
+        var tests = new Dictionary<AggregateAddress, AggregateTest>();
+        foreach (var (region, test) in aggregates)
+        {
+            ArgumentException.ThrowIfNullOrEmpty(region, nameof(aggregates));
+            ArgumentNullException.ThrowIfNull(test, nameof(aggregates));
+            var address = new AggregateAddress(region, test._id);
+            if (tests.ContainsValue(test) || !tests.TryAdd(address, test))
+                throw new ArgumentException($"The aggregate {address} is listed twice. Give each test its own id.", nameof(aggregates));
+            if (test._system != tests.Values.First()._system)
+                throw new ArgumentException($"The test of {address} has another actor system. Pass the same to all.", nameof(aggregates));
+        }
+
+        return new AggregateTransaction(new TransactionRequest([]), (request, _) => Task.FromResult(Commit(request, tests)));
+    }
 }

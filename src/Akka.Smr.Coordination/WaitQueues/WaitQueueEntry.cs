@@ -9,7 +9,7 @@ namespace Akka.Smr.Coordination.WaitQueues;
 /// A caller's entry in a wait queue, and later its claim on the acquired resource. It consists of one key and a session that holds nothing
 /// else. It can be released at any time and leaves no state.
 /// </summary>
-internal sealed partial class WaitQueueEntry : IAsyncDisposable
+internal sealed class WaitQueueEntry : IAsyncDisposable
 {
     // The maximum wait for a session to close. An unreachable group eventually expires the session, but a releasing caller should not wait
     // for that.
@@ -25,6 +25,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
 
     // True if a request with an unknown outcome may still be applied. Only closing the session rules that out.
     private volatile bool _isInDoubt;
+
+    private CancellationTokenSource? _monitor;
 
     private WaitQueueEntry(Coordination coordination, SessionOptions? options, Session session)
     {
@@ -202,6 +204,28 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         }
     }
 
+    /// <summary>Watches the key, and cancels <see cref="Lost"/> when it is lost. Also detects a loss before this call.</summary>
+    public void MonitorKey()
+    {
+        var monitor = CancellationTokenSource.CreateLinkedTokenSource(Lost);
+        Interlocked.Exchange(ref _monitor, monitor)?.Cancel();
+        _ = Monitor(monitor.Token);
+    }
+
+    /// <summary>Stops <see cref="MonitorKey"/>, so that the holder can delete its own key.</summary>
+    public void StopMonitoringKey() => Interlocked.Exchange(ref _monitor, null)?.Cancel();
+
+    /// <summary>Waits until the key is deleted or belongs to another session.</summary>
+    public Task WaitForKeyLoss(CancellationToken cancellationToken)
+    {
+        var token = Token;
+        return _coordination.RetryingKeys.WaitWhile(
+            KeyBytes.Of(Key),
+            Math.Max(token, _changedAt),
+            entry => entry.CreateRevision == token && entry.Lease == _session.Id,
+            cancellationToken);
+    }
+
     // If begin returns false, it is repeated with another session.
     private static async Task<WaitQueueEntry> Create(
         Coordination coordination, SessionOptions? options, Func<WaitQueueEntry, Task<bool>> begin, CancellationToken cancellationToken)
@@ -327,5 +351,25 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         using var isClosed = new CancellationTokenSource();
         await Task.WhenAny(_session.DisposeAsync().AsTask(), _coordination.Time.Delay(CloseTimeout, isClosed.Token)).ConfigureAwait(false);
         isClosed.Cancel();
+    }
+
+    private async Task Monitor(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await WaitForKeyLoss(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception ended) when (ended is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            // The entry was released, or the node is stopping and ends the session.
+            return;
+        }
+
+        if (cancellationToken.IsCancellationRequested)
+            return;
+
+        // The session may have been revoked, or an ordinary key may now have its name: do not reuse it.
+        _isInDoubt = true;
+        _coordination.Time.Cancel(_lost);
     }
 }

@@ -13,14 +13,18 @@ namespace Akka.Smr.Runtime;
 /// Waking a thread costs more than most mailbox runs. So between pools with inline hand-off (<c>pass-turns</c>), a thread that submits a
 /// task to an idle pool wakes no worker, and runs the task itself after its current mailbox run. That run may block, even on the submitted
 /// task. Hand-off is therefore used only while one idle worker of the target pool acts as the poller, which checks the queue periodically.
+/// <para>A thread that is stuck in a task can be replaced. It ends when its task does, so the pool returns to its size.</para>
 /// </remarks>
-internal sealed partial class BlockingWorkerPool
+internal sealed class BlockingWorkerPool
 {
     /// <summary>
     /// The maximum number of tasks that may wait for a busy thread before another thread is woken. A leader submits three at once: one to
     /// its journal and two to its followers.
     /// </summary>
     public const int MaxHandedOffTasks = 3;
+
+    /// <summary>The default of <see cref="MaxReplacementThreads"/>.</summary>
+    public const int DefaultMaxReplacementThreads = 16;
 
     /// <summary>The maximum time for which a handed-off task waits for a mailbox run that does not finish.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -46,6 +50,14 @@ internal sealed partial class BlockingWorkerPool
     // True if a task has arrived since the last poll interval began. A pool without tasks does not poll.
     private bool _hasHadWork;
 
+    [ThreadStatic]
+    private static Worker? _currentWorker;
+
+    private int _startedThreads;
+
+    // The number of threads that have been replaced and are still running their last task.
+    private int _replacedThreads;
+
     /// <param name="id">The prefix of the thread names.</param>
     /// <param name="threads">The number of threads.</param>
     /// <param name="pollInterval">The poll interval; null disables inline hand-off.</param>
@@ -61,6 +73,12 @@ internal sealed partial class BlockingWorkerPool
 
     /// <summary>True while an idle thread acts as the poller.</summary>
     public bool HasPoller => Volatile.Read(ref _poller) is not null;
+
+    /// <summary>The calling thread; null if it belongs to no pool.</summary>
+    public static Worker? CurrentWorker => _currentWorker;
+
+    /// <summary>The maximum number of threads that may exist in addition to the configured ones.</summary>
+    public int MaxReplacementThreads { get; init; } = DefaultMaxReplacementThreads;
 
     /// <summary>Queues a task. Returns false if the pool has stopped.</summary>
     public bool TryEnqueue(IRunnable run)
@@ -187,6 +205,54 @@ internal sealed partial class BlockingWorkerPool
                 return false;
             _poller = null;
             return true;
+        }
+    }
+
+    private void StartThread() => new Thread(Run) { IsBackground = true, Name = $"{_id}_{++_startedThreads}" }.Start();
+
+    /// <summary>Ends a replaced thread. Other threads are woken for the tasks that it would have run after its last one.</summary>
+    private void Retire()
+    {
+        lock (_lock)
+            _replacedThreads--;
+        WakeWorkerIfNeeded();
+        _handOffPool?.WakeWorkerIfNeeded();
+    }
+
+    private void WakeWorkerIfNeeded()
+    {
+        AutoResetEvent? idleWorker;
+        lock (_lock)
+            idleWorker = _work.Count > 0 ? PopIdleWorker() : null;
+        idleWorker?.Set();
+    }
+
+    /// <summary>A thread of a pool. With inline hand-off it may be running a task of another pool.</summary>
+    internal sealed class Worker(BlockingWorkerPool pool)
+    {
+        private volatile bool _isReplaced;
+
+        public string PoolId => pool._id;
+
+        public bool IsReplaced => _isReplaced;
+
+        /// <summary>
+        /// Starts another thread in place of this one, unless that has been done already. Returns false if the pool has reached
+        /// <see cref="MaxReplacementThreads"/>.
+        /// </summary>
+        public bool TryReplace(bool ignoresLimit = false)
+        {
+            lock (pool._lock)
+            {
+                if (_isReplaced || pool.IsStopped)
+                    return true;
+                if (pool._replacedThreads >= pool.MaxReplacementThreads && !ignoresLimit)
+                    return false;
+                pool.StartThread();
+                pool._replacedThreads++;
+                _isReplaced = true;
+                return true;
+            }
         }
     }
 }
