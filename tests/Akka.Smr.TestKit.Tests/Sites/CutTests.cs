@@ -48,7 +48,7 @@ public sealed class CutTests
             Lead(sites, Notes, "e1");
             sites.AwaitCaughtUp("w1");
             foreach (var node in East[1..])
-                Smr.Get(sites.World[node].System).StopReplica(Copies, []);
+                Smr.Get(sites.World[node].System).Running(Copies).StopReplica([]);
             sites.World.RunFor(TimeSpan.FromSeconds(3));
 
             var slowest = TimeSpan.Zero;
