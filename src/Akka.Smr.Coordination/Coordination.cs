@@ -9,6 +9,7 @@ using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.Watches;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Runtime;
@@ -31,8 +32,8 @@ public sealed partial class Coordination : IExtension
         system.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
         var configured = CoordinationSettings.Create(system.Settings.Config);
         Settings = configured.Zone.Length > 0 ? configured : configured with { Zone = NodeZone.Of(system) };
-        CoordinationSettings.LogWarnings(system);
-        SettingsWarnings.Log(system, SmrLease.ConfigPath, SmrLease.DefaultConfiguration.GetValue(SmrLease.ConfigPath));
+        CoordinationSettings.Section.LogWarnings(system);
+        new PackageSection(SmrLease.ConfigPath, SmrLease.DefaultConfiguration).LogWarnings(system);
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);
@@ -92,17 +93,12 @@ public sealed partial class Coordination : IExtension
 
     private static StoreClient StartGroup(ExtendedActorSystem system, CoordinationSettings settings, NodeTime time, out bool isMember)
     {
-        var smr = Smr.Get(system);
-        var group = GroupSettings.Create(settings.Group, system.Settings.Config) with { AnswersWhileLeaving = true, Zone = settings.Zone };
-        isMember = settings.Replica == ReplicaChoice.On || (settings.Replica == ReplicaChoice.Auto && Membership.IsMember(system, group));
-        if (isMember)
-            smr.Start(group, Props.Create<CoordinationMachine>());
-        else
-            smr.StartProxy(group);
+        var group = new PackageGroup(system, settings.Group, configured => configured with { Zone = settings.Zone });
+        isMember = group.Start(Props.Create<CoordinationMachine>(), CoordinationSettings.HostedAs, settings.HasReplica);
 
         // A reply has the same size limit as a command.
-        var answerBytes = NodeSettingsResolver.Complete(system, group, hostsReplica: false).MaxCommandBytes - ReplyOverheadBytes;
-        return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, MaxPageBytes))
+        var answerBytes = group.MaxMessageBytes - ReplyOverheadBytes;
+        return new StoreClient(group, time, Math.Clamp(answerBytes, 1, MaxPageBytes))
         {
             MaxEntryBytes = answerBytes,
             TransactionReplyBytes = Math.Max(settings.MaxTransactionReplyBytes, answerBytes),

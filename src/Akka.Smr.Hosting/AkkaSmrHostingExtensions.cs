@@ -1,11 +1,7 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
-using Akka.Smr.Hosting.Defaults;
-using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Startup;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Hosting;
@@ -65,7 +61,7 @@ public static class AkkaSmrHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(propsFactory);
         options ??= new ReplicatedActorOptions();
-        Prepare(builder, groupName, options);
+        builder.AddGroup(groupName, options);
         var starter = new GroupStarter(groupName, options);
         return builder.StartActors(async (system, registry, resolver) =>
             registry.Register<TKey>(
@@ -128,22 +124,9 @@ public static class AkkaSmrHostingExtensions
     public static AkkaConfigurationBuilder WithReplicatedActorProxy<TKey>(
         this AkkaConfigurationBuilder builder, string groupName, ReplicatedActorProxyOptions options)
     {
-        Prepare(builder, groupName, options);
+        builder.AddGroup(groupName, options);
         var starter = new GroupStarter(groupName, options);
         return builder.StartActors(async (system, registry) =>
             registry.Register<TKey>(await starter.Start(system, stateMachine: null).ConfigureAwait(false)));
-    }
-
-    /// <summary>Adds the configuration and the health checks of a group.</summary>
-    internal static void Prepare(AkkaConfigurationBuilder builder, string groupName, ReplicatedActorProxyOptions options)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(options);
-        GroupSettingsValidator.CheckName(groupName);
-        PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
-        builder.AddHocon(options.ToConfig(groupName), HoconAddMode.Prepend);
-        FallbackConfig.AddTo(builder);
-        if (options.HealthChecks)
-            HealthCheckNames.Register(builder, isOfRegion: false, LivenessCheck.For(groupName), ReadinessCheck.For(groupName));
     }
 }

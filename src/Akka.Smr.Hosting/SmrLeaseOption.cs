@@ -3,8 +3,7 @@ using Akka.Hosting;
 using Akka.Hosting.Coordination;
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Leases;
-using Akka.Smr.Hosting.Defaults;
-using Akka.Smr.Hosting.Health;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Hosting;
@@ -64,23 +63,21 @@ public sealed class SmrLeaseOption : LeaseOptionBase
         lease.Add("time-to-stop", TimeToStop);
         lease.Add("lease-operation-timeout", LeaseOperationTimeout);
         builder.AddHocon(lease.ToConfig(), HoconAddMode.Prepend);
-        builder.AddHocon(
-            new ReplicatedActorOptions
-            {
-                Members = Members,
-                DataFolder = DataFolder,
-                LeaderZone = LeaderZone,
-                InMemory = InMemory
-            }.ToConfig(SmrLeaseExtensions.Group), HoconAddMode.Prepend);
         builder.AddHocon(SmrLease.DefaultConfiguration, HoconAddMode.Append);
-
         if (DataFolder is not null)
-            builder.WithExtension<LeaseStorage>();
+            builder.HostedGroups().Preparations[CoordinationSettings.HostedAs] = LeaseStorage.Prepare;
 
         // A member serves the other nodes even if it never requests a lease itself.
         builder.WithExtension<CoordinationProvider>();
-        FallbackConfig.AddTo(builder);
-        if (HealthChecks)
-            CoordinationCheck.AddTo(builder);
+        var group = new ReplicatedActorOptions
+        {
+            Members = Members,
+            DataFolder = DataFolder,
+            LeaderZone = LeaderZone,
+            InMemory = InMemory,
+            HealthChecks = HealthChecks,
+        };
+        GroupRegistration.Configure(
+            builder, SmrLeaseExtensions.Group, group, static system => Coordination.Coordination.Get(system).Settings.Group);
     }
 }

@@ -32,29 +32,16 @@ public static class ReplicatedJournalHostingExtensions
         var ids = JournalPluginIds.Of(name);
         var options = new ReplicatedJournalOptions();
         configure?.Invoke(options);
-        var group = options.ToGroupOptions();
-
-        // The first use of a plugin starts the group, which may happen in an earlier start-up task of the application.
-        var starters = builder.Setups.OfType<JournalStarters>().FirstOrDefault() ?? new JournalStarters();
-        if (!starters.ByName.TryAdd(
-            name,
-            (system, stateMachine, withDefaults) =>
-                new GroupStarter(name, group) { Adjust = withDefaults }.Start(system, stateMachine).GetAwaiter().GetResult()))
-        {
-            throw new InvalidOperationException($"The journal \"{name}\" has already been added. Give each journal its own name.");
-        }
-
-        AkkaSmrHostingExtensions.Prepare(builder, name, group);
+        var journals = builder.AddPackageGroup(JournalGroups.Kind, name, options.ToGroupOptions());
         var persistence = new HoconSection("akka");
-        persistence.Add("smr.persistence.journals", starters.ByName.Keys.ToArray());
+        persistence.Add("smr.persistence.journals", journals);
         if (options.IsDefault ?? name == JournalPluginIds.DefaultName)
         {
             persistence.Add("persistence.journal.plugin", ids.Journal);
             persistence.Add("persistence.snapshot-store.plugin", ids.SnapshotStore);
         }
 
-        return builder.AddSetup(starters)
-            .AddHocon(persistence.ToConfig().WithFallback(options.AdaptersOf(ids.Journal)), HoconAddMode.Prepend)
+        return builder.AddHocon(persistence.ToConfig().WithFallback(options.AdaptersOf(ids.Journal)), HoconAddMode.Prepend)
             .AddHocon(ids.Sections, HoconAddMode.Append)
             .StartActors((system, _) => Task.Run(() => JournalGroups.Of(system).Client(name)));
     }

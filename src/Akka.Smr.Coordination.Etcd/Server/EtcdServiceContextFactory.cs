@@ -17,7 +17,7 @@ internal static class EtcdServiceContextFactory
     public static EtcdServiceContext Create(ActorSystem system, CancellationToken stopping)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);
-        EtcdSettings.LogWarnings(system);
+        EtcdSettings.Section.LogWarnings(system);
         var coordination = Coordination.Get(system);
         var group = coordination.Settings.Group;
         return new EtcdServiceContext(

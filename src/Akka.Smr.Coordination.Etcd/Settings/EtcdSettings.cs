@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Etcd.Settings;
@@ -10,6 +11,8 @@ internal sealed record EtcdSettings
 
     /// <summary>The embedded reference configuration.</summary>
     public static Config Reference { get; } = ConfigurationFactory.FromResource<EtcdSettings>("Akka.Smr.Coordination.Etcd.reference.conf");
+
+    public static PackageSection Section => new(Path, Reference);
 
     public required string Hostname { get; init; }
 
@@ -36,17 +39,13 @@ internal sealed record EtcdSettings
     /// </summary>
     public static EtcdSettings Create(Config config)
     {
-        var whole = ByteOrderMark.Over(config, Reference);
-        KnownKeys.Check(whole, Reference, Path);
-        var section = whole.GetConfig(Path);
-        var reader = new SettingsReader(section, Path);
+        var reader = Section.Read(config);
         var settings = new EtcdSettings
         {
             Hostname = reader.Text("hostname"),
             Port = reader.Count("port"),
             Tls = TlsSettings.Read(reader.Section("tls")),
-            Users = section.GetConfig("users").AsEnumerable().ToDictionary(
-                static user => user.Key, static user => user.Value.GetString(), StringComparer.Ordinal),
+            Users = reader.TextsByKey("users"),
             TokenTimeToLive = reader.Time("token-time-to-live"),
             MaxRequestBytes = reader.Bytes("max-request-bytes"),
             MaxOperations = reader.Count("max-operations"),
@@ -56,9 +55,6 @@ internal sealed record EtcdSettings
         settings.Check();
         return settings;
     }
-
-    /// <summary>Logs the warnings about this section.</summary>
-    public static void LogWarnings(Actor.ActorSystem system) => SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
 
     private void Check()
     {

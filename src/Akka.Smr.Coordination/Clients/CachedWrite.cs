@@ -69,7 +69,7 @@ internal static class CachedWrite
             var index = 0L;
             while (holders.Sessions.Count > 0 && time.Now - recalledAt < RecallAgainAfter)
             {
-                await store.WaitForIndexAfter(index, CancellationToken.None).ConfigureAwait(false);
+                await store.Group.WaitForIndexAfter(index, CancellationToken.None).ConfigureAwait(false);
                 (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, store.Fresh)
                     .ConfigureAwait(false);
             }

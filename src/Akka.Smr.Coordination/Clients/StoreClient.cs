@@ -3,8 +3,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
-using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Extensibility;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Clients;
@@ -23,8 +22,7 @@ internal sealed class StoreClient
     private static readonly ReadBound Recent = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
     private static readonly ReadBound AnyCopy = ReadBound.AtLeast(1);
 
-    private readonly SiteContext _site;
-    private readonly string _group;
+    private readonly PackageGroup _group;
     private readonly IActorRef _proxy;
     private readonly NodeTime _time;
     private readonly CancellationToken _termination;
@@ -36,15 +34,17 @@ internal sealed class StoreClient
     /// <param name="group">The group.</param>
     /// <param name="time">The node's clock.</param>
     /// <param name="answerBytes">See <see cref="MaxReplyBytes"/>.</param>
-    public StoreClient(SmrClient group, NodeTime time, int answerBytes)
+    public StoreClient(PackageGroup group, NodeTime time, int answerBytes)
     {
-        (_proxy, _time, MaxReplyBytes) = (group.Proxy, time, answerBytes);
-        (_site, _group) = (SiteContext.Of(group.System), group.Group);
+        (_group, Group) = (group, group.Client);
+        (_proxy, _time, MaxReplyBytes) = (Group.Proxy, time, answerBytes);
         var ended = new CancellationTokenSource();
         _termination = ended.Token;
-        _ = group.System.WhenTerminated.ContinueWith(
+        _ = Group.System.WhenTerminated.ContinueWith(
             _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
+
+    public SmrClient Group { get; }
 
     /// <summary>
     /// A read bound that prevents stale reads from a partitioned replica, which cannot tell that it is out of date. The replica must check
@@ -55,7 +55,7 @@ internal sealed class StoreClient
     /// <summary>The consistency at which a watch reads.</summary>
     public ReadConsistency WatchConsistency => HasOnlyCopy ? ReadConsistency.Local : ReadConsistency.Linearizable;
 
-    private bool HasOnlyCopy => _site.ViewFor(_group).HasCopies;
+    private bool HasOnlyCopy => _group.Site.HasCopies;
 
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
     public int MaxReplyBytes { get; }
@@ -128,34 +128,20 @@ internal sealed class StoreClient
     /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
     public void Query<T>(IMessage query, ReadBound bound, IActorRef replyTo, object correlation)
         where T : class, IMessage =>
-        _proxy.Tell(
-            new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation)),
-            ActorRefs.NoSender);
-
-    /// <summary>
-    /// Long-polls until the nearest replica has applied an entry after the given index, or the poll times out. Fails with
-    /// <see cref="SmrRejectedException"/> if no replica can answer.
-    /// </summary>
-    public Task WaitForIndexAfter(long index, CancellationToken cancellationToken)
-    {
-        var promise = Promise<bool>(cancellationToken);
-        _proxy.Tell(new IndexRequest(index, new StoreTaskCompletion<IndexKnown, bool>(promise, static (_, _) => true)), ActorRefs.NoSender);
-        return promise.Task;
-    }
+        _proxy.Submit(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation));
 
     /// <summary>
     /// Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.
     /// </summary>
     public void WaitForIndexAfter(long index, IActorRef replyTo, object correlation) =>
-        _proxy.Tell(new IndexRequest(index, new StoreActorCompletion<IndexKnown>(replyTo, correlation)), ActorRefs.NoSender);
+        _proxy.WaitForIndexAfter(index, new StoreActorCompletion<object>(replyTo, correlation));
 
     /// <summary>
     /// Executes a command exactly once. The actor receives exactly one <see cref="StoreRequestCompleted"/>, unless its node stops.
     /// </summary>
     public void Execute<T>(IMessage command, IActorRef replyTo, object correlation)
         where T : class, IMessage =>
-            _proxy.Tell(
-                new ClientRequest(command, MessageKind.Command, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
+            _proxy.Submit(command, MessageKind.Command, new StoreActorCompletion<T>(replyTo, correlation));
 
     /// <summary>
     /// Reads the store's current revision. Commands that are submitted on this node after the call are held until the revision is known, so
@@ -196,13 +182,12 @@ internal sealed class StoreClient
 
         var promise = Promise<TResult>(cancellationToken);
         var completion = new StoreTaskCompletion<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null, Seen = _seen };
-        var request = new ClientRequest(message, kind, completion);
         var before = Volatile.Read(ref _pendingRevisionReads);
         if (!isCommand || before.IsCompleted)
-            _proxy.Tell(request, ActorRefs.NoSender);
+            _proxy.Submit(message, kind, completion);
         else
             _ = before.ContinueWith(
-                _ => _proxy.Tell(request, ActorRefs.NoSender),
+                _ => _proxy.Submit(message, kind, completion),
                 CancellationToken.None,
                 TaskContinuationOptions.ExecuteSynchronously,
                 TaskScheduler.Default);
@@ -214,7 +199,7 @@ internal sealed class StoreClient
         {
             var retry = Promise<TResult>(CancellationToken.None);
             var caller = new StoreTaskCompletion<TAnswer, TResult>(retry, read) { Seen = _seen };
-            _proxy.Tell(new ClientRequest(message, kind, caller), ActorRefs.NoSender);
+            _proxy.Submit(message, kind, caller);
             return retry.Task;
         }
     }

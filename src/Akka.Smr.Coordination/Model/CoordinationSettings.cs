@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Configuration;
 using Akka.Smr.Coordination.Serialization;
 using Akka.Smr.Coordination.Sessions;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Model;
@@ -16,9 +17,17 @@ internal sealed record CoordinationSettings
         ConfigurationFactory.FromResource<CoordinationSettings>("Akka.Smr.Coordination.reference.conf")
             .WithFallback(StoreSerializer.Bindings);
 
+    public static PackageSection Section => new(Path, Reference);
+
+    /// <summary>The key of the options in Akka.Hosting, whatever the name of the group.</summary>
+    public static (string Kind, string Name) HostedAs => ("coordination", "");
+
     public required string Group { get; init; }
 
     public required ReplicaChoice Replica { get; init; }
+
+    /// <summary>Null if only a member runs a replica.</summary>
+    public bool? HasReplica => Replica == ReplicaChoice.Auto ? null : Replica == ReplicaChoice.On;
 
     public required SessionLimits Session { get; init; }
 
@@ -42,9 +51,7 @@ internal sealed record CoordinationSettings
     /// </summary>
     public static CoordinationSettings Create(Config config)
     {
-        var whole = ByteOrderMark.Over(config, Reference);
-        KnownKeys.Check(whole, Reference, Path);
-        var section = new SettingsReader(whole.GetConfig(Path), Path);
+        var section = Section.Read(config);
         var session = section.Section("session");
         var settings = new CoordinationSettings
         {
@@ -64,9 +71,6 @@ internal sealed record CoordinationSettings
         long? UnlessKept(string key, Func<string, long> read) =>
             section.Text(key).Equals("keep", StringComparison.OrdinalIgnoreCase) ? null : read(key);
     }
-
-    /// <summary>Logs the warnings about this section.</summary>
-    public static void LogWarnings(Actor.ActorSystem system) => SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
 
     private static ReplicaChoice ReadReplica(string text) => ValueText.Switch(text) switch
     {

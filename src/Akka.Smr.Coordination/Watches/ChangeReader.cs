@@ -138,7 +138,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
                 return new ChangePage(found.Events, found.UpToRevision, found.UpToRevision < found.Header.Revision);
 
             // This replica lags, or the revision does not exist yet.
-            await store.WaitForIndexAfter(index, cancellationToken).ConfigureAwait(false);
+            await store.Group.WaitForIndexAfter(index, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsWorthRetrying(failure))
         {

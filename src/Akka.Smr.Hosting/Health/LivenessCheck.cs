@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,16 +9,17 @@ namespace Akka.Smr.Hosting.Health;
 /// The liveness check. It fails only if restarting the process would help: the actor system has terminated or was quarantined by another
 /// node. A recovering replica is alive however long it takes, and so is one with a fault that a restart cannot fix.
 /// </summary>
-internal sealed class LivenessCheck(string group) : IAkkaHealthCheck
+internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHealthCheck
 {
     /// <summary>Creates the check's registration.</summary>
-    public static AkkaHealthCheckRegistration For(string group) =>
-        new($"akka.smr.{group}.live", new LivenessCheck(group), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
+    public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) =>
+        new($"akka.smr.{name}.live", new LivenessCheck(groupOf), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var system = context.ActorSystem;
+        var group = groupOf(system);
         if (system.WhenTerminated.IsCompleted)
             return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
         if (!system.TryGetExtension<Smr>(out var smr) || !smr.HasReplica(group))

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Model.Health;
@@ -11,23 +12,24 @@ namespace Akka.Smr.Hosting.Health;
 /// reported, and do not fail it. It cannot pass before a majority is up, so no member's start may wait for another member's readiness. At a
 /// standby site it passes if the replica has applied the last cut.
 /// </summary>
-internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
+internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaHealthCheck
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Creates the check's registration.</summary>
-    public static AkkaHealthCheckRegistration For(string group) =>
-        new($"akka.smr.{group}.ready", new ReadinessCheck(group), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
+    public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) =>
+        new($"akka.smr.{name}.ready", new ReadinessCheck(groupOf), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var system = context.ActorSystem;
+        var group = groupOf(system);
         if (system.WhenTerminated.IsCompleted || !system.TryGetExtension<Smr>(out var smr))
             return new HealthCheckResult(context.Registration.FailureStatus, $"{group} has not started.");
         var readiness = smr.HasReplica(group)
             ? await new ReadinessProbe(system, cancellationToken).Check(group, judgesQuiesced: true).ConfigureAwait(false)
-            : new Readiness(group, await FindProblemAsProxy(smr, cancellationToken).ConfigureAwait(false));
+            : new Readiness(group, await FindProblemAsProxy(smr, group, cancellationToken).ConfigureAwait(false));
         var description = readiness.Problem ?? (SiteSummary.Of(system, group) is { HasNoMembers: true } site
             ? $"This node follows {group} of site {site.Other}."
             : $"{group} has a leader, and this node is up to date.");
@@ -35,7 +37,7 @@ internal sealed class ReadinessCheck(string group) : IAkkaHealthCheck
         return Readiness.Report(status, description, [readiness]);
     }
 
-    private async Task<string?> FindProblemAsProxy(Smr smr, CancellationToken cancellationToken)
+    private static async Task<string?> FindProblemAsProxy(Smr smr, string group, CancellationToken cancellationToken)
     {
         if (SiteSummary.Of(smr.System, group) is { Kind: SiteRole.Halted } halted)
             return halted.Detail;

@@ -12,9 +12,6 @@ namespace Akka.Smr.Hosting.Startup;
 /// </summary>
 internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions options)
 {
-    /// <summary>Changes the settings that were read from the configuration.</summary>
-    public Func<GroupSettings, GroupSettings> Adjust { get; init; } = static settings => settings;
-
     /// <summary>
     /// Starts the group and returns its actor reference on this node. Throws a <see cref="ConfigurationException"/> that states the remedy.
     /// </summary>
@@ -24,29 +21,38 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     public async Task<IActorRef> Start(ActorSystem actorSystem, Props? stateMachine, Props? effects = null)
     {
         var system = (ExtendedActorSystem)actorSystem;
-        CheckOwnAddress(system.Provider.DefaultAddress);
         var smr = Smr.Get(system);
-        var settings = Adjust(GroupSettings.Create(group, system.Settings.Config));
+        var (settings, hasReplica) = await Prepare(system, GroupSettings.Create(group, system.Settings.Config), stateMachine is not null)
+            .ConfigureAwait(false);
+        return !hasReplica ? smr.StartProxy(settings)
+            : effects is null ? smr.Start(settings, stateMachine!)
+            : smr.Start(settings, stateMachine!, effects);
+    }
+
+    /// <summary>Discovers the members, decides whether this node runs a replica, and prepares its storage if so.</summary>
+    public async Task<(GroupSettings Settings, bool HasReplica)> Prepare(ExtendedActorSystem system, GroupSettings settings, bool mayHost)
+    {
+        CheckOwnAddress(system.Provider.DefaultAddress);
         if (options is ReplicatedActorOptions { NodeName: { } name })
             settings = settings with { NodeName = name };
         if (options.ServiceName is not null)
             settings =
                 settings with
                 {
-                    Members = await new DiscoveredMembers(system, group, options).Find(settings.NodeName, stateMachine is not null)
+                    Members = await new DiscoveredMembers(system, group, options).Find(settings.NodeName, mayHost)
                         .ConfigureAwait(false)
                 };
 
-        if (stateMachine is not null && IsMember(system, settings))
+        if (mayHost && IsMember(system, settings))
         {
             StorageCheck.Check(system, settings, (ReplicatedActorOptions)options);
             SharedStorage.ApplyDataFolder(system, settings, ((ReplicatedActorOptions)options).DataFolder);
-            return effects is null ? smr.Start(settings, stateMachine) : smr.Start(settings, stateMachine, effects);
+            return (settings, true);
         }
 
-        if (stateMachine is not null)
+        if (mayHost)
             system.Log.Info("{0}", DescribeWhyProxy(system, settings));
-        return smr.StartProxy(settings);
+        return (settings, false);
     }
 
     /// <summary>

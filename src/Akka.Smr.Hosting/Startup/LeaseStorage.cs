@@ -1,23 +1,20 @@
 using Akka.Actor;
+using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Hosting.Startup;
 
-/// <summary>
-/// Applies <see cref="SharedStorage"/> to the group that stores leases. That group is started by an extension together with the actor
-/// system, so this is an extension that is registered before it.
-/// </summary>
-internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtension
+/// <summary>Prepares the <c>DataFolder</c> of the group that stores leases.</summary>
+internal static class LeaseStorage
 {
-    public override LeaseStorage CreateExtension(ExtendedActorSystem system)
+    /// <summary>A <see cref="GroupPreparation"/>. The options are under the group's default name, even if it has another.</summary>
+    public static (GroupSettings Settings, bool? HasReplica) Prepare(ExtendedActorSystem system, GroupSettings group)
     {
-        // Loads the default group settings.
-        _ = Smr.Get(system);
         var config = system.Settings.Config;
         var dataFolder = config.GetString($"akka.persistence.smr.{SmrLeaseExtensions.Group}.journal.folder");
         var settings = GroupSettings.Create(SmrLeaseExtensions.Group, config);
-        if (!settings.AllowVolatileJournal && Coordination.Model.Membership.IsMember(system, settings))
+        if (!settings.AllowVolatileJournal && PackageGroup.IsMember(system, settings))
             StorageCheck.CheckFolder(system, "The lease", dataFolder);
         SharedStorage.ApplyDataFolder(system, settings, dataFolder);
-        return this;
+        return (group, null);
     }
 }

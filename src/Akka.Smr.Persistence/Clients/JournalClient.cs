@@ -1,8 +1,8 @@
 using Akka.Actor;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
-using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
@@ -25,19 +25,19 @@ internal sealed class JournalClient
 
     private readonly IScheduler _scheduler;
     private readonly TimeSpan _requestTimeout;
-    private readonly SiteContext _site;
+    private readonly PackageGroup _group;
     private readonly Lock _lock = new();
     private Task _storing = Task.CompletedTask;
 
-    public JournalClient(ExtendedActorSystem system, SmrClient group, JournalSettings settings, TimeSpan requestTimeout, int messageBytes)
+    public JournalClient(ExtendedActorSystem system, PackageGroup group, JournalSettings settings)
     {
-        (System, Group, Settings, _requestTimeout) = (system, group, settings, requestTimeout);
+        (System, Group, Settings, _requestTimeout) = (system, group.Client, settings, group.Settings.RequestTimeout);
         _scheduler = DedicatedThreadScheduler.Of(system);
-        PageBytes = Math.Min(messageBytes - ReplyOverheadBytes, MaxPageBytes);
+        PageBytes = Math.Min(group.MaxMessageBytes - ReplyOverheadBytes, MaxPageBytes);
         Blobs = new BlobClient(this);
         Changes = new ChangeWatch(this);
-        _site = SiteContext.Of(system);
-        Writers = new Writers(() => _site.ViewFor(group.Group).Record.Term);
+        _group = group;
+        Writers = new Writers(() => group.Site.Term);
     }
 
     public ExtendedActorSystem System { get; }
@@ -57,7 +57,7 @@ internal sealed class JournalClient
     public Writers Writers { get; }
 
     /// <summary>True if this node's site has only a copy of the journal, which may lag behind the other site.</summary>
-    public bool IsCopy => _site.ViewFor(Group.Group).HasCopies;
+    public bool IsCopy => _group.Site.HasCopies;
 
     /// <summary>Executes a command of any size once, and returns its reply.</summary>
     public async Task<object?> Execute(IMessage command)

@@ -1,26 +1,20 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Store;
 
 namespace Akka.Smr.Persistence.Clients;
 
-/// <summary>Starts a group in place of <see cref="JournalGroups"/>. The function that it receives adds the journal's defaults.</summary>
-internal delegate void JournalStarter(ExtendedActorSystem system, Props stateMachine, Func<GroupSettings, GroupSettings> withDefaults);
-
-/// <summary>The starters of the journals that Akka.Hosting has configured, by name.</summary>
-internal sealed class JournalStarters : Setup
-{
-    public Dictionary<string, JournalStarter> ByName { get; } = new(StringComparer.Ordinal);
-}
-
 /// <summary>Starts each journal's group on first use, as a replica on a member and as a proxy elsewhere.</summary>
 internal sealed class JournalGroups : IExtension
 {
+    /// <summary>The kind under which Akka.Hosting registers the options of journals.</summary>
+    public const string Kind = "journal";
+
     private const string RequestTimeoutKey = "request-timeout";
     private const string MemoryJournal = "akka.persistence.journal.inmem";
 
@@ -35,15 +29,13 @@ internal sealed class JournalGroups : IExtension
         _system = system;
         system.Settings.InjectTopLevelFallback(JournalSettings.Reference);
         Settings = JournalSettings.Create(system.Settings.Config);
-        SettingsWarnings.Log(system, JournalSettings.Path, JournalSettings.Reference.GetValue(JournalSettings.Path));
+        JournalSettings.Section.LogWarnings(system);
     }
 
     public JournalSettings Settings { get; }
 
     /// <summary>The names of the journals that Akka.Hosting or <c>akka.smr.persistence.journals</c> lists.</summary>
-    public IEnumerable<string> Names => _system.Settings.Setup.Get<JournalStarters>() is { HasValue: true } hosted
-        ? Settings.Journals.Union(hosted.Value.ByName.Keys)
-        : Settings.Journals;
+    public IEnumerable<string> Names => Settings.Journals.Union(HostedGroups.Of(_system).NamesOf(Kind));
 
     public static JournalGroups Of(ActorSystem system) => system.WithExtension<JournalGroups, Provider>();
 
@@ -58,9 +50,8 @@ internal sealed class JournalGroups : IExtension
         var ids = JournalPluginIds.Of(name);
         if (name != JournalPluginIds.DefaultName)
             _system.Settings.InjectTopLevelFallback(ids.Sections);
-        var smr = Smr.Get(_system);
-        var settings = WithDefaults(GroupSettings.Create(name, _system.Settings.Config));
-        var messageBytes = NodeSettingsResolver.Complete(_system, settings, hostsReplica: false).MaxCommandBytes;
+        var group = new PackageGroup(_system, name, WithDefaults);
+        var messageBytes = group.MaxMessageBytes;
         if (messageBytes < Limits.MessageBytes)
         {
             throw new ConfigurationException(
@@ -68,16 +59,9 @@ internal sealed class JournalGroups : IExtension
                 + $"Raise {FrameBudget.Key} or akka.smr.groups.{name}.max-command-bytes.");
         }
 
-        var stateMachine = Props.Create<JournalMachine>();
-        var setup = _system.Settings.Setup.Get<JournalStarters>();
-        if (setup.HasValue && setup.Value.ByName.TryGetValue(name, out var start))
-            start(_system, stateMachine, WithDefaults);
-        else if (IsMember(settings))
-            smr.Start(settings, stateMachine);
-        else
-            smr.StartProxy(settings);
+        group.Start(Props.Create<JournalMachine>(), (Kind, name));
         WarnIfDefaultIsInMemory(name, ids);
-        return new JournalClient(_system, smr.Client(name), Settings, settings.RequestTimeout, messageBytes);
+        return new JournalClient(_system, group, Settings);
     }
 
     private void WarnIfDefaultIsInMemory(string name, JournalPluginIds ids)
@@ -102,22 +86,10 @@ internal sealed class JournalGroups : IExtension
             || group.RequestTimeout != SmrSettings.Reference.GetTimeSpan($"akka.smr.group.{RequestTimeoutKey}");
         return group with
         {
-            // Sharding stops its entities after the node has begun to leave, and they write until then.
-            AnswersWhileLeaving = true,
             RequestTimeout = hasTimeout ? group.RequestTimeout : RequestTimeout,
             JournalPluginId = group.JournalPluginId.Length > 0 ? group.JournalPluginId : "akka.persistence.journal.log",
             SnapshotPluginId = group.SnapshotPluginId.Length > 0 ? group.SnapshotPluginId : "akka.persistence.snapshot-store.files",
         };
-    }
-
-    // A node with remoting and no member list counts as a member, so that it gets the error about the list.
-    private bool IsMember(GroupSettings group)
-    {
-        if (_system.Provider.DefaultAddress.Host is null || group.Bootstrap == BootstrapMode.Join)
-            return true;
-        if (group.BootstrapExpect > 0)
-            return group.Role.Length == 0 || _system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(group.Role);
-        return group.Members.Count == 0 || NodeSettingsResolver.Complete(_system, group, hostsReplica: true).OwnEntry is not null;
     }
 
     private sealed class Provider : ExtensionIdProvider<JournalGroups>

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Persistence.Log;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Persistence.Serialization;
 
@@ -15,6 +16,8 @@ internal sealed record JournalSettings
         .WithFallback(JournalSerializer.Bindings)
         .WithFallback(LogPersistence.DefaultConfig);
 
+    public static PackageSection Section => new(Path, Reference);
+
     public required IReadOnlyList<string> Journals { get; init; }
 
     public required int MaxWriteBytes { get; init; }
@@ -28,9 +31,7 @@ internal sealed record JournalSettings
     /// <summary>Reads the settings from a root configuration. Throws a <see cref="ConfigurationException"/> that names the key.</summary>
     public static JournalSettings Create(Config config)
     {
-        var whole = ByteOrderMark.Over(config, Reference);
-        KnownKeys.Check(whole, Reference, Path);
-        var section = new SettingsReader(whole.GetConfig(Path), Path);
+        var section = Section.Read(config);
         var settings = new JournalSettings
         {
             Journals = [.. section.Texts("journals")],

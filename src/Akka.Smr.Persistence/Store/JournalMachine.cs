@@ -24,7 +24,8 @@ internal sealed class JournalMachine : TableStateMachine
             ActorBase.Context.System.Settings.InjectTopLevelFallback(JournalSettings.Reference);
 
         var (tables, sweep) = (DeclareTables(), new SweepTimer(Timers));
-        var marks = new OffsetMarks(tables, Apply, () => Definition.Runner is { } runner ? runner.Forks.OriginOf(runner.Group) : 0);
+        var api = new StateMachineApi(this);
+        var marks = new OffsetMarks(tables, Apply, () => api.Origin);
         var blobs = new BlobTable(tables, Apply, Timers, sweep);
         var events = new EventTable(tables, marks, blobs, sweep);
         var appender = new EventAppender(tables, Apply, marks, events, blobs, sweep);
@@ -67,11 +68,11 @@ internal sealed class JournalMachine : TableStateMachine
         Change<AppendArchived>(command => tables.Refusal() ?? archives.Append(command));
         Query<GetArchive>(query => tables.Refusal() ?? (object)archives.Describe(query.Source));
 
-        Definition.OnSuccession += succession =>
+        api.DeclareSuccession(succession =>
         {
             if (!importer.TryDeferFork(succession.UtcMicroseconds))
                 marks.SkipOffsets(succession.UtcMicroseconds);
-        };
+        });
     }
 
     private JournalTables DeclareTables() => new()

@@ -34,6 +34,10 @@ internal sealed class SettingsReader(Config section, string path)
         return section.GetStringList(key, []);
     }
 
+    /// <summary>Reads a section whose keys the user chooses.</summary>
+    public Dictionary<string, string> TextsByKey(string key) => section.GetConfig(key).AsEnumerable()
+        .ToDictionary(static item => item.Key, static item => item.Value.GetString(), StringComparer.Ordinal);
+
     /// <summary>Reads a list of members, or one comma-separated string.</summary>
     public IReadOnlyList<MemberAddress> Members(string key)
     {
