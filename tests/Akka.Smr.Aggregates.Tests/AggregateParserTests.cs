@@ -12,6 +12,7 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Placement;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;

@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.Extensibility;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;

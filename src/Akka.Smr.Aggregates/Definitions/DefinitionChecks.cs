@@ -1,5 +1,3 @@
-using Akka.Smr.StateMachines.Fidelity;
-
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>
@@ -11,10 +9,10 @@ internal static class DefinitionChecks
     /// <summary>Returns one message per mistake.</summary>
     /// <param name="definition">The declarations of the class.</param>
     /// <param name="initialLoss">What the initial state loses in serialization; null if nothing.</param>
-    public static IEnumerable<string> Of(AggregateDefinition definition, StateLoss? initialLoss)
+    public static IEnumerable<string> Of(AggregateDefinition definition, string? initialLoss)
     {
         if (initialLoss is not null)
-            yield return initialLoss.Message;
+            yield return initialLoss;
         if (definition.Upgrade is { } upgrade && StateTypeOf(upgrade.Before.Type) is { } old && !old.IsAssignableTo(upgrade.OldState)
             && !old.IsAssignableFrom(upgrade.OldState))
             yield return $"Upgrade takes a {upgrade.OldState.Name}, but the state of {upgrade.Before.Type.Name} is a {old.Name}, so this "

@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -29,8 +28,7 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
     }
 
     // Commands and queries go into one list, because a proxy matches them in declaration order, as the aggregate does.
-    public override IEnumerable<HandledType> Describe() =>
-        typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(aggregateHandlers.Describe()) : base.Describe();
+    protected override HandlerTable? Wrapped => typeof(T) == typeof(AggregateCommand) ? aggregateHandlers : null;
 
     public override Handler Copy() =>
         new AggregateEnvelopeHandler<T>(aggregateHandlers.Copy(), run, IsQuery) { ImportedTypes = ImportedTypes };

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -19,17 +18,16 @@ internal sealed class AggregateRecordCodec
     private const long TransactionsMarker = 1L << 32;
     private static readonly byte[] PreviousVersionMarker = [6 << 3, 1];
 
-    private readonly Akka.Serialization.Serialization _serialization;
     private readonly AggregateDefinition _definition;
-    private readonly LossPolicy _losses;
-    private readonly StateCodec _states;
-    private readonly StateCodec? _previousStates;
+    private readonly EntityStateCodec _states;
+    private readonly EntityStateCodec? _previousStates;
 
-    public AggregateRecordCodec(Akka.Serialization.Serialization serialization, AggregateDefinition definition, LossPolicy? losses = null)
+    public AggregateRecordCodec(
+        Akka.Serialization.Serialization serialization, AggregateDefinition definition, StateMachineApi? shard = null)
     {
-        (_serialization, _definition, _losses) = (serialization, definition, losses ?? new LossPolicy());
-        _states = new StateCodec(serialization, definition.StateType);
-        _previousStates = definition.Upgrade is { } upgrade ? new StateCodec(serialization, upgrade.OldState) : null;
+        _definition = definition;
+        _states = new EntityStateCodec(serialization, definition.StateType, shard);
+        _previousStates = definition.Upgrade is { } upgrade ? new EntityStateCodec(serialization, upgrade.OldState) : null;
     }
 
     /// <summary>Returns true while a replica of an earlier version may read the records.</summary>
@@ -41,18 +39,16 @@ internal sealed class AggregateRecordCodec
     /// </summary>
     public bool ConvertsToSecondFormat { get; set; }
 
-    /// <summary>
-    /// Serializes a record. The bytes replace the objects, so they are deserialized once as a check. Throws
-    /// <see cref="UnreadablePartException"/> if that fails, and <see cref="LossyStateException"/> if they lack content that must not be
-    /// lost. Exceptions from the state's serializer propagate.
-    /// </summary>
+    /// <summary>Serializes a record. It throws like <see cref="EntityStateCodec.Encode"/>.</summary>
     public byte[] Write(AggregateRecord record)
     {
         if (record.Bytes is { } cached)
             return cached;
 
         var transactions = record.Transactions is { } open ? OpenTransactionsCodec.Write(open, Write) : [];
-        var state = record.Exists || record.Transactions is null ? Encode(record.State, record.OmitsMembers) : [];
+        var state = record.Exists || record.Transactions is null
+            ? _states.Encode(record.State, record.OmitsMembers, omitsComparers: MayHaveEarlierReplicas())
+            : [];
         var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length + transactions.Length);
         writer.Int64(3, record.Transactions is null ? 0 : TransactionsMarker);
         writer.Int64(1, record.Sequence);
@@ -70,9 +66,8 @@ internal sealed class AggregateRecordCodec
         return record.Bytes = writer.ToArray();
     }
 
-    /// <summary>Returns what the initial state loses in serialization, or null. Throws if it cannot be deserialized.</summary>
-    public StateLoss? FindInitialLoss() => _states.FindLoss(
-        _definition.Initial, UserPayload.EncodeByName(_serialization, _definition.Initial));
+    /// <inheritdoc cref="EntityStateCodec.FindInitialLoss" />
+    public string? FindInitialLoss(Type aggregate) => _states.FindInitialLoss(_definition.Initial, aggregate);
 
     /// <summary>Marks a serialized record as written by the previous version.</summary>
     public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];
@@ -145,14 +140,14 @@ internal sealed class AggregateRecordCodec
         if (!isStateWanted || (open is not null && state.IsEmpty))
             return new AggregateRecord(sequence, metadata, null) { Transactions = open };
         if (isPreviousVersion && _previousStates is null)
-            throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
+            throw new UnreadableStateException(_definition.StateType, "it is of the previous version, and no Upgrade is declared");
         return isPreviousVersion
-            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state)))
+            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(_previousStates!.Decode(state)))
             {
                 Transactions = open,
                 OmitsMembers = ConvertsToSecondFormat || MayHaveEarlierReplicas(),
             }
-            : new AggregateRecord(sequence, metadata, Decode(_states, state))
+            : new AggregateRecord(sequence, metadata, _states.Decode(state))
             {
                 Bytes = bytes,
                 Transactions = open,
@@ -164,63 +159,6 @@ internal sealed class AggregateRecordCodec
         OpenTransactionsCodec.Read(
             bytes, staged => Read(isPreviousVersion ? MarkAsPreviousVersion(staged.Span) : staged.ToArray(), isStateWanted));
 
-    private byte[] Encode(object? state, bool omitsMembers)
-    {
-        var (bytes, loss) = EncodeInFourthFormat(state, omitsComparers: MayHaveEarlierReplicas());
-        if (omitsMembers && ComparerMarks.MayBeIn(bytes) && TryEncodeWithoutComparers(state) is { } earlier)
-            (bytes, loss) = earlier;
-        _losses.Enforce(loss);
-        return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;
-    }
-
-    private (byte[] Bytes, StateLoss? Loss) EncodeInFourthFormat(object? state, bool omitsComparers)
-    {
-        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
-        using var comparers = ComparerScope.OmitIf(omitsComparers);
-        var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByName(_serialization, state));
-        return (bytes, _states.FindLoss(state, bytes));
-    }
-
-    /// <summary>Returns the state as another replica may have stored it before the upgrade; null if none can have.</summary>
-    private (byte[] Bytes, StateLoss? Loss)? TryEncodeWithoutComparers(object? state)
-    {
-        try
-        {
-            var earlier = EncodeInFourthFormat(state, omitsComparers: true);
-            return earlier.Loss is { } loss && _losses.Refuses(loss) ? null : earlier;
-        }
-        catch (UnreadablePartException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Returns the bytes that version 1.1 stores; null if they would lose more than the fourth format does.</summary>
-    private byte[]? TryEncodeInSecondFormat(object? state, StateLoss? tolerated)
-    {
-        try
-        {
-            var bytes = UserPayload.MarkAsState(_serialization, UserPayload.EncodeByNameInSecondFormat(_serialization, state));
-            return _states.FindLoss(state, bytes)?.Member == tolerated?.Member ? bytes : null;
-        }
-        catch (UnreadablePartException)
-        {
-            return null;
-        }
-    }
-
     private static int ReadEffectCount(long calls) => calls == TransactionsMarker ? 0 :
         calls is >= int.MinValue and <= int.MaxValue ? (int)calls : throw ProtoReader.Malformed($"{calls} open calls do not fit 32 bits");
-
-    private static object? Decode(StateCodec codec, ReadOnlyMemory<byte> state)
-    {
-        try
-        {
-            return codec.Decode(state);
-        }
-        catch (UnreadablePartException unreadable)
-        {
-            throw new UnreadableStateException(unreadable);
-        }
-    }
 }

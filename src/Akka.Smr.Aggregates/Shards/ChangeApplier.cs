@@ -3,9 +3,8 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -129,11 +128,7 @@ internal sealed class ChangeApplier(
     {
         foreach (var published in change.Events)
         {
-            try
-            {
-                UserPayload.Decode(serialization, UserPayload.MarkAsState(serialization, EventCodec.BodyOf(published).ToArray()));
-            }
-            catch (UnknownMemberException unknown)
+            if (EntityMessages.FindUnknownMember(serialization, EventCodec.BodyOf(published)) is { } unknown)
             {
                 throw new ResultMismatchException(
                     $"{Describe(change, events)} may give another state here than on the leader, because both the event and the state "
@@ -150,11 +145,10 @@ internal sealed class ChangeApplier(
     /// <summary>Deserializes a logged event. Throws an exception that stops the replica if this code cannot apply it.</summary>
     private object ReadEvent(ReadOnlyMemory<byte> published)
     {
-        using var comparers = ComparerScope.Require();
         object @event;
         try
         {
-            @event = _definition.AsHandledEvent(UserPayload.Decode(serialization, EventCodec.BodyOf(published))!);
+            @event = _definition.AsHandledEvent(EntityMessages.DecodeDecided(serialization, EventCodec.BodyOf(published))!);
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {

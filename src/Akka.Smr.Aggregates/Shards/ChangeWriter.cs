@@ -1,14 +1,12 @@
 using System.Runtime.InteropServices;
-using Akka.Serialization;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -50,7 +48,7 @@ internal sealed class ChangeWriter(
             }));
         change.Events.Add(published);
         change.Unpublished = 0;
-        var type = CheckedTypeOf(read.Event, read.Body);
+        var type = EntityMessages.CheckedTypeOf(read.Event, read.Body);
         if (!eventSamples.TryGetValue(type, out var sample))
             eventSamples.Add(type, sample = new RequiredMessage(type, Encode(new EventSample(change.Id, read.Event))));
         if (Required is not [.., var last] || last.Type != type)
@@ -70,7 +68,7 @@ internal sealed class ChangeWriter(
                 if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
                     throw new InvalidOperationException(
                         $"The timer message {message.GetType()} is deserialized as {read}, which has no command handler.");
-                Required.Add(new RequiredMessage(CheckedTypeOf(message, command), command));
+                Required.Add(new RequiredMessage(EntityMessages.CheckedTypeOf(message, command), command));
             }
 
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
@@ -91,20 +89,9 @@ internal sealed class ChangeWriter(
         return bytes;
     }
 
-    /// <summary>
-    /// Members are asked once about each type. An earlier version may read a type only without <see cref="ExtendedContent"/>, so a message
-    /// with such content is checked under a second type, which no message can have.
-    /// </summary>
-    private static Type CheckedTypeOf(object message, byte[] bytes) =>
-        ExtendedContent.IsIn(bytes) ? message.GetType().MakeByRefType() : message.GetType();
-
     private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
 
-    private byte[] Encode(object message)
-    {
-        using var comparers = ComparerScope.OmitIf(shard.MayHaveEarlierReplicas);
-        return UserPayload.EncodeByName(serialization, message);
-    }
+    private byte[] Encode(object message) => EntityMessages.EncodeDecided(serialization, shard, message);
 
     /// <summary>Deserializes the user's message. Throws if it is unreadable, or has a loss that the group refuses.</summary>
     private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)
@@ -120,12 +107,7 @@ internal sealed class ChangeWriter(
             throw StateMachineApi.Unreadable(purpose, original.GetType(), thrown.GetBaseException().Message);
         }
 
-        if (read.GetType() != original.GetType() || StateComparison.Find(original, read) is not { } loss)
-            return read;
-        loss = loss with { IsOfBoundSerializer = serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer };
-        if (shard.Losses.Refuses(loss))
-            throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}");
-        shard.Losses.ReportMessage(loss, purpose);
+        EntityMessages.CheckLoss(serialization, shard, original, read, purpose);
         return read;
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -13,7 +12,7 @@ internal sealed class EventSupportCheck(AggregateDefinition definition) : Handle
 {
     public override IEnumerable<Type> MessageTypes => [];
 
-    public override IEnumerable<HandledType> Describe() => [];
+    protected override bool IsHidden => true;
 
     public override string? ValidationError(object message) =>
         definition.AsHandledEvent(((EventSample)message).Message).GetType() is var type && definition.IsEvent(type)

@@ -5,7 +5,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Keys;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -66,7 +66,7 @@ internal sealed class HandoverSource(
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
         if (_packed.Value.HasKeys)
             return new KeyTransfer(chunk);
-        if (shard.LastForkIndex != 0 || owner.HasForkedSlices || ComparerMarks.MayBeIn(whole.Bytes.Span))
+        if (shard.LastForkIndex != 0 || owner.HasForkedSlices || EntityStateCodec.MayHaveComparers(whole.Bytes.Span))
             return new ForkedTransfer(chunk, wanted.IsPage);
         return wanted.IsPage ? new TransferPage(chunk) : chunk;
     }
@@ -155,7 +155,7 @@ internal sealed class HandoverSource(
         var sessions = new ArrayBufferWriter<byte>();
         var isMoving = batch.Slices.ContainsKey;
         shard.Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
-        return new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.Losses.IsChecked };
+        return new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.IsStateChecked };
     }
 
     private static TransferChunk ChunkOf(TransferPayload payload)

@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -13,23 +13,7 @@ internal sealed class InitialState
     private readonly byte[] _compatible;
     private readonly byte[] _earlier;
 
-    public InitialState(object? state, StateCodec codec, Akka.Serialization.Serialization serialization)
-    {
-        _complete = UserPayload.EncodeByName(serialization, state);
-        using var comparers = ComparerScope.OmitIf(true);
-        _compatible = _earlier = UserPayload.EncodeByName(serialization, state);
-        try
-        {
-            // A member of version 1.1 must recognize a state that it cannot restore from the bytes.
-            _earlier = UserPayload.EncodeByNameInSecondFormat(serialization, state);
-            if (codec.FindLoss(state, _compatible) is not null)
-                _compatible = _earlier;
-        }
-        catch (Exception thrown) when (thrown is not OutOfMemoryException)
-        {
-            // Version 1.1 cannot store this state, so it has logged no decision with it.
-        }
-    }
+    public InitialState(object? state, EntityStateCodec codec) => (_complete, _compatible, _earlier) = codec.EncodeForAllVersions(state);
 
     public byte[] BytesFor(StateMachineApi shard) => shard.MayHaveEarlierReplicas ? _compatible : _complete;
 

@@ -33,11 +33,11 @@ internal sealed class ShardActor : StateMachineBase
         options = options with { Upgrades = options.Upgrades ?? [] };
         var (api, definition, system) = (new StateMachineApi(this), aggregate.Definition, ((IInternalActor)this).ActorContext.System);
         api.DeclareHostedType(aggregate.GetType());
-        var codec = new AggregateRecordCodec(system.Serialization, definition, api.Losses)
+        var codec = new AggregateRecordCodec(system.Serialization, definition, api)
         {
             MayHaveEarlierReplicas = () => api.MayHaveEarlierReplicas,
         };
-        DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(definition, RoundTripInitialState(aggregate, codec))];
+        DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(definition, codec.FindInitialLoss(aggregate.GetType()))];
         foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
         var store = pending.Store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
@@ -57,7 +57,7 @@ internal sealed class ShardActor : StateMachineBase
             Handovers = new HandoverParticipant(api, Apply, store, codec, options),
             Pending = pending,
         };
-        api.Losses.IsSourceChecked = () => Shard.Handovers.IsSourceChecked;
+        api.DeclareSourceCheck(() => Shard.Handovers.IsSourceChecked);
         _commands = new LoggedCommands(Shard, Publish);
         var queries = new AggregateQueries(Shard);
         var (changes, steps) = DeclareDecider(system);
@@ -115,7 +115,7 @@ internal sealed class ShardActor : StateMachineBase
         var states = new StateBuilder(aggregate, api, Apply, serialization);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization);
         var changes = new ChangeApplier(aggregate, states, api, Apply, store, slices, serialization);
-        var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api.Losses);
+        var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
             new TransactionApplier(changes, api, Apply, store, slices, serialization));
@@ -148,21 +148,6 @@ internal sealed class ShardActor : StateMachineBase
             + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         var served = Enumerable.Range(0, Slices.Count).Count(Shard.Handovers.Serves);
         return new ShardStats(served, Shard.Store.Count, bytes, _commands.Count + decisions, Apply.ClusterTime);
-    }
-
-    /// <summary>Round-trips the initial state, so that a state that cannot be deserialized is detected at start-up.</summary>
-    private static StateLoss? RoundTripInitialState(AggregateBase aggregate, AggregateRecordCodec codec)
-    {
-        try
-        {
-            return codec.FindInitialLoss();
-        }
-        catch (UnreadablePartException unreadable)
-        {
-            throw new InvalidOperationException(
-                $"The state of {aggregate.GetType().Name} can't be used: {unreadable.Message} "
-                + $"{UnreadablePartException.RemedyForLiveState}", unreadable);
-        }
     }
 
     private void OnPassivationFailed(string id, Exception thrown)

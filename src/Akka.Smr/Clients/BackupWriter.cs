@@ -8,7 +8,6 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>Writes a backup to a file, which appears only when it is complete and on the disk.</summary>
-[ExtensionApi]
 internal static class BackupWriter
 {
     // The replica that is being read may restart, which forces a new attempt.

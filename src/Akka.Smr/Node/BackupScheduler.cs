@@ -10,7 +10,6 @@ namespace Akka.Smr.Node;
 /// Takes the scheduled backups of a group, a region or the cluster on this node. The directory is its only state, so the schedule survives
 /// restarts and nodes that share the directory take each backup once. It runs on the default dispatcher, because it reads the directory.
 /// </summary>
-[ExtensionApi]
 internal sealed class BackupScheduler : TimerActor, IDisposable
 {
     // No group or region can have this name, so their schedules may use the same directory.

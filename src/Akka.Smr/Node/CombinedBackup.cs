@@ -9,7 +9,6 @@ namespace Akka.Smr.Node;
 /// Writes regions and groups to one backup, as if all of them had crashed at the same moment. With each region it takes all that must be
 /// restored to the same moment: the journal of its history, the other regions of that journal, and the regions that share its transactions.
 /// </summary>
-[ExtensionApi]
 internal sealed class CombinedBackup(Smr smr, BackupOptions options, CancellationToken cancellationToken)
 {
     private const int CutAttempts = 5;

@@ -14,6 +14,12 @@ internal abstract class Handler(Type type, bool isQuery)
     /// <summary>The handled type, and the types that its messages may wrap.</summary>
     public virtual IEnumerable<Type> MessageTypes => [Type];
 
+    /// <summary>True if proxies are not told of the type, so that no caller can send it.</summary>
+    protected virtual bool IsHidden => false;
+
+    /// <summary>The handlers of the wrapped messages, by which proxies classify them; null for none.</summary>
+    protected virtual HandlerTable? Wrapped => null;
+
     public abstract object? Run(object message);
 
     /// <summary>
@@ -22,7 +28,8 @@ internal abstract class Handler(Type type, bool isQuery)
     public virtual string? ValidationError(object message) => null;
 
     /// <summary>Describes the handled type, and the types that its messages may wrap, for proxies.</summary>
-    public virtual IEnumerable<HandledType> Describe() => [new HandledType(HandledType.NameOf(Type), IsQuery)];
+    public IEnumerable<HandledType> Describe() =>
+        IsHidden ? [] : [new HandledType(HandledType.NameOf(Type), IsQuery), .. Wrapped?.Describe() ?? []];
 
     /// <summary>Returns a copy for use by another actor, which calls only <see cref="ValidationError"/>.</summary>
     public virtual Handler Copy() => this;

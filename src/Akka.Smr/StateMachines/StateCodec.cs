@@ -1,7 +1,6 @@
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines;
@@ -11,7 +10,6 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 /// <param name="serialization">The actor system's serialization.</param>
 /// <param name="type">The type that the state machine's snapshot declares.</param>
-[ExtensionApi]
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
     /// <summary>False if the objects are the product's own, which are not compared with their deserialized copies.</summary>
@@ -89,7 +87,6 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
 }
 
 /// <summary>A part of the user's state was serialized, but its serializer cannot deserialize it.</summary>
-[ExtensionApi]
 internal sealed class UnreadablePartException(Type type, string error, Exception? cause = null)
     : Exception($"{type} can't be read back from what its serializer wrote: {error.TrimEnd('.')}.", cause)
 {

@@ -44,6 +44,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="MachineDefinition.Losses" />
     public LossPolicy Losses => _definition.Losses;
 
+    /// <inheritdoc cref="LossPolicy.IsChecked" />
+    public bool IsStateChecked => Losses.IsChecked;
+
     /// <summary>True once the group has switched to decisions.</summary>
     public bool ReplicatesDecisions => ScheduledWork.Decisions.IsOn;
 
@@ -124,6 +127,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Declares that the state machine can replicate decisions.</summary>
     public void DeclareDecider(ICommandDecider decider) => _definition.Decider = decider;
+
+    /// <inheritdoc cref="LossPolicy.IsSourceChecked" />
+    public void DeclareSourceCheck(Func<bool> isSourceChecked) => Losses.IsSourceChecked = isSourceChecked;
+
+    /// <summary>Creates the hasher for the states of entities, under this state machine's policy on losses.</summary>
+    public StateHasher HasherOf(Type state, Akka.Serialization.Serialization serialization) => new(state, serialization, Losses);
 
     /// <summary>Voids the decisions that were made before the current command, because it changes what they relied on.</summary>
     public void InvalidateDecisions() => _definition.Runner?.InvalidateDecisions();

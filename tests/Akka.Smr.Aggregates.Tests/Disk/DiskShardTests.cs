@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Handovers;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Xunit;

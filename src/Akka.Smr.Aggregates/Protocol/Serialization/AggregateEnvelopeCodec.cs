@@ -3,8 +3,8 @@ using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -65,7 +65,7 @@ internal readonly struct AggregateEnvelopeCodec
 
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
-        var message = UserPayload.Encode(serialization, envelope.Message, PayloadUse.Request, PayloadFormatVersion.Second);
+        var message = EntityMessages.EncodeNested(serialization, envelope.Message);
         var writer = new ProtoWriter(ExpectedHeaderBytes + message.Length);
         writer.String(1, envelope.Id);
         writer.Bytes(2, message);

@@ -1,6 +1,5 @@
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -11,13 +10,12 @@ internal static class ImportEventsCodec
 
     public static byte[] Write(ImportEvents import, Akka.Serialization.Serialization serialization)
     {
-        using var check = new PayloadCheckScope(LossGuard.Imports);
         var writer = new ProtoWriter(ExpectedBytes);
         writer.Int64(1, import.After);
         foreach (var imported in import.Events)
         {
             var isGroup = imported.Event is EventGroup;
-            var payloads = imported.Parts.Select(part => Encode(part, serialization)).ToList();
+            var payloads = imported.Parts.Select(part => EntityMessages.EncodeImported(serialization, part)).ToList();
             var start = writer.Begin(2, payloads.Sum(static payload => payload.Length) + 16);
             foreach (var payload in payloads)
                 writer.Bytes(isGroup ? 3 : 1, payload);
@@ -27,7 +25,7 @@ internal static class ImportEventsCodec
         }
 
         if (import.Snapshot is { } snapshot)
-            writer.Bytes(3, Encode(snapshot, serialization));
+            writer.Bytes(3, EntityMessages.EncodeImported(serialization, snapshot));
         writer.Bool(4, import.IsComplete);
         writer.Bool(5, !import.StartsScheduledWork);
         writer.Int64(532, import.SnapshotId);
@@ -92,7 +90,4 @@ internal static class ImportEventsCodec
             ? new ImportedEvent(@event, (long)utcTicks)
             : throw ProtoReader.Malformed("an imported event is missing or invalid");
     }
-
-    private static byte[] Encode(object part, Akka.Serialization.Serialization serialization) =>
-        UserPayload.Encode(serialization, part, PayloadUse.Request, PayloadFormatVersion.Second);
 }

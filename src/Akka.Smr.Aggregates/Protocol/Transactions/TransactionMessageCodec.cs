@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -135,7 +135,7 @@ internal sealed class TransactionMessageCodec
     }
 
     private static byte[] Encode(object message, Akka.Serialization.Serialization serialization) =>
-        UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+        EntityMessages.EncodeNested(serialization, message);
 
     private static void Write(ref ProtoWriter writer, Participant participant, Akka.Serialization.Serialization serialization)
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Aggregates.Shards.Disk;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.StateMachines;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards.Disk;
@@ -76,5 +76,5 @@ internal sealed class RowCodec
         $"some aggregates on disk have not been upgraded to version {upgrade} yet, and this code no longer declares that Upgrade. "
         + "Keep it until the log reports that all aggregates are upgraded");
 
-    private UnreadableStateException Unreadable(string reason) => new(new UnreadablePartException(_definition.StateType, reason));
+    private UnreadableStateException Unreadable(string reason) => new(_definition.StateType, reason);
 }

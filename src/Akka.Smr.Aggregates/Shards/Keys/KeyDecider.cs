@@ -173,7 +173,7 @@ internal sealed class KeyDecider(
         {
             if (inner.Decide(command, prepared, started, out refusal) is { } draft)
             {
-                var result = new StepResult(0, StepRunner.EncodeReply(serialization, shard.Shard.Losses, draft.Reply), default);
+                var result = new StepResult(0, StepRunner.EncodeReply(serialization, shard.Shard, draft.Reply), default);
                 return draft with { Reply = new TransactionReply(ReplyStatus.Done) { Results = [result] } };
             }
         }

@@ -2,9 +2,9 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Shards.Transactions;
 /// <summary>Runs the steps of one aggregate, each like a single command or query. It changes nothing.</summary>
 internal sealed class StepRunner(
     ShardDecider commands, AggregateBase aggregate, ApplyContext apply, HandoverParticipant slices,
-    Akka.Serialization.Serialization serialization, LossPolicy losses)
+    Akka.Serialization.Serialization serialization, StateMachineApi machine)
 {
     // The commit adds the transaction's id and stamp to each event, and the positions in the feeds of the slice's earlier shards.
     private const int MaxEventBytes = EventBytes.MaxPayloadBytes - (16 * 1024);
@@ -31,13 +31,12 @@ internal sealed class StepRunner(
         new(status) { Step = step, Detail = reason.Length > 1024 ? reason[..1024] : reason };
 
     /// <summary>Returns the bytes for <see cref="StepResult.Reply"/>.</summary>
-    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, LossPolicy losses, object? reply)
+    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, StateMachineApi machine, object? reply)
     {
         if (reply is Task)
             throw new InvalidOperationException(
                 "A handler returned a task as its reply. Declare it with CommandAsync, or do asynchronous work in an effect.");
-        using var check = new PayloadCheckScope(losses.Replies);
-        return reply is null ? [] : UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
+        return reply is null ? [] : EntityMessages.EncodeReply(serialization, machine, reply);
     }
 
     /// <summary>Returns the aggregate's only command if its handler is asynchronous; otherwise null.</summary>
@@ -129,7 +128,7 @@ internal sealed class StepRunner(
             refusal = Conflict(outcome.Part.Id, VersionOf(before), step.Expected);
         if (refusal is not null)
             return refusal;
-        outcome.Results.Add(new StepResult(step.Index, EncodeReply(serialization, losses, reply), VersionOf(outcome.After)));
+        outcome.Results.Add(new StepResult(step.Index, EncodeReply(serialization, machine, reply), VersionOf(outcome.After)));
         return null;
     }
 

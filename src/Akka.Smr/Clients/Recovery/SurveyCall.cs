@@ -9,7 +9,6 @@ namespace Akka.Smr.Clients.Recovery;
 /// <param name="Addresses">The nodes to ask.</param>
 /// <param name="IsSettled">Returns true for a report after which its replica is not asked again.</param>
 /// <param name="Caller">Receives the last report of each replica that answered, sorted by name.</param>
-[ExtensionApi]
 internal sealed record SurveyRequest(
     RecoveryRequest Message, IReadOnlyList<string> Addresses, Predicate<SurvivorReport> IsSettled, RequestCompletion Caller) : ILocalMessage
 {

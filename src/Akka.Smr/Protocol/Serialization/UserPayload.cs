@@ -88,8 +88,12 @@ internal static class UserPayload
     /// Serializes an object with its enum values as names, including those in an envelope. Use it for bytes that a single node chooses.
     /// It writes the fourth format for readers of the second. Bytes that every replica computes must have the format of their entry.
     /// </summary>
+    public static byte[] EncodeByName(Akka.Serialization.Serialization serialization, object? message) =>
+        EncodeByName(serialization, message, PayloadUse.Request);
+
+    /// <summary>Serializes an object with its enum values as names, for another use than a request or in another format.</summary>
     public static byte[] EncodeByName(
-        Akka.Serialization.Serialization serialization, object? message, PayloadUse use = PayloadUse.Request,
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use,
         PayloadFormatVersion format = PayloadFormatVersion.Second) =>
         message is null ? NullPayload : EncodeByName(0, serialization, message, use, format);
 

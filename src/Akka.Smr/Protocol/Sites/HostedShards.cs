@@ -1,5 +1,3 @@
-using Akka.Smr.Runtime;
-
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>
@@ -9,7 +7,6 @@ namespace Akka.Smr.Protocol.Sites;
 /// <param name="Region">The region's name.</param>
 /// <param name="InitialShards">The region's initial shard count.</param>
 /// <param name="Numbers">The numbers of the groups, sorted. They can include group 0.</param>
-[ExtensionApi]
 internal sealed record HostedShards(string Region, int InitialShards, IReadOnlyList<int> Numbers)
 {
     public bool Equals(HostedShards? other) =>

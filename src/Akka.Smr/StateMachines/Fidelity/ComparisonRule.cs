@@ -1,9 +1,6 @@
-using Akka.Smr.Runtime;
-
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>The differences that a <see cref="StateComparison"/> reports.</summary>
-[ExtensionApi]
 internal enum ComparisonRule
 {
     /// <summary>All except those of caches; see <see cref="PrivateField.IsCacheIn"/>.</summary>

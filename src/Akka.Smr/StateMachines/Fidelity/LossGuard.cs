@@ -1,7 +1,6 @@
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
 using Newtonsoft.Json.Converters;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -13,7 +12,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// </summary>
 /// <param name="rule">The differences that count.</param>
 /// <param name="onPrivateLoss">Receives a difference that no public member shows, or that is tolerated. Null logs it.</param>
-[ExtensionApi]
 internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivateLoss = null) : IPayloadCheck
 {
     private const string HowToTolerate = "To send it without this content, set lossy-state = warn.";

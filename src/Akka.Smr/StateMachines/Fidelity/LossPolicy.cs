@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Fidelity;
 
@@ -10,7 +9,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// Until <see cref="Attach"/> is called, as in a test without a replica, every loss blocks. After that call it is thread-safe, because the
 /// snapshot store verifies parts on its own thread.
 /// </summary>
-[ExtensionApi]
 internal sealed class LossPolicy
 {
     private readonly ConcurrentDictionary<string, bool> _reported = new(StringComparer.Ordinal);

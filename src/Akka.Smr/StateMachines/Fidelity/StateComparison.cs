@@ -11,7 +11,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// Compares an object with its deserialized copy, including private fields and comparers. It ignores the order of sets and dictionaries,
 /// the types of collections, shared references, services (<see cref="KnownTypes"/>) and transient members. It is thread-safe.
 /// </summary>
-[ExtensionApi]
 internal static class StateComparison
 {
     private const int MaxEvidentDepth = 3;

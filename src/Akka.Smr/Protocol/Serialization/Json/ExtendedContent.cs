@@ -1,5 +1,4 @@
 using System.Runtime.Serialization;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
@@ -7,7 +6,6 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// Marks JSON that versions before 1.2.0 would read with other values: they skip a private member with <c>[JsonInclude]</c>, and take the
 /// text of a <c>JsonNode</c> for a string value. The mark is a comment after the JSON, which those versions refuse.
 /// </summary>
-[ExtensionApi]
 internal static class ExtendedContent
 {
     /// <summary>Starts with a tab, so it occurs in no JSON string and is not part of the <see cref="ComparisonForm"/>.</summary>

@@ -1,0 +1,78 @@
+using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Extensibility;
+
+/// <summary>Serializes the messages of a state machine's entities, with the payload format and the loss check of each use.</summary>
+[ExtensionApi]
+internal static class EntityMessages
+{
+    /// <summary>Serializes a message inside the payload that is being written, such as a command in its envelope.</summary>
+    public static byte[] EncodeNested(Akka.Serialization.Serialization serialization, object? message) =>
+        UserPayload.Encode(serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
+
+    /// <summary>Like <see cref="EncodeNested"/>, with the loss check for data that is imported from another system.</summary>
+    public static byte[] EncodeImported(Akka.Serialization.Serialization serialization, object? message)
+    {
+        using var check = new PayloadCheckScope(LossGuard.Imports);
+        return EncodeNested(serialization, message);
+    }
+
+    /// <summary>Serializes a reply that only this replica computes. Throws if it has a loss that the group refuses.</summary>
+    public static byte[] EncodeReply(Akka.Serialization.Serialization serialization, StateMachineApi machine, object reply)
+    {
+        using var check = new PayloadCheckScope(machine.Losses.Replies);
+        return UserPayload.EncodeByName(serialization, reply, PayloadUse.Reply);
+    }
+
+    /// <summary>Serializes a message of a decision, so that all of the group's replicas read the same from it.</summary>
+    public static byte[] EncodeDecided(Akka.Serialization.Serialization serialization, StateMachineApi machine, object message)
+    {
+        using var comparers = ComparerScope.OmitIf(machine.MayHaveEarlierReplicas);
+        return UserPayload.EncodeByName(serialization, message);
+    }
+
+    /// <summary>Deserializes a message of a logged decision. No setting tolerates a comparer that this node lacks.</summary>
+    public static object? DecodeDecided(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> message)
+    {
+        using var comparers = ComparerScope.Require();
+        return UserPayload.Decode(serialization, message);
+    }
+
+    /// <summary>Compares a message with its deserialized copy. Throws if the group refuses the loss, and otherwise reports it.</summary>
+    public static void CheckLoss(
+        Akka.Serialization.Serialization serialization, StateMachineApi machine, object original, object read, string purpose)
+    {
+        if (read.GetType() != original.GetType() || StateComparison.Find(original, read) is not { } loss)
+            return;
+        loss = loss with { IsOfBoundSerializer = serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer };
+        if (machine.Losses.Refuses(loss))
+            throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}");
+        machine.Losses.ReportMessage(loss, purpose);
+    }
+
+    /// <summary>Returns the error about a stored member that the message's class lacks; null if there is none.</summary>
+    public static Exception? FindUnknownMember(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> message)
+    {
+        try
+        {
+            UserPayload.Decode(serialization, UserPayload.MarkAsState(serialization, message.ToArray()));
+            return null;
+        }
+        catch (UnknownMemberException unknown)
+        {
+            return unknown;
+        }
+    }
+
+    /// <summary>
+    /// Members are asked once about each type. An earlier version may read a type only without <see cref="ExtendedContent"/>, so a message
+    /// with such content is checked under a second type, which no message can have.
+    /// </summary>
+    public static Type CheckedTypeOf(object message, byte[] bytes) =>
+        ExtendedContent.IsIn(bytes) ? message.GetType().MakeByRefType() : message.GetType();
+}

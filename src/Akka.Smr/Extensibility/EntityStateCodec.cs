@@ -1,0 +1,124 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.Extensibility;
+
+/// <summary>Serializes the states of a state machine's entities. It chooses the payload format and applies <c>lossy-state</c>.</summary>
+/// <param name="serialization">The actor system's serialization.</param>
+/// <param name="type">The type of the states.</param>
+/// <param name="machine">The state machine whose policy on losses applies; null to refuse every loss.</param>
+[ExtensionApi]
+internal sealed class EntityStateCodec(Akka.Serialization.Serialization serialization, Type type, StateMachineApi? machine = null)
+{
+    private readonly StateCodec _states = new(serialization, type);
+    private readonly LossPolicy _losses = machine?.Losses ?? new LossPolicy();
+
+    /// <summary>Returns true if bytes that contain states may have a comparer, which versions before 1.2.0 skip.</summary>
+    public static bool MayHaveComparers(ReadOnlySpan<byte> bytes) => ComparerMarks.MayBeIn(bytes);
+
+    /// <summary>
+    /// Serializes a state. The bytes replace the objects, so they are deserialized once as a check. Throws
+    /// <see cref="UnreadablePartException"/> if that fails, and <see cref="LossyStateException"/> if they lack content that must not be
+    /// lost. Exceptions from the state's serializer propagate.
+    /// </summary>
+    /// <param name="state">The state.</param>
+    /// <param name="omitsMembers">True to write what version 1.1 does, unless that loses more.</param>
+    /// <param name="omitsComparers">True while a replica of an earlier version may read the bytes.</param>
+    public byte[] Encode(object? state, bool omitsMembers, bool omitsComparers)
+    {
+        var (bytes, loss) = EncodeInFourthFormat(state, omitsComparers);
+        if (omitsMembers && MayHaveComparers(bytes) && TryEncodeWithoutComparers(state) is { } earlier)
+            (bytes, loss) = earlier;
+        _losses.Enforce(loss);
+        return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;
+    }
+
+    /// <summary>Serializes an initial state in full, for a group that may have earlier replicas, and as version 1.1 does.</summary>
+    public (byte[] Complete, byte[] Compatible, byte[] Earlier) EncodeForAllVersions(object? state)
+    {
+        var complete = UserPayload.EncodeByName(serialization, state);
+        using var comparers = ComparerScope.OmitIf(true);
+        var compatible = UserPayload.EncodeByName(serialization, state);
+        var earlier = compatible;
+        try
+        {
+            // A member of version 1.1 must recognize a state that it cannot restore from the bytes.
+            earlier = UserPayload.EncodeByNameInSecondFormat(serialization, state);
+            if (_states.FindLoss(state, compatible) is not null)
+                compatible = earlier;
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            // Version 1.1 cannot store this state, so it has logged no decision with it.
+        }
+
+        return (complete, compatible, earlier);
+    }
+
+    /// <summary>Deserializes a state. Throws <see cref="UnreadableStateException"/> if this node cannot, although others may.</summary>
+    public object? Decode(ReadOnlyMemory<byte> state)
+    {
+        try
+        {
+            return _states.Decode(state);
+        }
+        catch (UnreadablePartException unreadable)
+        {
+            throw new UnreadableStateException(unreadable);
+        }
+    }
+
+    /// <summary>Describes what the initial state of a class loses in serialization; null if nothing.</summary>
+    /// <exception cref="InvalidOperationException">The state cannot be deserialized.</exception>
+    public string? FindInitialLoss(object? state, Type entity)
+    {
+        try
+        {
+            return _states.FindLoss(state, UserPayload.EncodeByName(serialization, state))?.Message;
+        }
+        catch (UnreadablePartException unreadable)
+        {
+            throw new InvalidOperationException(
+                $"The state of {entity.Name} can't be used: {unreadable.Message} {UnreadablePartException.RemedyForLiveState}", unreadable);
+        }
+    }
+
+    private (byte[] Bytes, StateLoss? Loss) EncodeInFourthFormat(object? state, bool omitsComparers)
+    {
+        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
+        using var comparers = ComparerScope.OmitIf(omitsComparers);
+        var bytes = UserPayload.MarkAsState(serialization, UserPayload.EncodeByName(serialization, state));
+        return (bytes, _states.FindLoss(state, bytes));
+    }
+
+    /// <summary>Returns the state as another replica may have stored it before the upgrade; null if none can have.</summary>
+    private (byte[] Bytes, StateLoss? Loss)? TryEncodeWithoutComparers(object? state)
+    {
+        try
+        {
+            var earlier = EncodeInFourthFormat(state, omitsComparers: true);
+            return earlier.Loss is { } loss && _losses.Refuses(loss) ? null : earlier;
+        }
+        catch (UnreadablePartException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the bytes that version 1.1 stores; null if they would lose more than the fourth format does.</summary>
+    private byte[]? TryEncodeInSecondFormat(object? state, StateLoss? tolerated)
+    {
+        try
+        {
+            var bytes = UserPayload.MarkAsState(serialization, UserPayload.EncodeByNameInSecondFormat(serialization, state));
+            return _states.FindLoss(state, bytes)?.Member == tolerated?.Member ? bytes : null;
+        }
+        catch (UnreadablePartException)
+        {
+            return null;
+        }
+    }
+}
