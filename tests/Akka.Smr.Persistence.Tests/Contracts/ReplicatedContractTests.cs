@@ -1,5 +1,6 @@
 using Akka.Persistence.Log.Tests.Contracts;
 using Akka.Smr.Persistence.Tests.Support;
+using Xunit;
 
 namespace Akka.Smr.Persistence.Tests.Contracts;
 
