@@ -148,7 +148,7 @@ public sealed class OperationsTests : IDisposable
         var node = group.Follower();
         TableGroup.Done(group.Await(group[node].RemoveMember(node)));
         var system = group.World[node].System;
-        Smr.Get(system).StopReplica(TableGroup.Name, [SimulatedGroup.AddressOf("n1")]);
+        Smr.Get(system).Running(TableGroup.Name).StopReplica([SimulatedGroup.AddressOf("n1")]);
         group.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.Single(group.Files(node).List());
 
