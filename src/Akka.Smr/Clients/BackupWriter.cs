@@ -3,7 +3,6 @@ using Akka.Event;
 using Akka.Shared;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

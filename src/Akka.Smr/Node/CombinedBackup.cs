@@ -1,7 +1,6 @@
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
 
