@@ -19,6 +19,14 @@ internal abstract class ReplicaComponent
     {
     }
 
+    /// <summary>
+    /// Called in any role when this replica learns which member leads, which may be the same member as before. It runs while the core's
+    /// effects are executed, so it must not step the core.
+    /// </summary>
+    public virtual void OnLeaderKnown()
+    {
+    }
+
     /// <summary>Called when this replica leads, and has applied the entries of earlier terms. It may step the core.</summary>
     public virtual void OnLeaderReady()
     {

@@ -286,7 +286,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
             // Send this step's refusals first, so that the refused proxies also get the notification.
             SendAnswers();
             Host.Replies.AnnounceLeader(Leader);
-            _components.AdminRequests.OnSuccessorKnown();
+            foreach (var component in _components.All)
+                component.OnLeaderKnown();
         }
 
         Host.Publish(

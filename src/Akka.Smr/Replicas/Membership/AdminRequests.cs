@@ -88,7 +88,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     }
 
     /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
-    public void OnSuccessorKnown()
+    public override void OnLeaderKnown()
     {
         if (_awaitsSuccessor)
             ConfirmShutdown();
