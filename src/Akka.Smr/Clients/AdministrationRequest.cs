@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>An admin request.</summary>
-/// <param name="Message">One of the messages of <c>Protocol/Administration.cs</c>.</param>
+/// <param name="Message">The request to the replica. <see cref="AdministrationCall"/> must know the type of its reply.</param>
 /// <param name="Caller">
 /// The completion target. On success the value is the replica's reply for a read-only request, and true for any other.
 /// </param>
@@ -18,5 +18,5 @@ internal sealed record AdministrationRequest(ISmrMessage Message, RequestComplet
     public bool IsReadOnly => Message is GetStatus or GetDigest or GetLog or ReadBackup;
 
     /// <summary>True if only the leader can execute the request.</summary>
-    public bool IsForLeader => !IsReadOnly && Message is not (DemandSnapshot or ReplaceState or AcceptResults);
+    public bool IsForLeader => Message is ILeaderRequest;
 }
