@@ -45,7 +45,7 @@ internal sealed class BackupHandler(
                 Prepare(request, requester);
                 break;
             case BackupStep.Pause:
-                requester.Tell(Pause(request), _host.Me);
+                Pause(request, requester);
                 break;
             case BackupStep.Cut:
                 Cut(request, requester);
@@ -152,11 +152,12 @@ internal sealed class BackupHandler(
         { IsRetryable = true };
     }
 
-    private ISmrMessage Pause(ReadBackup request) =>
+    private void Pause(ReadBackup request, IActorRef requester) => requester.Tell(
         _pins.OfCaller(request.Id) is not null ? Refusal("The request is a late duplicate.")
         : cuts.IsReadyIn(request.Token) && cuts.Pause(request.Id, _host.Settings.Backup.MaxPause) is { } pause
             ? EmptyPart with { Token = pause }
-        : Refusal(LeaderChanged);
+        : Refusal(LeaderChanged),
+        _host.Me);
 
     private void Cut(ReadBackup request, IActorRef requester)
     {
