@@ -2,8 +2,10 @@ using System.ComponentModel;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Aggregates;
 
@@ -16,8 +18,10 @@ namespace Akka.Smr.Aggregates;
 /// which its move has started; the move is complete when no group has a joining or leaving node. A plan that is too large for one reply is
 /// read afterwards in pages, each with its own timeout, and may include later changes.
 /// </remarks>
-public sealed partial class RegionClient
+public sealed class RegionClient
 {
+    private const int ShardsAskedAtOnce = 32;
+
     private readonly Smr _smr;
     private readonly string _region;
     private readonly SmrClient _coordinator;
@@ -99,6 +103,25 @@ public sealed partial class RegionClient
     private Task<SmrResult<RegionPlan>> Execute(object command, CancellationToken cancellationToken) =>
         PlanRequest.Ask<RegionPlan>(_coordinator, command, MessageKind.Command, cancellationToken);
 
+    private async Task<string?> WarningOf(RegionPlan plan, RegionGroup shard, RegionNode node, CancellationToken cancellationToken)
+    {
+        var groups = RegionExtension.Of(_smr.System).GroupsOf(_region);
+        groups.Proxy(shard.Number, plan.AddressesOf(shard));
+        string? warning;
+        try
+        {
+            var status = await _smr.Client(groups.NameOf(shard.Number))
+                .StatusOf(new GroupMember(node.Name, node.Address, MemberKinds.Voter), cancellationToken).ConfigureAwait(false);
+            warning = status.HandlerChangeWarning ?? (status.ReplicatesDecisions ? null : "It has not reached the switch to decisions.");
+        }
+        catch (SmrRejectedException failure)
+        {
+            warning = $"It did not report its status: {failure.Message}";
+        }
+
+        return warning is null ? null : $"Shard {shard.Number} on {node.Name}: {warning}";
+    }
+
     /// <summary>The former name of <see cref="PauseRebalancing"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SmrResult<RegionPlan>> Hold(CancellationToken cancellationToken = default) => PauseRebalancing(cancellationToken);
@@ -120,4 +143,138 @@ public sealed partial class RegionClient
     /// <summary>The former name of <see cref="GetLoad"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SmrResult<RegionLoad>> Load(CancellationToken cancellationToken = default) => GetLoad(cancellationToken);
+
+    /// <summary>
+    /// Writes a backup of all shards to one file, with their aggregates, sessions, timers, effects and events, while the region keeps
+    /// running. The backup is one consistent cut, also during a split or merge: it has every command that was acknowledged before the call,
+    /// and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the cut is
+    /// fixed; see <see cref="BackupSettings.MaxPause"/>. Restore the file with <see cref="RegionSettings.RestoreFrom"/>.
+    /// The file also holds, in the same cut, the journal of the region's history, the other regions of this node that use that journal, and
+    /// every region that has shared a transaction with one of them. Each is restored from this file under its own name.
+    /// </summary>
+    /// <param name="file">
+    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing backup or empty file is replaced.
+    /// A leading <c>~</c> is the home directory.
+    /// </param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The description of the backup, with the position of each shard.</returns>
+    /// <exception cref="SmrRejectedException">A group has no leader, or a replica could not deliver its data.</exception>
+    /// <exception cref="IOException">The file can't be written, or it exists and is not a backup.</exception>
+    public Task<BackupInfo> Backup(string file, BackupOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(file);
+        return _groups.Backups.ToFile(file, options ?? new(), cancellationToken);
+    }
+
+    /// <summary>
+    /// Like <see cref="Backup(string, BackupOptions, CancellationToken)"/>, but writes to a stream. Nothing is written until the cut is
+    /// fixed. After a later failure, the stream holds data that <see cref="SmrBackups"/> and a restore refuse.
+    /// </summary>
+    /// <param name="destination">The stream. It need not be seekable, and is neither flushed nor closed.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The description of the backup, with the position of each shard.</returns>
+    public Task<BackupInfo> Backup(Stream destination, BackupOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        return _groups.Backups.ToStream(destination, options ?? new(), cancellationToken);
+    }
+
+    /// <summary>
+    /// Resumes the timers and effects of all shards of a restored region, and allows splits and merges again. It is idempotent, and is done
+    /// only when every shard has been restored and has resumed. It is rejected if a transaction with another region is partly applied.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
+        new RegionBackup(_coordinator, _groups).Resume(acceptsPartialTransactions: false, cancellationToken);
+
+    /// <summary>
+    /// Switches a region that version 1.0.0 has created to decisions: from then on, only a shard's leader runs command handlers. The
+    /// switch cannot be undone, and is rejected until all members of group 0 are upgraded. Each shard switches shortly afterwards. Command
+    /// handlers may change once <see cref="GetDecisions"/> reports that they may. A new region needs no switch.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<RegionPlan>> ReplicateDecisions(CancellationToken cancellationToken = default) =>
+        Execute(new EnableDecisions(OnlyIfNew: false), cancellationToken);
+
+    /// <summary>Asks every member of every shard whether a deployment may change command handlers.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<RegionDecisions> GetDecisions(CancellationToken cancellationToken = default)
+    {
+        var result = await Plan(cancellationToken).ConfigureAwait(false);
+        if (result is not { IsDone: true, Value: { } plan })
+            return new RegionDecisions(IsSwitched: false, [$"The plan of the region could not be read: {result.Detail}"]);
+        if (!plan.ReplicatesDecisions)
+            return new RegionDecisions(IsSwitched: false, ["The region has not been switched to decisions."]);
+
+        List<string> warnings = [];
+        foreach (var shards in plan.Groups.Where(static group => group.Number > 0).Chunk(ShardsAskedAtOnce))
+        {
+            var asked = shards.SelectMany(shard => shard.Members.Select(plan.Find).OfType<RegionNode>().Select(
+                node => WarningOf(plan, shard, node, cancellationToken)));
+            warnings.AddRange((await Task.WhenAll(asked).ConfigureAwait(false)).OfType<string>());
+        }
+
+        return new RegionDecisions(IsSwitched: true, warnings);
+    }
+
+    /// <summary>
+    /// Asks the replicas of group 0 and of all known shards what they hold; see <see cref="SmrClient.InspectSurvivors"/>. It changes
+    /// nothing and needs no leader.
+    /// </summary>
+    /// <param name="addresses">The addresses of other nodes to ask, such as nodes that have moved.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="ArgumentException">An address is malformed.</exception>
+    /// <exception cref="SmrRejectedException">A group that has its majority did not answer.</exception>
+    public Task<RegionRecoveryPlan> InspectSurvivors(
+        IReadOnlyList<string>? addresses = null, CancellationToken cancellationToken = default) =>
+        new RegionRecovery(_coordinator, _groups, progress: null, cancellationToken).Inspect(addresses ?? []);
+
+    /// <summary>
+    /// Recovers group 0 and every shard that has lost its majority, as <see cref="SmrClient.Recover"/> does, and reconciles the plan with
+    /// the slices that the shards hold. <b>Commands that only the missing nodes have are lost.</b> Intact shards keep serving. If the call
+    /// fails or is interrupted, repeat it: recovered shards serve nothing until one call has completed. Their timers and effects stay
+    /// suspended until <see cref="ResumeAfterRestore"/>.
+    /// </summary>
+    /// <param name="plan">The result of <see cref="InspectSurvivors"/>.</param>
+    /// <param name="options">The operator's confirmation. Its members are those of group 0.</param>
+    /// <param name="progress">Receives a sentence for each step.</param>
+    /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
+    /// <exception cref="ArgumentException">The plan is for another region, or the options lack the confirmation.</exception>
+    /// <exception cref="SmrRejectedException">
+    /// The region needs no recovery, or the recovery has not finished, for example because it would lose whole aggregates without
+    /// <see cref="RecoveryOptions.AcceptLossOfShards"/>. The message has the remedy.
+    /// </exception>
+    public Task<RegionRecoveryReport> Recover(
+        RegionRecoveryPlan plan, RecoveryOptions options, IProgress<string>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        var region = _groups.Settings.Name;
+        if (plan.Region != region)
+            throw new ArgumentException($"The plan is for the region \"{plan.Region}\", and not for \"{region}\".", nameof(plan));
+        RecoveryOptions.Check(options);
+        return plan.NeedsRecovery
+            ? new RegionRecovery(_coordinator, _groups, progress, cancellationToken).Recover(plan, options)
+            : Task.FromException<RegionRecoveryReport>(new SmrRejectedException(
+                SmrRejection.InvalidChange,
+                $"The region \"{region}\" needs no recovery: all its groups have a majority of their members."));
+    }
+
+    /// <summary>
+    /// Lists the region's locks and unconfirmed commits. It lists what it can while shards have no majority, and names those shards. Each
+    /// of them delays the call by up to twice <c>group.request-timeout</c>.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<SmrResult<TransactionReport>> GetTransactions(CancellationToken cancellationToken = default) =>
+        TransactionSurvey.Read(_coordinator, _groups, cancellationToken);
+
+    /// <summary>
+    /// Like <see cref="ResumeAfterRestore"/>, but goes on although the regions were restored to different moments, or although one of them
+    /// cannot be read. <b>Transactions between them may stay partly applied.</b> A warning names the shards and the time. It also
+    /// accepts a loss that a transaction has found after the resume.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<bool>> ResumeWithPartialTransactions(CancellationToken cancellationToken = default) =>
+        new RegionBackup(_coordinator, _groups).Resume(acceptsPartialTransactions: true, cancellationToken);
 }

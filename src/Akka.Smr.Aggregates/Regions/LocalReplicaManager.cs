@@ -1,9 +1,12 @@
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -14,7 +17,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// voted. The local replica of group 0 is therefore not stopped until the group has answered a command from this node. If the group does
 /// not answer, a replica is started from whatever is in local storage.
 /// </remarks>
-internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
+internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     private readonly OrphanedShardTracker _orphans = new(settings.NodeName, settings.EraseAfter);
     private readonly RestoreSource _restore = new(settings, smr);
@@ -26,6 +29,13 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
 
     // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
+
+    // The member list of each running replica. A standby's replicas of one group must all have the same.
+    private readonly Dictionary<int, IReadOnlyList<MemberAddress>> _running =
+        smr.HasReplica(groups.NameOf(0)) ? new() { [0] = settings.CoordinatorMembers } : [];
+
+    // The arguments of the last call of LeavePlan; null while the plan applies.
+    private (SiteView View, RegionPlan Plan)? _site;
 
     /// <summary>The stored origin of this node's shards; null if the node stores none.</summary>
     public RegionOrigin? Origin { get; } = RegionOrigin.For(smr.System, groups.ForCoordinator());
@@ -115,6 +125,59 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     {
         _orphans.Complete(isClean, Now);
         ApplyPlan(plan, plan);
+    }
+
+    /// <summary>Follows the site's role in place of the plan, until <see cref="ReturnToPlan"/>.</summary>
+    /// <param name="view">The site's role and cuts.</param>
+    /// <param name="plan">The latest plan, which lists the shards that exist.</param>
+    public void LeavePlan(SiteView view, RegionPlan plan)
+    {
+        (_site, _isRegistered) = ((view, plan), false);
+        if (view.HaltedShardsOf(settings.Name) is var (initialShards, numbers))
+            StartHalted(initialShards, numbers);
+        if (view.Role is SiteRole.Starting or SiteRole.Halted)
+        {
+            _orphans.Track([], Now, TimeSpan.Zero);
+            return;
+        }
+
+        var placement = groups.Standby!;
+        var shards = ShardsAtStandby(view, plan);
+        var wanted = shards.Keys.Prepend(0).Where(placement.IsHere).ToList();
+
+        // While the site changes its role, any replica may be needed for a majority.
+        if (view.Role == SiteRole.Standby)
+        {
+            foreach (var (number, members) in _running.ToList())
+            {
+                if (!wanted.Contains(number))
+                    StopReplica(number, placement.AddressesOf(number));
+                else if (!members.SequenceEqual(placement.MembersOf(number)))
+                    UpdateMembers(number, groups.ForStandby(number, replicatesDecisions: false));
+            }
+        }
+
+        foreach (var number in wanted.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
+        {
+            var parameters = shards.GetValueOrDefault(number) ?? new ShardParameters(0, ReplicatesDecisions: false);
+            var outline = new RegionPlan { FoundedWith = parameters.InitialShards, Slices = [.. shards.Keys] };
+            TryStartReplica(number, groups.ForStandby(number, parameters.ReplicatesDecisions), outline);
+        }
+
+        if (shards.Count > 0)
+            ReportHosted(shards.Values.First().InitialShards);
+        TrackUnplacedCopies(view);
+    }
+
+    /// <summary>Follows the plan again.</summary>
+    /// <param name="before">The plan with the standby's placement.</param>
+    /// <param name="plan">The plan, which lists this site's nodes.</param>
+    public void ReturnToPlan(RegionPlan before, RegionPlan plan)
+    {
+        _site = null;
+        foreach (var number in _running.Keys.Where(number => number > 0 && plan.Find(number) is null).ToList())
+            StopReplica(number, groups.Standby!.AddressesOf(number));
+        ApplyPlan(before with { ReplicatesDecisions = false }, plan);
     }
 
     /// <summary>
@@ -208,5 +271,44 @@ internal sealed partial class LocalReplicaManager(Smr smr, RegionSettings settin
     {
         groups.Node.UpdateMembers(replica);
         _running[number] = replica.Members;
+    }
+
+    private void ReportHosted(int initialShards) => groups.Node.ReportHosted(initialShards, [.. _running.Keys.Order()]);
+
+    /// <summary>Starts the replicas that ran before a restart. They only read their storage, and report it to a promotion.</summary>
+    private void StartHalted(int initialShards, IReadOnlyList<int> numbers)
+    {
+        var outline = new RegionPlan { FoundedWith = initialShards, Slices = numbers };
+        foreach (var number in numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
+            TryStartReplica(number, groups.ForStandby(number, replicatesDecisions: false), outline);
+    }
+
+    /// <summary>Returns the shards of the cuts and of the plan. A node may lack either, after a restart or in a new role.</summary>
+    private SortedDictionary<int, ShardParameters> ShardsAtStandby(SiteView view, RegionPlan plan)
+    {
+        var shards = new SortedDictionary<int, ShardParameters>();
+        var parameters = new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions);
+        foreach (var shard in RestoredPlan.ShardsOf(plan).Where(shard => !shard.IsUnused || !view.HasCopies))
+            shards[shard.Number] = parameters;
+        foreach (var (name, json) in view.GroupsToCopyOf(settings.Name))
+        {
+            if (groups.NumberOf(name) is { } number and > 0 && !shards.ContainsKey(number))
+                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json)!;
+        }
+
+        return shards;
+    }
+
+    /// <summary>
+    /// Schedules the erasure of the shards that this node may have hosted as a primary, once the standby has them on other nodes. Data that
+    /// the operator has discarded is erased soon, because it would keep the node from joining the shard again.
+    /// </summary>
+    private void TrackUnplacedCopies(SiteView view)
+    {
+        _orphans.Track(
+            [.. view.CopiedGroupsOf(settings.Name).Select(name => groups.NumberOf(name) ?? 0)
+                .Where(number => number > 0 && !groups.Standby!.IsHere(number))],
+            Now,
+            view.IsRejoined && settings.BeaconInterval < settings.EraseAfter ? settings.BeaconInterval : settings.EraseAfter);
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
@@ -12,12 +13,14 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Backs up a region as if all its groups had crashed at the same moment. Handovers survive such a crash, so they need not be stopped: the
 /// restored region continues them. The plan at that moment is known because it has the same version before and after the cut.
 /// </summary>
-internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups groups) : IBackupRegion
+internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) : IBackupRegion
 {
     // The shards may disagree about their slices until then, and a timer that fires in a shard that is out of service is lost.
     private const string Unfinished = "A recovery has not finished. Inspect the survivors and recover the region first.";
 
     public string History => groups.Settings.History;
+
+    private string Region => groups.Settings.Name;
 
     public async Task<BackupScope> Describe(CancellationToken cancellationToken)
     {
@@ -122,4 +125,21 @@ internal sealed partial class RegionBackup(SmrClient coordinator, RegionGroups g
 
     private SmrRejectedException Rejected(string purpose, string cause) =>
         new(SmrRejection.Unavailable, $"Cannot {purpose} the region \"{groups.Settings.Name}\". {cause}");
+
+    /// <summary>
+    /// Compares a restored region with the others, and lets it take part in transactions. Throws if one is partly applied.
+    /// </summary>
+    private async Task VerifyTransactions(RegionPlan plan, bool acceptsLoss, CancellationToken cancellationToken)
+    {
+        var comparison = new RestoreComparison(coordinator.System, groups, plan, cancellationToken);
+        var (own, findings) = await comparison.WithAllRegions().ConfigureAwait(false);
+        if (findings.Problem() is { } problem)
+        {
+            if (!acceptsLoss)
+                throw Rejected("resume", $"{problem} {RestoreComparison.Remedy(Region)}");
+            Logging.GetLogger(coordinator.System, typeof(RegionBackup)).Warning("Region {0} resumes, as requested. {1}", Region, problem);
+        }
+
+        await comparison.Confirm(own, findings).ConfigureAwait(false);
+    }
 }

@@ -18,12 +18,14 @@ namespace Akka.Smr.Aggregates.Regions;
 /// requests are buffered and the old shard is sent <see cref="GetSliceOwner"/>. When it replies, all earlier requests have been executed or
 /// redirected.
 /// </remarks>
-internal sealed partial class RoutingTable(
+internal sealed class RoutingTable(
     IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting, BootstrapRecorder recorder)
 {
     // A batch takes a few writes, and so do this many lookups. Only a longer batch is worth a timer, which is slower than a write.
     private const int ImmediateLookups = 4;
     private static readonly TimeSpan BackoffStep = TimeSpan.FromMilliseconds(5);
+
+    private const int ImmediateRedirects = 2;
 
     private readonly Route[] _routes = new Route[Slices.Count];
     private readonly Dictionary<int, IActorRef> _shards = [];
@@ -110,6 +112,22 @@ internal sealed partial class RoutingTable(
         ShardOf(route.Shard).Submit(new GetSliceOwner(lookup.Slice), MessageKind.Command, new ActorCompletion(region, lookup));
     }
 
+    /// <summary>Sends a query to the shard that may have its slice, or rejects it at its deadline.</summary>
+    public void Resend(RedirectedQuery redirected, TimeSpan now)
+    {
+        var (request, shard) = redirected;
+        if (now < request.Deadline)
+        {
+            ShardOf(shard).Submit(request.Message, MessageKind.None, request, request.Span);
+            return;
+        }
+
+        request.Answer(Results.Rejected(
+            SmrRejection.Unavailable,
+            $"The aggregate was moving to another shard of the region \"{groups.Settings.Name}\" when this site last received a cut. "
+            + "Try again later, and check the standby's lag."));
+    }
+
     private bool IsAheadOfPlan(int slice) =>
         Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);
 
@@ -164,6 +182,27 @@ internal sealed partial class RoutingTable(
 
     private void SendWaiting(TimeSpan now) => waiting.RemoveWhere(request => now < request.Deadline && TrySend(request, now));
 
+    /// <summary>
+    /// Follows the redirect of a query at a site that takes no commands, where no shard can confirm a slice's owner. Such queries have no
+    /// order to keep, so each finds its own way.
+    /// </summary>
+    private void FollowRedirect(RoutedRequest request, WrongShard redirect, TimeSpan now)
+    {
+        // A slice that has left its source may have arrived at the target. The replicas of the two also apply a cut at different times.
+        var attempts = ++request.Redirects;
+        var target = Plan.Handovers.FirstOrDefault(handover => handover.Slices.Contains(request.Slice))?.To;
+        var shard = redirect.Shard > 0 ? redirect.Shard
+            : attempts % 2 == 1 && target is { } to && MayExist(to) ? to : Plan.Slices[request.Slice];
+        var next = new RedirectedQuery(request, shard);
+        if (attempts <= ImmediateRedirects)
+            Resend(next, now);
+        else
+            timers.StartSingleTimer(
+                request, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * attempts, _settings.RetryInterval.Ticks)));
+
+        bool MayExist(int number) => groups.Site.IsInCut(groups.NameOf(number));
+    }
+
     /// <summary>A lookup of a slice's owner.</summary>
     /// <param name="Slice">The slice.</param>
     /// <param name="Attempts">The number of unsuccessful attempts.</param>
@@ -175,4 +214,7 @@ internal sealed partial class RoutingTable(
     /// </param>
     /// <param name="UsedUntil">The time by which all requests sent on this route are complete.</param>
     private record struct Route(int Shard, bool IsResolving, TimeSpan UsedUntil);
+
+    /// <summary>A query, and the shard to ask next.</summary>
+    internal sealed record RedirectedQuery(RoutedRequest Request, int Shard) : INoSerializationVerificationNeeded;
 }
