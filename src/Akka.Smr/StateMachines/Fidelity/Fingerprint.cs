@@ -102,7 +102,7 @@ internal static class Fingerprint
         : BitConverter.DoubleToUInt64Bits(number);
 
     // The whole part and the first 18 decimal places, neither of which depends on the scale.
-    private static ulong OfDecimal(decimal number)
+    public static ulong OfDecimal(decimal number)
     {
         var whole = decimal.Truncate(number);
         return (ulong)(Int128)whole + Mix((ulong)(long)((number - whole) * 1_000_000_000_000_000_000m));
@@ -142,7 +142,7 @@ internal static class Fingerprint
             {
                 if (value is Enum)
                     Include(model);
-                IsSample |= value is Enum or string { Length: > MaxCharacters };
+                IsSample |= value is string { Length: > MaxCharacters } || ScalarContent.ExceedsSample(value);
                 return OfScalar(value);
             }
 
@@ -156,7 +156,14 @@ internal static class Fingerprint
             var (plan, hash) = (model.FingerprintPlan, 0UL);
             IsSample |= tracksShape && (plan.StoredFields is not [] || (plan.Members is [] && !plan.HasShape));
             foreach (var member in plan.Members)
-                hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
+            {
+                var next = Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1);
+
+                // Null and zero have the same hash. The model of a nullable value type is that of its underlying type.
+                IsSample |= next == 0 && (member.Model.Kind == TypeKind.Composite || member.Model.Type != member.Type);
+                hash = Append(hash, next);
+            }
+
             return hash;
         }
 

@@ -36,6 +36,9 @@ internal sealed class FingerprintPlan
     /// </summary>
     public StateMember[] StoredFields => field ??= [.. _model.Content.Where(HasShape ? IsStoredContent : IsWrapped)];
 
+    /// <summary>The public members that a collection class has besides its items, for a <see cref="FullFingerprint"/>.</summary>
+    public StateMember[] BesideItems => field ??= [.. _model.Content.Where(static member => member.IsPublic && !IsHashCode(member))];
+
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
 

@@ -74,11 +74,11 @@ internal static class FingerprintSummary
     }
 
     /// <summary>Creates an instance as a deserializer does for data without members; null if that is not possible.</summary>
-    public static object? CreateBlank(Type type, bool hasDefaults)
+    public static object? CreateBlank(Type type, bool hasDefaults, BindingFlags access = BindingFlags.Public)
     {
         try
         {
-            return type.GetConstructors().MinBy(static constructor => constructor.GetParameters().Length) is { } simplest
+            return type.GetConstructors(BindingFlags.Instance | access).MinBy(static one => one.GetParameters().Length) is { } simplest
                 ? simplest.Invoke(Array.ConvertAll(simplest.GetParameters(), one => hasDefaults ? DeclaredDefaults.Of(one) : null))
                 : null;
         }

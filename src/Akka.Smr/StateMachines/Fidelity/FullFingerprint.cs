@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Newtonsoft.Json;
@@ -18,6 +19,7 @@ internal sealed class FullFingerprint
     private const int MaxPathsInCycle = 16;
 
     private static readonly TypeModel Undeclared = TypeModel.Of(typeof(object));
+    private static readonly ContentHash Null = new(Fingerprint.OfText("null"), 0, 0);
 
     private readonly JsonSerializer? _json;
     private readonly bool _isLossless;
@@ -86,16 +88,12 @@ internal sealed class FullFingerprint
     {
         _cache.Position++;
         if (value is null)
-            return default;
+            return _isLossless && KeepsNull(declared) ? Null : default;
         if (value is string { Length: <= MaxUncachedCharacters } text)
             return HashText(text);
         var model = declared.For(value);
         if (model.Kind == TypeKind.Scalar && value is not string)
-        {
-            if (value is Enum)
-                Meet(model);
-            return ContentHash.Of(Fingerprint.OfScalar(value));
-        }
+            return value is Enum named ? ScalarContent.OfEnum(named, Meet(model)) : ScalarContent.Of(value);
 
         if (_hasTooManyPaths || _ancestors.Count == HashCache.MaxDepth || (_unrolled is null && IsAncestor(value)))
         {
@@ -107,6 +105,10 @@ internal sealed class FullFingerprint
             return known.Hash.Sum;
         return _unrolled is null ? HashPart(value, model, declared) : HashUnrolled(value, model, declared);
     }
+
+    // A null may be read back as an empty text or collection.
+    private static bool KeepsNull(TypeModel declared) =>
+        declared.Kind == TypeKind.Scalar ? declared.Type.IsValueType : declared.FingerprintPlan.HasShape;
 
     private ContentHash HashUnrolled(object value, TypeModel model, TypeModel declared)
     {
@@ -158,7 +160,7 @@ internal sealed class FullFingerprint
 
         _ancestors.Add(value);
         var hash = model.Kind == TypeKind.Collection
-            ? HashItems(value, model, declared.Kind == TypeKind.Collection ? declared.Collection : null)
+            ? HashItems(value, model, declared.Kind == TypeKind.Collection ? declared.Collection : null, model == declared)
             : HashMembers(value, Meet(model), isSubtype: model != declared);
         _ancestors.RemoveAt(_ancestors.Count - 1);
         return hash;
@@ -167,11 +169,11 @@ internal sealed class FullFingerprint
     private ContentHash HashText(ReadOnlySpan<char> text)
     {
         _cache.Position += text.Length / UnitsPerValue;
-        return ContentHash.Of(Fingerprint.OfText(text));
+        return ScalarContent.OfText(text);
     }
 
     // Only the declared type promises an order, because a serializer may replace the collection with any other that fits it.
-    private ContentHash HashItems(object collection, TypeModel model, CollectionModel? declared)
+    private ContentHash HashItems(object collection, TypeModel model, CollectionModel? declared, bool isDeclaredType)
     {
         var items = _collections.Hash(collection, model, declared?.Item ?? Undeclared, _ancestors.Count);
         var exact = declared is { Order: not ItemOrder.None } ? items.Ordered : items.Sum.Exact;
@@ -179,6 +181,14 @@ internal sealed class FullFingerprint
         // An empty collection may have been read back from a null.
         if (_isLossless && model.Collection.IsSet && items != ItemsHash.Empty)
             exact += Fingerprint.OfText(LibraryContent.OfComparer(model.Collection.CustomComparer(collection)));
+        if (_isLossless && isDeclaredType && model.FingerprintPlan.BesideItems is [_, ..] members)
+        {
+            if (Meet(model) is { StoredFormShape: 0 } type)
+                type.StoredFormShape = HashedType.ShapeOf(members);
+            foreach (var member in members)
+                exact = Fingerprint.Append(exact, Hash(member.Get(collection), member.Model).Exact);
+        }
+
         return items.Sum with { Exact = exact };
     }
 
@@ -193,16 +203,17 @@ internal sealed class FullFingerprint
             var member = type.Members[i];
             var hash = Hash(member.Get(owner), member.Model);
             exact = Fingerprint.Append(exact, hash.Exact);
-            if (hash.Exact == blanks[i].Unset)
+            var (unset, byDefault) = blanks[i];
+            if (hash.Exact == unset.Exact)
                 continue;
-
-            // A zero counts if the member's initializer gives another value.
-            var zero = hash.Exact == 0 ? Fingerprint.Mix(1) : 0;
-            summary += Fingerprint.Mix(hash.Summary + zero);
-            withoutDefaults += hash.Exact == blanks[i].Default ? 0 : Fingerprint.Mix(hash.WithoutDefaults + zero);
+            summary += Summarize(hash.Summary, unset.Summary);
+            withoutDefaults += hash.Exact == byDefault.Exact ? 0 : Summarize(hash.WithoutDefaults, unset.WithoutDefaults);
         }
 
         return new ContentHash(exact, summary, withoutDefaults);
+
+        // A zero counts if the member's initializer gives another value.
+        static ulong Summarize(ulong value, ulong unset) => Fingerprint.Mix(value == 0 && unset != 0 ? Fingerprint.Mix(1) : value);
     }
 
     private ContentHash HashStoredForm(object value, HashedType type)
@@ -214,20 +225,27 @@ internal sealed class FullFingerprint
         return Hash(LibraryContent.StoredForm(value, type.Model, _json), Undeclared);
     }
 
-    private (ulong Unset, ulong Default)[] BlanksOf(HashedType type)
+    private (ContentHash Unset, ContentHash Default)[] BlanksOf(HashedType type)
     {
         if (IsForBlanks || !type.Model.FingerprintPlan.HasShape)
-            return new (ulong, ulong)[type.Members.Length];
+            return new (ContentHash, ContentHash)[type.Members.Length];
+        var access = type.Model.Type.GetConstructors() is [] ? BindingFlags.NonPublic : BindingFlags.Public;
         var (unset, defaults) = (Create(hasDefaults: false), Create(hasDefaults: true));
+
+        // If the constructor rejects unset arguments, the default of an added member cannot be told from a value that a handler has set.
+        if (defaults is null && (access == BindingFlags.Public || !type.Model.Type.IsValueType))
+            type.StoredFormShape = type.Shape;
+        unset ??= defaults;
         return Array.ConvertAll(type.Members, member => (HashIn(unset, member), HashIn(defaults, member)));
 
-        ulong HashIn(object? blank, StateMember member) => blank is null ? 0 : BlankHasher.Of(member.Get(blank), member.Type).Content.Exact;
+        ContentHash HashIn(object? blank, StateMember member) =>
+            blank is null ? default : BlankHasher.Of(member.Get(blank), member.Type).Content;
 
         object? Create(bool hasDefaults)
         {
             try
             {
-                return FingerprintSummary.CreateBlank(type.Model.Type, hasDefaults);
+                return FingerprintSummary.CreateBlank(type.Model.Type, hasDefaults, access);
             }
             catch (Exception thrown) when (thrown is NotSupportedException or ArgumentException)
             {

@@ -50,21 +50,35 @@ internal sealed class HashedType(TypeModel model)
 
     public ulong Name { get; } = model.FingerprintPlan.HasShape ? Fingerprint.OfText(model.Type.Name) : 0;
 
-    public ulong Shape { get; } = model.FingerprintPlan.OwnShape
-        + Sum(model.FingerprintPlan.StoredFields.Select(static stored => $"{stored.Name}:{KnownTypes.NameOf(stored.Type)}"));
+    public ulong Shape { get; } = model.FingerprintPlan.OwnShape + ShapeOf(model.FingerprintPlan.StoredFields);
 
     /// <summary>A hash of the declarations that change the summary of an unchanged state.</summary>
-    public ulong SummaryShape { get; } = model.Type.IsEnum ? model.FingerprintPlan.OwnShape : Sum(Retired(model.Type));
+    public ulong SummaryShape { get; } = !model.Type.IsEnum ? Sum(Retired(model.Type))
+        : AreNamesStable(model.Type) ? Sum(EnumMarks(model.Type))
+        : model.FingerprintPlan.OwnShape;
 
-    /// <summary>For a type of a library, a hash of the way in which it is stored.</summary>
+    /// <summary>True for an enum whose values keep their names when members are added. Flags and aliases do not.</summary>
+    public bool HasStableNames { get; } = model.Type.IsEnum && AreNamesStable(model.Type);
+
+    /// <summary>A hash of the way in which a type is stored, if no summary of it survives a change of that.</summary>
     public ulong StoredFormShape { get; set; }
 
-    /// <summary>The exact hash of each member when stored data lacks it, without and with declared defaults.</summary>
-    public (ulong Unset, ulong Default)[]? Blanks { get; set; }
+    /// <summary>The hash of each member when stored data lacks it, without and with declared defaults.</summary>
+    public (ContentHash Unset, ContentHash Default)[]? Blanks { get; set; }
 
     public long MetAt { get; set; }
 
+    public static ulong ShapeOf(StateMember[] members) => Sum(members.Select(static one => $"{one.Name}:{KnownTypes.NameOf(one.Type)}"));
+
     private static ulong Sum(IEnumerable<string> texts) => texts.Aggregate(0UL, static (sum, text) => sum + Fingerprint.OfText(text));
+
+    private static bool AreNamesStable(Type type) => !type.IsDefined(typeof(FlagsAttribute), inherit: false)
+        && Enum.GetValuesAsUnderlyingType(type) is var values && values.Cast<object>().Distinct().Count() == values.Length;
+
+    // An attribute can let a renamed member read stored values. The member at zero counts as unset.
+    private static IEnumerable<string> EnumMarks(Type type) => type.GetFields()
+        .SelectMany(static member => member.CustomAttributes.Select(mark => $"{member.Name}{mark}"))
+        .Append($"0={Activator.CreateInstance(type)}");
 
     private static IEnumerable<string> Retired(Type type) => KnownTypes.Ancestry(type).SelectMany(static level => level.CustomAttributes)
         .Where(static mark => mark.AttributeType == typeof(DroppedMemberAttribute) || mark.AttributeType == typeof(FormerNameAttribute))
