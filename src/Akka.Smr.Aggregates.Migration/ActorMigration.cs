@@ -97,8 +97,8 @@ public sealed class ActorMigration
     public bool PreferEvents { get; set; }
 
     /// <summary>
-    /// If true, the timers that the handlers of imported events start are discarded. By default such an import is refused, because the
-    /// migration cannot tell whether the actor has run them.
+    /// If true, the timers that the handlers of imported events start are discarded. By default an import cannot be finished while one
+    /// would be pending, because the migration cannot tell whether the actor has run it.
     /// </summary>
     public bool SkipTimers { get => _target.SkipTimers; set => _target.SkipTimers = value; }
 
@@ -115,7 +115,8 @@ public sealed class ActorMigration
     /// <exception cref="MissingPastException">Events are missing.</exception>
     /// <exception cref="SmrRejectedException">An event or the snapshot exceeds the maximum command size.</exception>
     /// <exception cref="SmrCommandFailedException">
-    /// The aggregate refused the import, because it was created by a command or an event handler threw or started a timer.
+    /// The aggregate refused the import, because it was created by a command or an event handler threw. See also
+    /// <see cref="SkipTimers"/>.
     /// </exception>
     public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) =>
         Migrate(persistenceId, isLast: false, cancellationToken);
@@ -182,6 +183,8 @@ public sealed class ActorMigration
                 lastImported = await _importer.Import(found, id, lastImported, cancellationToken).ConfigureAwait(false);
         }
 
+        if (!isLast && lastImported > ImportTarget.SequenceIn(reply))
+            await _target.WarnOfTimers(id, cancellationToken).ConfigureAwait(false);
         if (!isLast)
             return _lastImported[persistenceId] = lastImported;
         if (lastImported > 0 && !KeepDeletedActors)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Event;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
 
@@ -15,6 +16,7 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
 
     // A state that is too large for a reply stays so, and that outcome must not be retried.
     private readonly RetryLoop _inspections = new(system, RetryDelay);
+    private bool _hasWarnedOfTimers;
 
     /// <inheritdoc cref="ActorMigration.SkipTimers" />
     public bool SkipTimers { get; set; }
@@ -26,10 +28,28 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
         AskWithRetry<AggregateReport>(
             id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken, _inspections);
 
+    /// <summary>Warns once if an import could not be finished now, so that the operator knows before the old actors are stopped.</summary>
+    public async Task WarnOfTimers(string id, CancellationToken cancellationToken)
+    {
+        if (SkipTimers || Volatile.Read(ref _hasWarnedOfTimers))
+            return;
+        try
+        {
+            await AskWithRetry<long>(id, new ImportEvents(0, []) { RefusesTimers = true }, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrCommandFailedException refused)
+        {
+            var log = Logging.GetLogger(system, typeof(ActorMigration));
+            if (!Interlocked.Exchange(ref _hasWarnedOfTimers, true))
+                log.Warning("Finish will fail unless later events cancel all timers. {0}", refused.Message);
+        }
+    }
+
     /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
     public async Task<long> SendImport(string id, ImportEvents import, CancellationToken cancellationToken)
     {
-        import = import with { RefusesTimers = !SkipTimers };
+        // A later event may cancel a timer, so only the end of the import decides.
+        import = import with { RefusesTimers = import.IsComplete && !SkipTimers };
         try
         {
             object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;

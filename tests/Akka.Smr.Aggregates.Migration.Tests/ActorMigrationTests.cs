@@ -161,8 +161,9 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     public async Task Event_that_starts_a_timer_is_imported_only_on_request()
     {
         await Ask(Start("ann"), new PutIn(-5));
+        Assert.Equal(1, await _migration.Copy("account-ann"));
 
-        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Copy("account-ann"));
+        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
 
         Assert.Contains("of ann start the timer \"fee\"", refused.Message, StringComparison.Ordinal);
         _migration.SkipTimers = true;

@@ -48,6 +48,22 @@ public sealed class EventImportTests(OneSystem one)
         (object? Reply, string? WhyNot) Run(object message) => shard.Run(new AggregateCommand("a", message));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Timer_of_an_earlier_batch_prevents_completion_until_an_event_cancels_it(bool decides)
+    {
+        var shard = new InMemoryShard(one.System, Props.Create<Reminding>(), new ShardOptions { MaxActive = 0 }) { Decides = decides };
+        var completion = new ImportEvents(1, []) { IsComplete = true, RefusesTimers = true };
+
+        Assert.Equal(1L, Run(new ImportEvents(0, [new(new Due(true), 0)])).Reply);
+        Assert.Contains("\"remind\"", Run(completion).WhyNot, StringComparison.Ordinal);
+        Assert.Equal(2L, Run(new ImportEvents(1, [new(new Due(false), 0)])).Reply);
+        Assert.Equal(2L, Run(completion with { After = 2 }).Reply);
+
+        (object? Reply, string? WhyNot) Run(object message) => shard.Run(new AggregateCommand("a", message));
+    }
+
     [Fact]
     public void Events_passed_to_Given_start_no_effects()
     {
@@ -80,6 +96,25 @@ public sealed class EventImportTests(OneSystem one)
                 Timers.StartSingleTimer("again", new Count(1), TimeSpan.FromMinutes(1));
                 Effects.Run(new GetCount());
                 return new CountV1(state.Sum + e.By);
+            });
+        }
+    }
+
+    private sealed record Due(bool IsDue);
+
+    private sealed class Reminding : Aggregate<Due>
+    {
+        public Reminding()
+            : base(new Due(false))
+        {
+            Command<Count>((_, _) => Persist(new Due(false)));
+            Event<Due>((_, due) =>
+            {
+                if (due.IsDue)
+                    Timers.StartSingleTimer("remind", new Count(1), TimeSpan.FromDays(1));
+                else
+                    Timers.Cancel("remind");
+                return due;
             });
         }
     }

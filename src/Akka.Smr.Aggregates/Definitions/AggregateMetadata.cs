@@ -21,6 +21,9 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     /// <summary>The <see cref="Protocol.ImportEvents.SnapshotId"/> of an incomplete import. It is not part of the digest.</summary>
     public long SnapshotId { get; init; }
 
+    /// <summary>The timers that the events of an incomplete import would have left pending. They are not part of the digest.</summary>
+    public ImmutableSortedSet<string>? UnstartedTimers { get; init; }
+
     /// <summary>True while the import is incomplete.</summary>
     public bool IsImporting { get; init; }
 
@@ -29,11 +32,14 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
 
     public bool IsEmpty => PendingEffects == 0 && Timers is null;
 
+    /// <summary>Adds a name to a set of timers, which is null while it is empty.</summary>
+    public static ImmutableSortedSet<string> Add(ImmutableSortedSet<string>? timers, string timer) => (timers ?? NoTimers).Add(timer);
+
     /// <summary>Returns the metadata after an event in a slice with the given fork; zero changes nothing.</summary>
     public AggregateMetadata AfterEvent(long fork) => fork == 0 ? this : this with { Fork = fork };
 
     /// <summary>Returns a copy with the given timer.</summary>
-    public AggregateMetadata With(string timer) => this with { Timers = (Timers ?? NoTimers).Add(timer) };
+    public AggregateMetadata With(string timer) => this with { Timers = Add(Timers, timer) };
 
     /// <summary>Returns a copy without the given timer.</summary>
     public AggregateMetadata Without(string timer) => this with { Timers = Timers?.Remove(timer) is { Count: > 0 } left ? left : null };

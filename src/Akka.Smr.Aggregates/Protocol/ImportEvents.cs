@@ -19,7 +19,7 @@ internal sealed record ImportEvents(long After, IReadOnlyList<ImportedEvent> Eve
     /// </summary>
     public long SnapshotId { get; init; }
 
-    /// <summary>True to refuse the import if its events would leave a timer pending, instead of discarding the timer.</summary>
+    /// <summary>True to refuse this command if the events of all batches so far would leave a timer pending.</summary>
     public bool RefusesTimers { get; init; }
 
     /// <summary>True for the last batch, after which the aggregate accepts commands.</summary>

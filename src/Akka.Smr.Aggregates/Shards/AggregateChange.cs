@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines.Fidelity;
@@ -32,6 +33,8 @@ internal sealed class AggregateChange(string id)
     public long Fork { get; set; }
 
     public long SnapshotId { get; set; }
+
+    public ImmutableSortedSet<string>? UnstartedTimers { get; set; }
 
     public long Unpublished { get; set; }
 
@@ -73,7 +76,16 @@ internal sealed class AggregateChange(string id)
         if (Sequence > 0)
             metadata = metadata.AfterEvent(Fork) with { Unpublished = Unpublished };
         if (Import != ImportStage.None)
-            metadata = metadata with { IsImporting = Import == ImportStage.Partial, LastImported = Sequence, SnapshotId = SnapshotId };
+        {
+            metadata = metadata with
+            {
+                IsImporting = Import == ImportStage.Partial,
+                LastImported = Sequence,
+                SnapshotId = SnapshotId,
+                UnstartedTimers = UnstartedTimers,
+            };
+        }
+
         var after = new AggregateRecord(Sequence > 0 ? Sequence : before?.Sequence ?? 0, metadata, state);
         return after.IsEmpty ? null : after;
     }
@@ -115,6 +127,8 @@ internal sealed class AggregateChange(string id)
         writer.UInt64(530, Hashes.FullSummaryShape);
         writer.Fixed64(531, Join(Hashes.FullSummaries));
         writer.Int64(532, SnapshotId);
+        foreach (var timer in UnstartedTimers ?? Enumerable.Empty<string>())
+            writer.String(534, timer);
         return writer.ToArray();
     }
 
@@ -192,6 +206,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 532:
                 SnapshotId = reader.Count();
+                break;
+            case 534:
+                UnstartedTimers = AggregateMetadata.Add(UnstartedTimers, reader.String());
                 break;
         }
     }

@@ -63,6 +63,8 @@ internal sealed class AggregateRecordCodec
         writer.Int64(100, record.Metadata.Fork);
         writer.Int64(420, record.Metadata.Unpublished);
         writer.Int64(532, record.Metadata.SnapshotId);
+        foreach (var timer in record.Metadata.UnstartedTimers ?? Enumerable.Empty<string>())
+            writer.String(534, timer);
         return record.Bytes = writer.ToArray();
     }
 
@@ -131,6 +133,9 @@ internal sealed class AggregateRecordCodec
                     break;
                 case 532:
                     metadata = metadata with { SnapshotId = reader.Count() };
+                    break;
+                case 534:
+                    metadata = metadata with { UnstartedTimers = AggregateMetadata.Add(metadata.UnstartedTimers, reader.String()) };
                     break;
             }
         }

@@ -129,7 +129,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
             return batch.Refusal is { } refusal ? StateMachineApi.Fail(refusal) : batch.Sequence;
 
         var metadata = record?.Metadata ?? new AggregateMetadata(shard.Apply.Index, 0, null);
-        var turn = new ImportTurn(id, shard.Apply);
+        var turn = new ImportTurn(id, record, shard.Apply);
         shard.EnterAggregate(record, import.StartsScheduledWork ? new DirectTurn(id, metadata, shard.Apply, shard.Api) : turn);
         try
         {
@@ -141,6 +141,8 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
             if (import.RefusesTimers && turn.Refusal is { } pendingTimer)
                 return StateMachineApi.Fail(pendingTimer);
             metadata = metadata with { IsImporting = !import.IsComplete, LastImported = batch.Sequence, SnapshotId = batch.SnapshotId };
+            if (!shard.Api.MayHaveEarlierReplicas)
+                metadata = metadata with { UnstartedTimers = import.IsComplete ? null : turn.Metadata.Timers };
             shard.Pending.Put(id, new AggregateRecord(batch.Sequence, AfterEvent(id, metadata), shard.Aggregate.State));
             return batch.Sequence;
         }

@@ -170,7 +170,7 @@ internal sealed class ShardDecider(
         if (batch.Snapshot is not null)
             change.Unpublished += Math.Max(0, import.After - (record?.Sequence ?? 0));
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
-        var turn = new ImportTurn(change.Id, apply);
+        var turn = new ImportTurn(change.Id, record, apply);
         aggregate.AggregateContext.Enter(turn);
         try
         {
@@ -187,6 +187,7 @@ internal sealed class ShardDecider(
             foreach (var (sequence, at, read) in events)
                 writer.Publish(sequence, read, at, isLast: false);
             (change.Sequence, change.SnapshotId) = (batch.Sequence, batch.SnapshotId);
+            change.UnstartedTimers = import.IsComplete ? null : turn.Metadata.Timers;
             change.Hashes = states.Hasher.Of(state);
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);

@@ -188,6 +188,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 StartState = Bytes("init"),
                 Hashes = new((1, 0), 7, 8, (0, 9), 12, (0, 13)),
                 SnapshotId = 14,
+                UnstartedTimers = ["u"],
                 Fork = 10,
                 Unpublished = 11,
             },
@@ -197,7 +198,7 @@ internal sealed class CodecSamples(ActorSystem system)
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
             'summary_without_defaults': 8, 'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'full_summary_shape': 12,
-            'full_summaries': 13, 'snapshot_id': 14
+            'full_summaries': 13, 'snapshot_id': 14, 'unstarted_timers': ['u']
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };
@@ -218,7 +219,7 @@ internal sealed class CodecSamples(ActorSystem system)
         var codec = new AggregateRecordCodec(system.Serialization, new AggregateDefinition(typeof(byte[]), null));
         var state = Json(UserPayload.MarkAsState(system.Serialization, UserPayload.EncodeByName(system.Serialization, Body)));
         var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6 };
-        metadata = metadata with { Unpublished = 7, SnapshotId = 9 };
+        metadata = metadata with { Unpublished = 7, SnapshotId = 9, UnstartedTimers = ["u"] };
         var staged = new AggregateRecord(8, default, Body);
         yield return CodecSample.Of(
             "AggregateRecord",
@@ -226,7 +227,8 @@ internal sealed class CodecSamples(ActorSystem system)
             codec.Write, bytes => codec.Read(bytes) with { Bytes = null },
             $$"""
             'sequence': 2, 'created_at_index': 3, 'pending_effects': -4, 'timers': ['k'], 'state': {{state}}, 'last_imported': 5,
-            'is_importing': true, 'fork': 6, 'unpublished': 7, 'snapshot_id': 9, 'transactions': { 'commits': [{{CommitJson}}],
+            'is_importing': true, 'fork': 6, 'unpublished': 7, 'snapshot_id': 9, 'unstarted_timers': ['u'],
+            'transactions': { 'commits': [{{CommitJson}}],
                 'lock': { {{LockFields}}, 'changes': [{{ChangeJson}}], 'staged': { 'sequence': 8, 'state': {{state}} } } }
             """);
 
