@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Runtime;
 
@@ -5,12 +6,13 @@ namespace Akka.Smr.Clients;
 
 /// <summary>
 /// Caches the refs of a group's replicas by node address. A ref resolved from a path without a UID stays valid when the node restarts.
+/// Thread-safe, because a proxy shares it with the actors of its calls.
 /// </summary>
 internal sealed class ReplicaRefs(Func<string, IActorRef?> resolve)
 {
     private const int MaxRemembered = 256;
 
-    private readonly Dictionary<string, IActorRef?> _known = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, IActorRef?> _known = new(concurrencyLevel: 1, capacity: 3, StringComparer.Ordinal);
 
     /// <summary>Returns the ref of the replica at an address; null if the address is invalid.</summary>
     public IActorRef? At(string address)
