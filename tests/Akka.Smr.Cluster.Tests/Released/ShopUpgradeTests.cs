@@ -85,6 +85,10 @@ public sealed class ShopUpgradeTests : IDisposable
         await Task.WhenAll(others.Select(other => other.Run("snapshot")));
 
         node.Start(program);
+
+        // A starting 1.1.0 node may know only its own address for a shard whose replica does not run yet. A status request keeps that
+        // address until it times out. Requests to the aggregates give each shard's proxy the other addresses first.
+        await node.Run($"verify {_rounds}");
         await Polling.Until(
             "the node has installed a snapshot of every group",
             () => node.Run("snapshot-indexes"),
