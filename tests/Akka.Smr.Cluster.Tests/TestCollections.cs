@@ -1,10 +1,13 @@
 using Xunit;
 
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: CollectionBehavior(MaxParallelThreads = 4)]
 
 namespace Akka.Smr.Cluster.Tests;
 
-/// <summary>The test collections. They run side by side, and the tests of each run one at a time.</summary>
+/// <summary>
+/// The test collections. They run side by side, and the tests of each run one at a time. Further collections would make the run longer on
+/// two cores, because every node uses processor time while it waits.
+/// </summary>
 internal static class TestCollections
 {
     /// <summary>Processes under load, and tests that an unexpected election would fail.</summary>
@@ -12,6 +15,9 @@ internal static class TestCollections
 
     /// <summary>Processes that are idle most of the time, in tests that retry their requests and so tolerate other load.</summary>
     public const string IdleProcesses = "Idle processes";
+
+    /// <summary>Processes that wait for long timeouts.</summary>
+    public const string Timeouts = "Timeouts";
 
     /// <summary>Actor systems inside the test host.</summary>
     public const string Systems = "Systems";

@@ -23,7 +23,7 @@ public sealed class RemotingTests
     [Fact]
     public async Task Killed_process_causes_a_DisassociatedEvent_on_its_peers()
     {
-        const string files = "group-in-hocon sqlite three-nodes";
+        const string files = "group-in-hocon log three-nodes";
         await using var nodes = new DeployedNodes(files, "akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 10 m");
         nodes.StartNode(1);
         nodes.StartNode(2);

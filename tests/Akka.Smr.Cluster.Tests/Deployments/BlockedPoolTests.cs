@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Checks that blocking all threads of the .NET thread pool causes no election.</summary>
-[Collection(TestCollections.Processes)]
+[Collection(TestCollections.Timeouts)]
 public sealed class BlockedPoolTests
 {
     /// <summary>Long enough for the follow-up of a write to finish: its high-water mark is stored one second later.</summary>
@@ -49,7 +49,8 @@ public sealed class BlockedPoolTests
     /// <summary>Reads for the given time. Each reply proves that a majority has acknowledged one round of heartbeats.</summary>
     private static async Task Read(SmrClient client, TimeSpan time)
     {
-        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time;)
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time; await pace.WaitForNextTickAsync())
         {
             var read = await client.Query<Balance>(new GetBalance());
             Assert.True(read.Value?.Value >= 5, $"{read.Outcome}: {read.Detail}");

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Tests state machine upgrades and effects in processes that are killed at the worst moment.</summary>
-[Collection(TestCollections.Processes)]
+[Collection(TestCollections.IdleProcesses)]
 public sealed class StateMachineTests
 {
     private const string Files = "group-in-hocon log three-nodes";

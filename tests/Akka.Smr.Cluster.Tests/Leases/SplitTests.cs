@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Leases;
 
 /// <summary>Partitions clusters of real processes that use leases hosted by three of their nodes.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(TestCollections.Timeouts)]
 public sealed class SplitTests
 {
     [Fact]

@@ -122,20 +122,21 @@ public sealed class ExitCodeTests
     }
 
     [Fact]
+    [Hazard(44)]
     [Hazard("44a")]
-    public async Task Missing_or_corrupt_snapshot_chunk_exits_with_code_3_and_gives_the_remedy()
+    public async Task Missing_or_corrupt_snapshot_chunk_or_page_exits_with_code_3_and_gives_the_remedy()
     {
-        await using var group = await StoreGroup.Start("--journal", "sqlite");
-        var node = group["n1"];
+        await using var group = new StoreGroup();
+        var node = await StartWithOneOnSqlite(group);
         await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
+        Assert.Equal("v", await StoreGroup.Read(node, "k"));
         await Polling.Until("its snapshot is taken", () => node.Post("/v1/admin/snapshot", ""), answer => answer.IsDone);
         await node.Process.Kill();
         var intact = Directory.GetFiles(node.Folder).ToDictionary(file => file, File.ReadAllBytes);
 
         foreach (var damage in SnapshotCorruptions)
         {
-            foreach (var (file, content) in intact)
-                await File.WriteAllBytesAsync(file, content);
+            Restore(intact);
             Assert.Equal(1, Run(SnapshotsOf(node), damage, command => command.ExecuteNonQuery()));
             group.StartNode(node);
             Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
@@ -144,40 +145,25 @@ public sealed class ExitCodeTests
             await node.DisposeAsync();
         }
 
-        Assert.Equal("v", await StoreGroup.Read(group["n2"], "k"));
-    }
-
-    [Fact]
-    [Hazard(44)]
-    public async Task Snapshot_database_with_corrupt_pages_exits_with_code_3()
-    {
-        await using var group = await StoreGroup.Start("--journal", "sqlite");
-        var node = group["n1"];
-        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
-        await Polling.Until("its snapshot is taken", () => node.Post("/v1/admin/snapshot", ""), answer => answer.IsDone);
-        await node.Process.Kill();
-        Run(SnapshotsOf(node), "PRAGMA wal_checkpoint(TRUNCATE)", command => command.ExecuteNonQuery());
-        await using (var file = File.OpenWrite(SnapshotsOf(node)))
-        {
-            // Corrupt all pages but the first, so that the file still opens as a database.
-            file.Position = PageBytes;
-            file.Write(Enumerable.Repeat((byte)'?', (int)file.Length - PageBytes).ToArray());
-        }
-
+        Restore(intact);
+        CorruptPages(SnapshotsOf(node));
         group.StartNode(node);
-
         Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
         ExpectOutput(node, Remedy);
+
+        Assert.Equal("v", await StoreGroup.Read(group["n2"], "k"));
     }
 
     [Fact]
     [Hazard("44a")]
     public async Task Journal_with_a_gap_a_lost_tail_or_a_corrupt_record_exits_with_code_3()
     {
-        await using var group = await StoreGroup.Start("--journal", "sqlite");
-        var node = group["n1"];
-        for (var i = 0; i < 20; i++)
-            await StoreGroup.Execute(node, new { op = "incr", key = "k" });
+        await using var group = new StoreGroup();
+        var node = await StartWithOneOnSqlite(group);
+        var last = await Polling.Until(
+            "the journal has 20 records",
+            () => StoreGroup.Execute(node, new { op = "incr", key = "k" }),
+            _ => Number(JournalOf(node), LastRecord) >= 20);
         // The high-water mark is stored separately from the records, and slightly later.
         await Polling.Until("the high-water mark is near the end", () =>
             Number(SnapshotsOf(node), HighWaterMark) > Number(JournalOf(node), LastRecord) / 2 + 3);
@@ -186,15 +172,14 @@ public sealed class ExitCodeTests
 
         foreach (var damage in JournalCorruptions)
         {
-            foreach (var (file, content) in intact)
-                await File.WriteAllBytesAsync(file, content);
+            Restore(intact);
             Assert.True(Run(JournalOf(node), damage, command => command.ExecuteNonQuery()) > 0);
             group.StartNode(node);
             Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
             await node.DisposeAsync();
         }
 
-        Assert.Equal("20", await StoreGroup.Read(group["n2"], "k"));
+        Assert.Equal(last.Result, await StoreGroup.Read(group["n2"], "k"));
     }
 
     [Fact]
@@ -205,6 +190,31 @@ public sealed class ExitCodeTests
         group.StartNode(group["n1"]);
 
         Assert.Equal(4, await group["n1"].Process.WaitForExit(Polling.DefaultTimeout));
+    }
+
+    /// <summary>Starts the group, and returns its only member on SQLite, whose start takes several times as long.</summary>
+    private static async Task<StoreNode> StartWithOneOnSqlite(StoreGroup group)
+    {
+        group.StartNode(group["n1"], "--journal", "sqlite");
+        group.StartNode(group["n2"]);
+        group.StartNode(group["n3"]);
+        await group.AwaitLeader(group.Nodes);
+        return group["n1"];
+    }
+
+    private static void Restore(Dictionary<string, byte[]> files)
+    {
+        foreach (var (file, content) in files)
+            File.WriteAllBytes(file, content);
+    }
+
+    /// <summary>Corrupts all pages but the first, so that the file still opens as a database.</summary>
+    private static void CorruptPages(string database)
+    {
+        Run(database, "PRAGMA wal_checkpoint(TRUNCATE)", command => command.ExecuteNonQuery());
+        using var file = File.OpenWrite(database);
+        file.Position = PageBytes;
+        file.Write(Enumerable.Repeat((byte)'?', (int)file.Length - PageBytes).ToArray());
     }
 
     private static void ExpectOutput(StoreNode node, string words) =>

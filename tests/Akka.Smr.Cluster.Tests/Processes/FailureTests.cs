@@ -8,12 +8,12 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 /// Kills, pauses and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
 /// </summary>
 [Collection(TestCollections.Processes)]
-public sealed class FailureTests
+public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
 {
     [Fact]
     public async Task History_is_linearizable_when_leader_and_follower_are_killed_under_load()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
 
@@ -24,6 +24,7 @@ public sealed class FailureTests
         var next = await group.AwaitLeader(group.Nodes);
 
         var follower = group.Nodes.First(node => node != next);
+        await load.AwaitProgress(20);
         await follower.Process.Kill();
         await load.AwaitProgress(100);
         group.StartNode(follower);
@@ -37,7 +38,7 @@ public sealed class FailureTests
     [Hazard("53")]
     public async Task Node_restarted_immediately_after_a_kill_reconnects_to_all_members()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         foreach (var node in group.Nodes)
         {
             await node.Process.Kill();
@@ -52,7 +53,7 @@ public sealed class FailureTests
     [Hazard("70")]
     public async Task Keys_expire_although_the_leader_that_accepted_them_is_killed()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         var leader = await group.AwaitLeader(group.Nodes);
         var other = group.Nodes.First(node => node != leader);
         await StoreGroup.Execute(other, new { op = "put", key = "again", value = "old", ttl_ms = 1000 });
@@ -74,7 +75,7 @@ public sealed class FailureTests
     [Fact]
     public async Task History_is_linearizable_when_all_nodes_are_killed_at_once_under_load()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
 
@@ -92,7 +93,7 @@ public sealed class FailureTests
     [Hazard("12")]
     public async Task History_is_linearizable_when_leader_and_follower_are_paused_for_2_seconds()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
 
@@ -111,7 +112,7 @@ public sealed class FailureTests
     [Hazard("53b")]
     public async Task Group_recovers_without_its_first_node_after_all_were_killed()
     {
-        await using var group = await StoreGroup.Start();
+        var group = await reused.Start();
         await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "v" });
         await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
 
@@ -134,6 +135,10 @@ public sealed class FailureTests
         group["n3"].Wipe();
         group.StartNode(group["n3"]);
         await group.AwaitLeader([group["n1"], group["n2"]]);
+        await Polling.Until("n3 reports its storage", group["n3"].Status, HasUnknownStorage);
+        await group["n3"].Process.Kill();
+        group.StartNode(group["n3"]);
+        await Polling.Until("n3 reports it after a restart", group["n3"].Status, HasUnknownStorage);
         await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "w" });
 
         // The wiped node's vote would complete a majority, but it must not vote.
@@ -141,8 +146,7 @@ public sealed class FailureTests
         (await group["n1"].Command(new { op = "put", key = "k", value = "x" })).Expect(HttpStatusCode.GatewayTimeout);
         await Polling.Until("n1 knows no leader", group["n1"].Status, status => status is { Leader: null });
         (await group["n1"].Get("/v1/kv/k")).Expect(HttpStatusCode.ServiceUnavailable);
-        await Polling.Until("n3 says why it does not vote", group["n3"].Status, status =>
-            status?.Fault?.Contains("has no member with this storage id", StringComparison.Ordinal) == true);
+        await Polling.Until("n3 says why it does not vote", group["n3"].Status, HasUnknownStorage);
 
         group.StartNode(group["n2"]);
         await group.AwaitLeader([group["n1"], group["n2"]]);
@@ -152,6 +156,9 @@ public sealed class FailureTests
         Assert.Equal("y", await StoreGroup.Read(group["n3"], "k"));
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
+
+    private static bool HasUnknownStorage(Status? status) =>
+        status is { Healthy: false, Fault: { } fault } && fault.Contains("has no member with this storage id", StringComparison.Ordinal);
 
     private static async Task PauseFor(StoreNode node, TimeSpan time)
     {

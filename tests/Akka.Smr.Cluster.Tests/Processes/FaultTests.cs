@@ -8,7 +8,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 /// Tests faults injected through test hooks: storage that fails or stalls, handlers that throw and state machines that crash.
 /// </summary>
 [Collection(TestCollections.Processes)]
-public sealed class FaultTests
+public sealed class FaultTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
 {
     private static readonly string[] Faults =
         ["""{"fail_writes":true}""", """{"reject_writes":true}""", """{"hang":true}""", """{"fail_writes":true,"fail_recovery":true}"""];
@@ -20,10 +20,11 @@ public sealed class FaultTests
     [Hazard("48")]
     public async Task Leader_with_a_failing_journal_steps_down_and_later_rejoins()
     {
-        await using var group = await StoreGroup.Start("--test-hooks");
+        var group = await reused.Start("--test-hooks");
         await using var load = new Load([.. group.Nodes]);
         foreach (var fault in Faults)
         {
+            await load.AwaitProgress(20);
             var leader = await group.AwaitLeader(group.Nodes);
             (await leader.Post("/v1/test/journal", fault)).Expect(HttpStatusCode.OK);
             await group.AwaitLeader(group.Nodes.Where(node => node != leader));
@@ -40,7 +41,7 @@ public sealed class FaultTests
     [Hazard("55")]
     public async Task Throwing_handler_changes_nothing_and_a_crashed_state_machine_is_recreated()
     {
-        await using var group = await StoreGroup.Start("--test-hooks");
+        var group = await reused.Start("--test-hooks");
         var node = group["n1"];
         await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
 

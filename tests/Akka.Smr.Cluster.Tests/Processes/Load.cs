@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr.Simulation.Linearizability;
 using Akka.Smr.Simulation.World;
@@ -11,13 +12,22 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 /// Others increment a counter, each in its own session, and retry every request until it succeeds. The final counter must equal the number
 /// of requested increments.
 /// </summary>
+/// <remarks>
+/// The clients run at full speed during <see cref="AwaitProgress"/> and shortly after it, so a fault that follows meets requests in flight.
+/// At other times they slow down, and leave the processors to the nodes that are starting.
+/// </remarks>
 internal sealed class Load : IAsyncDisposable
 {
     private const int Keys = 4;
     private const int Writers = 4;
     private const int Adders = 3;
-    private const string Counter = "counter";
 
+    private static readonly TimeSpan FullSpeedAfterProgress = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SlowInterval = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan FailureDelay = TimeSpan.FromMilliseconds(20);
+
+    // Keeps the keys and sessions apart from those of an earlier load on the same group.
+    private readonly string _name = $"{Guid.NewGuid():N}";
     private readonly ConcurrentQueue<Operation> _history = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly StoreNode[] _nodes;
@@ -26,6 +36,7 @@ internal sealed class Load : IAsyncDisposable
     private long _clock;
     private long _ids;
     private long _answered;
+    private long _awaitedAt;
 
     /// <param name="nodes">The nodes to which the clients send their requests.</param>
     public Load(params StoreNode[] nodes)
@@ -34,15 +45,21 @@ internal sealed class Load : IAsyncDisposable
         _clients =
         [
             .. Enumerable.Range(0, Writers).Select(client => ReadAndWrite(new SplitMixRandom((ulong)client + 1))),
-            .. Enumerable.Range(0, Adders).Select(client => Add($"adder-{client}", new SplitMixRandom((ulong)client + 100))),
+            .. Enumerable.Range(0, Adders).Select(client => Add($"{_name}-{client}", new SplitMixRandom((ulong)client + 100))),
         ];
     }
+
+    private string Counter => $"{_name}-counter";
 
     /// <summary>Waits until the given number of further requests has succeeded.</summary>
     public Task AwaitProgress(int requests)
     {
         var target = Interlocked.Read(ref _answered) + requests;
-        return Polling.Until($"{requests} further requests are done", () => Interlocked.Read(ref _answered) >= target);
+        return Polling.Until($"{requests} further requests are done", () =>
+        {
+            Volatile.Write(ref _awaitedAt, Stopwatch.GetTimestamp());
+            return Interlocked.Read(ref _answered) >= target;
+        });
     }
 
     /// <summary>Runs an action while the clients send no new requests.</summary>
@@ -102,7 +119,7 @@ internal sealed class Load : IAsyncDisposable
 
     private async Task Run(Operation operation, StoreNode node)
     {
-        var key = $"key-{operation.Key}";
+        var key = $"{_name}-{operation.Key}";
         operation.InvokedAt = Interlocked.Increment(ref _clock);
         var answer = operation.Kind switch
         {
@@ -123,6 +140,8 @@ internal sealed class Load : IAsyncDisposable
             : answer.IsRefused || operation.Kind == OperationKind.Get ? Outcome.Refused : Outcome.Unknown;
         if (answer.IsDone)
             Interlocked.Increment(ref _answered);
+        else
+            await Elapsed.After(FailureDelay);
     }
 
     /// <summary>Increments the counter repeatedly and returns the number of increments.</summary>
@@ -140,9 +159,11 @@ internal sealed class Load : IAsyncDisposable
         return sequence - 1;
     }
 
-    /// <summary>Waits while the load is paused. Returns false once the load is stopped.</summary>
+    /// <summary>Waits for a client's next turn. Returns false once the load is stopped.</summary>
     private async Task<bool> ShouldContinue()
     {
+        if (Stopwatch.GetElapsedTime(Volatile.Read(ref _awaitedAt)) > FullSpeedAfterProgress)
+            await Elapsed.After(SlowInterval);
         await _resumed.Task;
         return !_stop.IsCancellationRequested;
     }

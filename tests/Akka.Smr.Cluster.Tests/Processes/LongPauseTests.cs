@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Tests a node that is paused for longer than every timeout.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(TestCollections.Timeouts)]
 public sealed class LongPauseTests
 {
     /// <summary>Longer than the 20 s after which a split brain resolver downs a node.</summary>

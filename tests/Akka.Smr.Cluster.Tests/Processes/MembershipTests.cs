@@ -13,9 +13,7 @@ public sealed class MembershipTests
     public async Task Adding_the_leader_of_another_group_is_rejected_and_both_groups_keep_working()
     {
         await using var group = await StoreGroup.Start();
-        var foreign = group["n4"];
-        foreign.Start($"n4={foreign.Akka}");
-        await group.AwaitLeader([foreign]);
+        var foreign = await group.StartAlone("n4");
         await StoreGroup.Execute(foreign, new { op = "put", key = "k", value = "theirs" });
         await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "ours" });
 
@@ -48,26 +46,5 @@ public sealed class MembershipTests
 
         static bool IsRemoved(Status? status) =>
             status is { Healthy: false, Fault: { } fault } && fault.Contains("it was removed", StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Hazard("32")]
-    public async Task Wiped_node_reports_an_unknown_storage_id_also_after_a_restart()
-    {
-        await using var group = await StoreGroup.Start();
-        var wiped = group["n3"];
-        await wiped.Process.Kill();
-        wiped.Wipe();
-        for (var i = 0; i < 2; i++)
-        {
-            group.StartNode(wiped);
-            await Polling.Until(
-                "n3 is not known",
-                wiped.Status,
-                status =>
-                    status is { Healthy: false, Fault: { } fault }
-                        && fault.Contains("has no member with this storage id", StringComparison.Ordinal));
-            await wiped.Process.Kill();
-        }
     }
 }

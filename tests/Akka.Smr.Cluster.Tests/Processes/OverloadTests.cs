@@ -10,8 +10,8 @@ public sealed class OverloadTests
     [Fact]
     public async Task Overloaded_node_rejects_requests_with_Retry_After()
     {
-        await using var group = await StoreGroup.Start("--test-hooks", "--max-inflight", "1");
-        var leader = await group.AwaitLeader(group.Nodes);
+        await using var group = new StoreGroup();
+        var leader = await group.StartAlone("n1", "--test-hooks", "--max-inflight", "1");
         (await leader.Post("/v1/test/journal", """{"delay_ms":100}""")).Expect(HttpStatusCode.OK);
 
         var answers = await Polling.Until(

@@ -12,8 +12,7 @@ public sealed class SmallMemoryTests
         await using var group = new StoreGroup();
         var node = group["n1"];
         node.HeapBytes = 96 << 20;
-        node.Start($"{node.Name}={node.Akka}");
-        await group.AwaitLeader([node]);
+        await group.StartAlone(node.Name);
 
         var value = new string('x', 65_000);
         for (var round = 0; round < 500; round++)

@@ -59,6 +59,13 @@ internal sealed class StoreGroup : IAsyncDisposable
         return AwaitLeader(Nodes);
     }
 
+    /// <summary>Starts a node as the only member of a group, and waits until it leads.</summary>
+    public Task<StoreNode> StartAlone(string name, params string[] options)
+    {
+        this[name].Start($"{name}={this[name].Akka}", options);
+        return AwaitLeader([this[name]]);
+    }
+
     public void StartNode(StoreNode node, params string[] more) => node.Start(
         string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")),
         [.. _extraOptions, .. more]);
@@ -71,7 +78,7 @@ internal sealed class StoreGroup : IAsyncDisposable
         {
             var seen = await Polling.Until(
                 $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
-                () => Task.WhenAll(among.Select(StatusOf)),
+                () => StatusesOf(among),
                 HaveOneLeader,
                 maxWait);
             return this[seen[0]!.Leader!];
@@ -145,10 +152,16 @@ internal sealed class StoreGroup : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    /// <summary>Returns a node's group status. Fails immediately if its process has exited.</summary>
-    private static Task<Status?> StatusOf(StoreNode node)
+    /// <summary>
+    /// Returns the nodes' group statuses. Fails immediately if a process has exited. To leave the processors to a starting node, no node is
+    /// asked until all serve HTTP.
+    /// </summary>
+    private static async Task<Status?[]> StatusesOf(StoreNode[] nodes)
     {
-        Assert.False(node.Process.HasExited, $"{node.Name} has ended: {string.Join(Environment.NewLine, node.Process.Output)}");
-        return node.Status();
+        foreach (var node in nodes.Where(node => node.Process.HasExited))
+            Assert.Fail($"{node.Name} has ended: {string.Join(Environment.NewLine, node.Process.Output)}");
+        return nodes.All(node => node.Process.Output.Any(line => line.Contains(" serves http", StringComparison.Ordinal)))
+            ? await Task.WhenAll(nodes.Select(node => node.Status()))
+            : new Status?[nodes.Length];
     }
 }

@@ -35,14 +35,8 @@ internal sealed class StoreProcess : IAsyncDisposable
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-            },
+            }.ForShortRun(),
         };
-
-        // The process runs for only seconds and would spend a sixth of its processor time on profiling.
-        _process.StartInfo.Environment["DOTNET_TieredPGO"] = "0";
-
-        // Only methods that were called 0x800 times are compiled again with optimizations, instead of 30 times.
-        _process.StartInfo.Environment["DOTNET_TC_CallCountThreshold"] = "800";
         if (heapBytes is { } limit)
             _process.StartInfo.Environment["DOTNET_GCHeapHardLimit"] = limit.ToString("X", CultureInfo.InvariantCulture);
         _process.OutputDataReceived += OnOutput;

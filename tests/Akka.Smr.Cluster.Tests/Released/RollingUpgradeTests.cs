@@ -32,11 +32,14 @@ public sealed class RollingUpgradeTests
         using var released = new ReleasedVersion(version);
         await using var group = new StoreGroup();
         await Start(group, released, "n1", "n2", "n3");
+        if (version == "625584f")
+            await AssertBoundedReadsAreCurrent(group);
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
 
         foreach (var node in group.Nodes)
         {
+            await load.AwaitProgress(20);
             await node.Process.Terminate();
             Assert.Equal(0, await node.Process.WaitForExit(Polling.DefaultTimeout));
             node.Program = StoreProcess.CurrentBuild;
@@ -96,13 +99,9 @@ public sealed class RollingUpgradeTests
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
-    [Theory]
-    [InlineData("625584f")]
-    public async Task Old_members_without_bounded_reads_never_return_stale_state(string version)
+    /// <summary>Checks that members without bounded reads never return stale state to a current client.</summary>
+    private static async Task AssertBoundedReadsAreCurrent(StoreGroup group)
     {
-        using var released = new ReleasedVersion(version);
-        await using var group = new StoreGroup();
-        await Start(group, released, "n1", "n2", "n3");
         var members = group.Nodes.Select(node => $"\"{node.Name}=akka.tcp://KeyValue@{node.Akka}\"");
         using var system = ActorSystem.Create("KeyValue", ConfigurationFactory.ParseString($$"""
             akka {

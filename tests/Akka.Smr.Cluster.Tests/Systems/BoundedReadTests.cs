@@ -3,6 +3,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Checks that a write through one node is readable through all others, including the last surviving node.</summary>
+[Collection(TestCollections.Systems)]
 public sealed class BoundedReadTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

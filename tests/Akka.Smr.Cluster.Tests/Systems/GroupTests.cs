@@ -137,11 +137,15 @@ public sealed class GroupTests
         var added = await nodes.All[0].Client.AddLearner(nodes.ExtraNode.Name, nodes.ExtraNode.Address);
         Assert.True(added.IsDone, added.Detail);
         await nodes.AwaitLeader(nodes.All);
-        Assert.Equal("learner", (await nodes.All[0].Status())!.Members.First(member => member.Name == "n4").Kind);
+        await AwaitKind("learner");
 
         var promoted = await nodes.All[0].Client.PromoteMember("n4");
         Assert.True(promoted.IsDone, promoted.Detail);
-        Assert.Equal("voter", (await nodes.All[0].Status())!.Members.First(member => member.Name == "n4").Kind);
+        await AwaitKind("voter");
+
+        // A majority without n1 may have committed the change.
+        Task AwaitKind(string kind) => Polling.Until(
+            $"n4 is a {kind}", nodes.All[0].Status, status => status?.Members.FirstOrDefault(member => member.Name == "n4")?.Kind == kind);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Checks that every node answers point-in-time queries.</summary>
+[Collection(TestCollections.Systems)]
 public sealed class PastStateTests
 {
     [Fact]

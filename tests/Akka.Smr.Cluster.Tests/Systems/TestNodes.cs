@@ -72,8 +72,7 @@ internal sealed class TestNodes : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in All)
-            await node.DisposeAsync();
+        await Task.WhenAll(All.Select(node => node.DisposeAsync().AsTask()));
         _folder.Delete(recursive: true);
     }
 
@@ -89,6 +88,7 @@ internal sealed class TestNodes : IAsyncDisposable
               remote.use-passive-connections = off
               remote.dot-netty.tcp { hostname = "{{node.Host}}", port = {{node.Port}} }
               cluster.downing-provider-class = ""
+              cluster { gossip-interval = 200 ms, leader-actions-interval = 200 ms, periodic-tasks-initial-delay = 200 ms }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               smr {
                 node-name = "{{node.GivenName}}"
