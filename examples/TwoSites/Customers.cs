@@ -4,16 +4,20 @@ using System.Net.Http.Json;
 
 namespace TwoSites;
 
-/// <summary>Sends transfers over HTTP without a break, and remembers when each was acknowledged. Thread-safe.</summary>
+/// <summary>Keeps sending transfers over HTTP, and remembers when each was acknowledged. Thread-safe.</summary>
 internal sealed class Customers(Layout layout) : IDisposable
 {
     private const int Count = 4;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    // The six nodes share this machine, and need its processors while they start or change their roles.
+    private static readonly TimeSpan PauseDuringRunbooks = TimeSpan.FromMilliseconds(750);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private volatile string _site = Layout.East;
+    private volatile bool _isAwaited;
     private long _lastId;
 
     /// <summary>The site that receives the requests, as a load balancer would choose it.</summary>
@@ -35,15 +39,17 @@ internal sealed class Customers(Layout layout) : IDisposable
         while (true)
         {
             await Send(Interlocked.Increment(ref _lastId), cancellationToken);
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(_isAwaited ? Pause : PauseDuringRunbooks, cancellationToken);
         }
     }));
 
     /// <summary>Waits until a number of further transfers is acknowledged.</summary>
     public async Task Await(int transfers, CancellationToken cancellationToken)
     {
+        _isAwaited = true;
         for (var goal = Acknowledged.Count + transfers; Acknowledged.Count < goal;)
             await Task.Delay(Pause, cancellationToken);
+        _isAwaited = false;
     }
 
     /// <summary>Returns all accounts as of one moment.</summary>

@@ -35,7 +35,7 @@ internal sealed class Customers(IActorRef wallets)
             await Deposit(customer);
 
             // The nodes share this machine, and one that is starting needs processor time.
-            await Task.Delay(25);
+            await Task.Delay(disruption.IsCompleted ? 25 : 250);
         }
     }));
 
