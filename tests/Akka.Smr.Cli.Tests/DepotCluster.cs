@@ -55,7 +55,7 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        var process = _processes[node] = Process.Start(start)!;
+        var process = _processes[node] = Process.Start(start.ForShortRun())!;
         process.OutputDataReceived += (_, line) => _log.Enqueue($"n{node}: {line.Data}");
         process.ErrorDataReceived += (_, line) => _log.Enqueue($"n{node}: {line.Data}");
         process.BeginOutputReadLine();

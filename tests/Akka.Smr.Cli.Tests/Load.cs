@@ -11,7 +11,7 @@ internal sealed class Load : IAsyncDisposable
 
     private const int AcknowledgementsPerStep = 3;
 
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentQueue<(string Key, int Number, long Index)> _acknowledged = new();
     private readonly CancellationTokenSource _stop = new();

@@ -13,6 +13,7 @@ namespace Akka.Smr.Cli.Tests;
 /// Follows each runbook of the manual with nodes that are processes. Every operator's action is the next command of the runbook, run as a
 /// process of the tool. The tests themselves only start and kill nodes, delete their folders, send the application's commands, and check.
 /// </summary>
+[Collection(TestCollections.Processes)]
 [Trait("Category", "Slow")]
 [SuppressMessage("Design", "CA1001", Justification = "The test runner calls DisposeAsync.")]
 public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime

@@ -56,7 +56,7 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
             start.ArgumentList.Add($"--Node:Settings={node}.conf");
         }
 
-        var process = _processes[node] = Process.Start(start)!;
+        var process = _processes[node] = Process.Start(start.ForShortRun())!;
         process.OutputDataReceived += (_, line) => output.WriteLine($"{node}: {line.Data}");
         process.ErrorDataReceived += (_, line) => output.WriteLine($"{node}: {line.Data}");
         process.BeginOutputReadLine();

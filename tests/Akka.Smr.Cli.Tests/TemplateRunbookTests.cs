@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Cli.Tests;
 
 /// <summary>Follows the runbooks, with their printed commands and settings, on both applications of <c>dotnet new smr</c>.</summary>
+[Collection(TestCollections.IdleProcesses)]
 [Trait("Category", "Slow")]
 public sealed class TemplateRunbookTests(ITestOutputHelper output)
 {

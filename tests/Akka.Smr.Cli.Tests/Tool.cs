@@ -49,7 +49,7 @@ internal sealed record Tool(string? Url = null)
             RedirectStandardError = true,
             Environment = { ["SMR_URL"] = Url, ["SMR_TOKEN"] = Token },
         };
-        using var process = Process.Start(start)!;
+        using var process = Process.Start(start.ForShortRun())!;
         try
         {
             var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());

@@ -63,7 +63,9 @@ public sealed class WarningTests
             (_, _, tags, _) => measured.Add(string.Join(' ', tags.ToArray().Select(static tag => tag.Value))));
         listener.Start();
         listener.RecordObservableInstruments();
-        return measured;
+
+        // The listener also sees the nodes of the tests that run beside this one.
+        return measured.FindAll(static warning => warning.Split(' ', '.')[0] is "notes" or "diaries");
     }
 
     private static async Task<WebApplication> Start()

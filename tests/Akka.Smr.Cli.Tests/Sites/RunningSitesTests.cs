@@ -9,6 +9,7 @@ using static Akka.Smr.Cli.Tests.Sites.DepotSites;
 namespace Akka.Smr.Cli.Tests.Sites;
 
 /// <summary>Operates two running sites with the tool, and checks what the tool, the health checks and the probe say at each.</summary>
+[Collection(TestCollections.Processes)]
 [Trait("Category", "Slow")]
 public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
 {

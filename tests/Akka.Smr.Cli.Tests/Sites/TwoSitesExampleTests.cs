@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Cli.Tests.Sites;
 
 /// <summary>Runs the TwoSites example as users do: its six nodes and the tool are processes.</summary>
+[Collection(TestCollections.Processes)]
 [Trait("Category", "Slow")]
 public sealed class TwoSitesExampleTests(ITestOutputHelper output)
 {
