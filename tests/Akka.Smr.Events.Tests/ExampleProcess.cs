@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Events.Tests;
 
@@ -18,7 +19,7 @@ internal sealed class ExampleProcess : IAsyncDisposable
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 Environment = { ["PORTS"] = string.Join(' ', ports), ["DATA"] = folder },
-            },
+            }.ForShortRun(),
         };
         _process.OutputDataReceived += OnOutput;
         _process.ErrorDataReceived += OnOutput;

@@ -45,14 +45,14 @@ public sealed class StatementsTests : IAsyncLifetime
     {
         var random = new Random(20261220);
         var payments = 0L;
-        for (var round = 0; round < 8; round++)
+        for (var round = 0; round < Soak.Seeds(regular: 4, soak: 8); round++)
         {
             for (var i = 0; i < 25; i++)
                 await Pay(++payments);
             var underWay = Pay(++payments);
             if (round % 2 == 0)
                 await KillLeader();
-            if (random.Next(3) > 0)
+            if (random.Next(3) > 0 || round == 2)
                 await KillAndStart(Reader);
             await underWay;
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 using Akka.Smr.Cluster.Tests;
 using Xunit;
 
@@ -10,15 +11,15 @@ internal static class ExampleProgram
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Asserts that the example exits with 0, and returns the lines of its output.</summary>
-    public static async Task<string[]> Run(string example, int ports, string argument)
+    public static async Task<string[]> Run(string example, int ports, params string[] arguments)
     {
         var folder = Directory.CreateTempSubdirectory("smr-example-");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [AssemblyOf(example), argument])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [Install(example), .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["PORTS"] = string.Join(' ', FreePorts.Take(ports)), ["DATA"] = folder.FullName },
-        })!;
+        }.ForShortRun())!;
         using var timeout = new CancellationTokenSource(RunTimeout);
         try
         {
@@ -36,11 +37,28 @@ internal static class ExampleProgram
         }
     }
 
-    /// <summary>Returns the example's assembly in its own output folder, for the same configuration and framework as these tests.</summary>
-    private static string AssemblyOf(string example)
+    /// <summary>
+    /// Copies the example's output folder, and returns the program in the copy. Assemblies that the tests also use are taken from the
+    /// tests' folder, where they are precompiled. The copy lies as deep as the original: TwoSites finds the tool by a relative path.
+    /// </summary>
+    private static string Install(string example)
     {
-        var built = new DirectoryInfo(AppContext.BaseDirectory);
-        var top = built.Parent!.Parent!.Parent!.Parent!.Parent!;
-        return Path.Combine(top.FullName, "examples", example, "bin", built.Parent.Name, built.Name, $"{example}.dll");
+        var tests = new DirectoryInfo(AppContext.BaseDirectory);
+        var top = tests.Parent!.Parent!.Parent!.Parent!.Parent!.FullName;
+        var built = Path.Combine(top, "examples", example, "bin", tests.Parent.Name, tests.Name);
+        var copy = Path.Combine(top, "artifacts", "examples", example, tests.Parent.Name, tests.Name);
+        foreach (var file in Directory.EnumerateFiles(built, "*", SearchOption.AllDirectories))
+        {
+            var name = Path.GetRelativePath(built, file);
+            var (shared, target) = (Path.Combine(tests.FullName, name), Path.Combine(copy, name));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(name == Path.GetFileName(file) && IsSameAssembly(file, shared) ? shared : file, target, overwrite: true);
+        }
+
+        return Path.Combine(copy, $"{example}.dll");
     }
+
+    private static bool IsSameAssembly(string file, string other) =>
+        Path.GetExtension(file) == ".dll" && File.Exists(other)
+        && AssemblyName.GetAssemblyName(file).FullName == AssemblyName.GetAssemblyName(other).FullName;
 }

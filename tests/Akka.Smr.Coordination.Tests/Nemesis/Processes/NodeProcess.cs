@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
@@ -7,6 +9,7 @@ namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 internal sealed class NodeProcess : IAsyncDisposable
 {
     private readonly Process _process;
+    private readonly ConcurrentQueue<string?> _errors = new();
 
     /// <param name="arguments">The program's arguments.</param>
     /// <param name="onOutput">Called for every line of standard output.</param>
@@ -18,15 +21,18 @@ internal sealed class NodeProcess : IAsyncDisposable
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
-            },
+                RedirectStandardError = true,
+            }.ForShortRun(),
         };
         _process.OutputDataReceived += (_, line) =>
         {
             if (line.Data is not null)
                 onOutput(this, line.Data);
         };
+        _process.ErrorDataReceived += (_, line) => _errors.Enqueue(line.Data);
         _process.Start();
         _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
     }
 
     /// <summary>Kills the process immediately with SIGKILL.</summary>
@@ -64,6 +70,8 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         using var kill = Process.Start("kill", [$"-{name}", $"{_process.Id}"]);
         kill.WaitForExit();
+        if (_process.HasExited)
+            Assert.Fail($"The process exited with {_process.ExitCode} before SIG{name}:\n{string.Join('\n', _errors)}");
         Assert.Equal(0, kill.ExitCode);
     }
 }
