@@ -4,7 +4,6 @@ using Akka.Hosting.Coordination;
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Coordination.Model;
-using Akka.Smr.Extensibility;
 using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Hosting;
