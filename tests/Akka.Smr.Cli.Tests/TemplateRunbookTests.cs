@@ -36,7 +36,8 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
         await nodes.Start("n1", runbook.Hocon);
         await runbook.Done("smr status --wait");
         await runbook.Done("smr restored cluster.backup");
-        var status = (await smr.Run("status")).Expect(ExitCode.Success, $"restored from the backup {SmrBackups.Describe(file).Id[..8]}");
+        var status = (await smr.Run("status --wait"))
+            .Expect(ExitCode.Success, $"restored from the backup {SmrBackups.Describe(file).Id[..8]}");
         status.Expect(ExitCode.Success, hasAggregates ? "It waits for smr resume." : "up to index");
         await runbook.Done("smr resume");
         runbook.AssertComplete();
@@ -81,7 +82,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
         await lost.Done("smr status --wait --url $WEST");
         await lost.Done("smr site resume --url $WEST");
         lost.AssertComplete();
-        (await west.Run("status")).Expect(ExitCode.Success, "was recovered or promoted");
+        (await west.Run("status --wait")).Expect(ExitCode.Success, "was recovered or promoted");
         await west.Json("resume --yes");
         Assert.Equal(15, await nodes.Deposit("w1", 5));
         Assert.Equal(10, await nodes.Deposit("w1", 10));

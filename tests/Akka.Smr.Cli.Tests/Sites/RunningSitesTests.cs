@@ -132,8 +132,8 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         var tool = Both.Through(site);
         var status = (await tool.Run("status --wait --timeout 60")).Expect(ExitCode.Success, $"Site {site} is the standby");
         output.WriteLine(status.Out + (await tool.Run("status orders")).Out + (await tool.Run("site status")).Out);
-        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status accounts")).Items("members")).Text("name"));
-        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status orders")).Items("nodes")).Text("name"));
+        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status accounts --wait")).Items("members")).Text("name"));
+        Assert.Equal($"{site[0]}1", Assert.Single((await tool.Json("status orders --wait")).Items("nodes")).Text("name"));
         foreach (var tag in new[] { "live", "ready", "site" })
             await Both.AwaitHealth(site, tag, HealthStatus.Healthy);
         Assert.Equal("503 standby", await Both.Probe(site));

@@ -60,10 +60,11 @@ public sealed class ExitCodeTests
         Assert.NotEmpty(process.Output);
     }
 
+    // An IPv6 socket cannot bind the first address.
     [Theory]
-    [InlineData("192.0.2.1:8080", "Cannot listen for HTTP at 192.0.2.1:8080")]
-    [InlineData("no-such-name.invalid:8080", "no-such-name.invalid")]
-    public async Task Non_local_address_is_reported_and_exits_with_code_2(string http, string words)
+    [InlineData("[::ffff:127.0.0.1]:8080", "Cannot listen for HTTP at")]
+    [InlineData("a-label-of-more-than-63-characters-fails-before-any-name-server-is-asked:8080", "a-label-of-more")]
+    public async Task Unusable_address_is_reported_and_exits_with_code_2(string http, string words)
     {
         var folder = Directory.CreateTempSubdirectory("akka-smr-tests-");
         try
