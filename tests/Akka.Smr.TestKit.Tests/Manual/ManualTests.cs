@@ -19,6 +19,24 @@ public sealed class ManualTests
     }, new SimulatedClusterSettings { Effects = Props.Create(() => new Cashier((_, _) => Task.CompletedTask)) });
 
     [Fact]
+    public void Payment_for_an_expired_reservation_is_refunded_and_leaves_the_seat_free()
+    {
+        List<decimal> amounts = [];
+        Func<ChargeCard, string, Task> charge = (card, _) =>
+        {
+            amounts.Add(card.Amount);
+            return Task.CompletedTask;
+        };
+        SimulatedCluster.Run<Theatre>(seeds: 1, cluster =>
+        {
+            cluster.Ask<object?>(new CardCharged(new ChargeCard("A1", Reservation: 1, 42m)));
+            cluster.RunFor(TimeSpan.FromSeconds(5));
+            Assert.Equal([-42m], amounts);
+            Assert.Null(cluster.Ask<object?>(new Reserve("A1")));
+        }, new SimulatedClusterSettings { Effects = Props.Create(() => new Cashier(charge)) });
+    }
+
+    [Fact]
     public void A_till_of_the_second_version_begins_where_the_first_one_ends() => SimulatedCluster.Run<Till>(seeds: 3, cluster =>
     {
         cluster.Ask<int>(new Sell(10, 1));

@@ -5,35 +5,40 @@ namespace Akka.Smr.TestKit.Tests.Manual;
 
 public sealed record Reserve(string Seat);
 public sealed record Expire(string Seat);
-public sealed record ChargeCard(string Seat, decimal Amount);
-public sealed record CardCharged(string Seat);
+public sealed record ChargeCard(string Seat, long Reservation, decimal Amount);
+public sealed record CardCharged(ChargeCard Charge);
 
 public sealed class Theatre : StateMachineActor
 {
-    private readonly SortedDictionary<string, bool> _isPaid = [];
+    private readonly SortedDictionary<string, long> _reservations = [];
 
     public Theatre()
     {
         Command<Reserve>(reserve =>
         {
-            if (!_isPaid.TryAdd(reserve.Seat, false))
+            if (!_reservations.TryAdd(reserve.Seat, Apply.Index))
                 return Fail("The seat is taken.");
             Timers.StartSingleTimer(reserve.Seat, new Expire(reserve.Seat), TimeSpan.FromMinutes(5));
-            Effects.Run(new ChargeCard(reserve.Seat, 42m));
+            Effects.Run(new ChargeCard(reserve.Seat, Apply.Index, 42m));
             return null;
         });
-        Command<Expire>(expire => _isPaid.Remove(expire.Seat));
+        Command<Expire>(expire => _reservations.Remove(expire.Seat));
         Command<CardCharged>(charged =>
         {
-            Timers.Cancel(charged.Seat);
-            return _isPaid[charged.Seat] = true;
+            // A payment that arrives after its reservation has expired is refunded.
+            var charge = charged.Charge;
+            if (_reservations.GetValueOrDefault(charge.Seat) == charge.Reservation)
+                Timers.Cancel(charge.Seat);
+            else if (charge.Amount > 0)
+                Effects.Run(charge with { Amount = -charge.Amount });
+            return null;
         });
         Command<EffectGivenUp>(_ => null);
-        Snapshot(() => _isPaid.ToDictionary(), saved =>
+        Snapshot(() => _reservations.ToDictionary(), saved =>
         {
-            _isPaid.Clear();
-            foreach (var (seat, isPaid) in saved)
-                _isPaid.Add(seat, isPaid);
+            _reservations.Clear();
+            foreach (var (seat, reservation) in saved)
+                _reservations.Add(seat, reservation);
         });
     }
 }
@@ -45,6 +50,6 @@ public sealed class Cashier : ReceiveActor
     {
         var card = (ChargeCard)call.Message;
         await charge(card, call.Key);
-        Sender.Tell(new CardCharged(card.Seat));
+        Sender.Tell(new CardCharged(card));
     });
 }
