@@ -84,6 +84,7 @@ public static class SmrEvents
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="SmrCommandFailedException">There is no such event, or the subscription name is invalid.</exception>
     /// <exception cref="SmrRejectedException">The node is leaving, or a member runs a version that does not support events.</exception>
+    /// <exception cref="SmrUnknownOutcomeException">The actor system has terminated.</exception>
     public static async Task CommitEvents(
         this Smr smr, string group, string subscription, Offset offset, CancellationToken cancellationToken = default)
     {

@@ -101,7 +101,7 @@ internal sealed class RegionArchive(Smr smr, string region)
         var started = Clock.Now;
         var retries = new RetryLoop(smr.System, MaxPollInterval)
         {
-            While = () => !smr.System.WhenTerminated.IsCompleted && (limit is null || Clock.Now - started < limit),
+            While = () => limit is null || Clock.Now - started < limit,
         };
         return retries.Run(call, cancellation);
     }

@@ -11,11 +11,12 @@ namespace Akka.Smr.Clients;
 /// <param name="wait">Waits after a failure. It must use virtual time in a simulation. An exception from it ends the loop.</param>
 internal sealed class RetryLoop(Func<Exception, CancellationToken, Task> wait)
 {
-    /// <summary>Creates a loop with a constant delay between its attempts.</summary>
+    private readonly Task? _termination;
+
+    /// <summary>Creates a loop with a constant delay between its attempts. It ends when the actor system has terminated.</summary>
     public RetryLoop(ActorSystem system, TimeSpan delay)
-        : this((_, cancellationToken) => new TaskClock(system).Delay(delay, cancellationToken))
-    {
-    }
+        : this((_, cancellationToken) => new TaskClock(system).Delay(delay, cancellationToken)) =>
+        _termination = system.WhenTerminated;
 
     /// <summary>Selects further failures to retry, besides the transient ones. Only an idempotent call may add unknown outcomes.</summary>
     public Predicate<Exception> AlsoAfter { get; init; } = static _ => false;
@@ -31,7 +32,7 @@ internal sealed class RetryLoop(Func<Exception, CancellationToken, Task> wait)
             {
                 return await call().ConfigureAwait(false);
             }
-            catch (Exception failure) when ((failure.IsTransient() || AlsoAfter(failure)) && While())
+            catch (Exception failure) when ((failure.IsTransient() || AlsoAfter(failure)) && _termination?.IsCompleted != true && While())
             {
                 await wait(failure, cancellationToken).ConfigureAwait(false);
             }

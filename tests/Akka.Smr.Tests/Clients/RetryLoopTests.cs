@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Retries;
 using Xunit;
@@ -60,6 +61,18 @@ public sealed class RetryLoopTests
         var thrown = await Assert.ThrowsAsync<SmrRejectedException>(() => Run(loop, NoLeader, NoLeader with { Detail = "last" }, Success));
 
         Assert.Equal("last", thrown.Message);
+    }
+
+    [Fact]
+    public async Task Failure_is_not_retried_after_the_actor_system_has_terminated()
+    {
+        using var system = ActorSystem.Create("retries");
+        var loop = new RetryLoop(system, TimeSpan.Zero);
+        Assert.Equal("reply", await Run(loop, NoLeader, Success));
+
+        await system.Terminate();
+
+        await Assert.ThrowsAsync<SmrRejectedException>(() => Run(loop, NoLeader, Success));
     }
 
     private static Task<object?> Run(RetryLoop loop, params SmrResult<object?>[] results)
