@@ -13,6 +13,9 @@ namespace Akka.Smr.Clients;
 /// </summary>
 internal sealed class AdministrationCall : ReplicaCall
 {
+    /// <summary>The detail of a request that has timed out.</summary>
+    public const string NoAnswer = "No replica answered in time.";
+
     private const int MaxHops = 4;
     private const int MaxChecksWithoutProgress = 2;
 
@@ -72,7 +75,7 @@ internal sealed class AdministrationCall : ReplicaCall
                 StartAttempt();
                 break;
             case TimedOut:
-                Finish(Unanswered("No replica answered in time."));
+                Finish(Unanswered(NoAnswer));
                 break;
             case Signal.CheckDue:
                 CheckProgress();
@@ -148,7 +151,7 @@ internal sealed class AdministrationCall : ReplicaCall
     private void AwaitLeader(bool isNamed)
     {
         ScheduleRetry();
-        if (isNamed || !_request.IsForLeader)
+        if (isNamed || !(_request.IsForLeader || _request.Message is ReadBackup { Step: BackupStep.Prepare }))
             return;
         foreach (var address in _leaderCandidates.Where(address => address != _target))
             _replicas.At(address)?.Tell(new DescribeGroup(Settings.Name), Self);

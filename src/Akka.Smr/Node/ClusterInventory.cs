@@ -4,6 +4,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
@@ -39,16 +40,18 @@ internal static class ClusterInventory
         return new NodeInventory(request.Number, [.. groups], [.. smr.BackupRegions.Keys.Order(StringComparer.Ordinal)]);
     }
 
-    /// <summary>Returns the addresses of a group's current members, or of the listed ones if no replica answers.</summary>
+    /// <summary>Returns the addresses of a group's current members, or of the listed ones if no replica reports any.</summary>
     public static async Task<IEnumerable<string>> MembersOf(SmrClient group, CancellationToken cancellationToken)
     {
+        var listed = group.ListedMembers.Select(static member => member.Address);
         try
         {
-            return (await group.Status(cancellationToken).ConfigureAwait(false)).Members.Select(static member => member.Address);
+            var members = (await group.Status(cancellationToken).ConfigureAwait(false)).Members;
+            return members.Count > 0 ? members.Select(static member => member.Address) : listed;
         }
         catch (SmrRejectedException)
         {
-            return group.ListedMembers.Select(static member => member.Address);
+            return listed;
         }
     }
 
@@ -66,7 +69,7 @@ internal static class ClusterInventory
         smr.Guardian.Tell(new SurveyInventories(nodes, caller), ActorRefs.NoSender);
         await Task.WhenAny(caller.Result, smr.System.WhenTerminated).WaitAsync(cancellationToken).ConfigureAwait(false);
         return caller.Result.IsCompleted
-            ? (await caller.Result.ConfigureAwait(false)).Value!
+            ? (await caller.Result.ConfigureAwait(false)).ValueOrThrow()
             : throw new SmrRejectedException(SmrRejection.NodeLeaving, "Cannot take a backup: the actor system has terminated.");
     }
 

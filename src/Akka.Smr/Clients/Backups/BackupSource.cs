@@ -119,9 +119,10 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     {
         var result = await client.AskForBackup(Request(step, cursor), _last?.Address, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
+        var remedy = step == BackupStep.Cut && result.Detail == AdministrationCall.NoAnswer ? SlowCut : "";
         return _last = result.IsDone ? result.Value! : throw new SmrRejectedException(
             result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable,
-            $"Cannot back up {Group}. {result.Detail}{(step == BackupStep.Cut && result.Outcome != SmrOutcome.Rejected ? SlowCut : "")}");
+            $"Cannot back up {Group}. {result.Detail}{remedy}");
     }
 
     // The reply does not matter: a pause and a pin also end by themselves.

@@ -23,9 +23,9 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage, IR
 
     bool IReplicaRequest.NeedsState => Cursor.IsEmpty;
 
-    // Retryable, so that a group without a healthy member is backed up from a diverged replica's log.
-    void IReplicaRequest.Refuse(IRefusingReplica replica) =>
-        replica.Reply(new AdministrationDone(false, false, replica.Reason, null) { IsRetryable = replica.IsDiverged });
+    // Retryable, so that a group without a healthy member is backed up from a diverged replica's log, and a cut looks for the leader.
+    void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(
+        new AdministrationDone(false, false, replica.Reason, null) { IsRetryable = replica.IsDiverged || Step == BackupStep.Prepare });
 }
 
 /// <summary>The steps of a backup. A group starts with <see cref="Read"/>, and a shard with <see cref="Prepare"/>.</summary>
