@@ -155,6 +155,10 @@ internal sealed class FullFingerprint
         // A system that cannot reach an address reads its refs as dead letters, so its states are not comparable with those of others.
         if (value is DeadLetterActorRef)
             Meet(TypeModel.Of(typeof(DeadLetterActorRef))).StoredFormShape = Fingerprint.OfText(nameof(DeadLetterActorRef));
+
+        // Other replicas may still know a renamed type by its former name.
+        if (value is Type named && named.IsDefined(typeof(FormerNameAttribute), inherit: false))
+            Meet(TypeModel.Of(named));
         if (model.Kind is TypeKind.Handle or TypeKind.Service || declared.Kind == TypeKind.Service)
             return HashText(LibraryContent.OfHandle(value));
 

@@ -18,6 +18,7 @@ internal static class LibraryContent
         IActorRef actor => OfHandle(actor.Path),
         ActorPath path => path.ToStringWithoutAddress().Split('#')[0],
         Address address => address.ToString(),
+        Type type => KnownTypes.NameOf(type),
         Encoding encoding => encoding.WebName,
         _ => null,
     };

@@ -58,6 +58,13 @@ public sealed class StateHasherTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Type_is_compared_unless_it_was_renamed()
+    {
+        Assert.True(AreToldApart(typeof(Stage), typeof(Basket)));
+        Assert.False(AreToldApart(typeof(Basket), typeof(RenamedBasket)));
+    }
+
+    [Fact]
     public void Members_of_a_collection_class_are_compared() =>
         Assert.True(AreToldApart(new Basket { Discount = 1 }, new Basket { Discount = 2 }));
 
@@ -121,6 +128,9 @@ public sealed class StateHasherTests : ChangedTypesTest
 
         public static Manufactured Of(string value) => new(value);
     }
+
+    [FormerName("Shop.EarlierBasket")]
+    private sealed record RenamedBasket;
 
     [JsonObject]
     private sealed class Basket : List<int>
