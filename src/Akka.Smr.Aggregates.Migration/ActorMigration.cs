@@ -97,10 +97,13 @@ public sealed class ActorMigration
     public bool PreferEvents { get; set; }
 
     /// <summary>
-    /// If true, the timers that the handlers of imported events start are discarded. By default an import cannot be finished while one
-    /// would be pending, because the migration cannot tell whether the actor has run it.
+    /// If true, an import cannot be finished while the handlers of its events would leave a timer pending. By default the timer is
+    /// skipped with a warning, because the migration cannot tell whether the actor has run it.
     /// </summary>
-    public bool SkipTimers { get => _target.SkipTimers; set => _target.SkipTimers = value; }
+    public bool FailOnSkippedTimers { get => _target.FailOnSkippedTimers; set => _target.FailOnSkippedTimers = value; }
+
+    /// <summary>The ids of the aggregates whose import this object has finished without starting their pending timers.</summary>
+    public IReadOnlyCollection<string> AggregatesWithSkippedTimers => _target.WithSkippedTimers;
 
     /// <summary>
     /// If true, an import is finished with the copied state although the actor has deleted that data since. By default that throws
@@ -116,7 +119,7 @@ public sealed class ActorMigration
     /// <exception cref="SmrRejectedException">An event or the snapshot exceeds the maximum command size.</exception>
     /// <exception cref="SmrCommandFailedException">
     /// The aggregate refused the import, because it was created by a command or an event handler threw. See also
-    /// <see cref="SkipTimers"/>.
+    /// <see cref="FailOnSkippedTimers"/>.
     /// </exception>
     public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) =>
         Migrate(persistenceId, isLast: false, cancellationToken);
@@ -194,7 +197,7 @@ public sealed class ActorMigration
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
             return endedMeanwhile;
         var completion = new ImportEvents(lastImported, []) { IsComplete = true, SnapshotId = lastImported > 0 ? snapshotId : 0 };
-        var completed = await _target.SendImport(id, completion, cancellationToken).ConfigureAwait(false);
+        var completed = await _target.Complete(id, completion, cancellationToken).ConfigureAwait(false);
 
         // This job or a concurrent one has imported another snapshot meanwhile.
         if (completed < 0)

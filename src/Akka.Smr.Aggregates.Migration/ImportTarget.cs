@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
@@ -16,10 +17,15 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
 
     // A state that is too large for a reply stays so, and that outcome must not be retried.
     private readonly RetryLoop _inspections = new(system, RetryDelay);
+    private readonly ILoggingAdapter _log = Logging.GetLogger(system, typeof(ActorMigration));
+    private readonly ConcurrentQueue<string> _withSkippedTimers = new();
     private bool _hasWarnedOfTimers;
 
-    /// <inheritdoc cref="ActorMigration.SkipTimers" />
-    public bool SkipTimers { get; set; }
+    /// <inheritdoc cref="ActorMigration.FailOnSkippedTimers" />
+    public bool FailOnSkippedTimers { get; set; }
+
+    /// <inheritdoc cref="ActorMigration.AggregatesWithSkippedTimers" />
+    public IReadOnlyCollection<string> WithSkippedTimers => _withSkippedTimers;
 
     /// <summary>Returns the sequence number in the reply to an import with a <see cref="ImportEvents.SnapshotId"/>.</summary>
     public static long SequenceIn(long reply) => reply < 0 ? ~reply : reply;
@@ -31,7 +37,7 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
     /// <summary>Warns once if an import could not be finished now, so that the operator knows before the old actors are stopped.</summary>
     public async Task WarnOfTimers(string id, CancellationToken cancellationToken)
     {
-        if (SkipTimers || Volatile.Read(ref _hasWarnedOfTimers))
+        if (!FailOnSkippedTimers || Volatile.Read(ref _hasWarnedOfTimers))
             return;
         try
         {
@@ -39,17 +45,31 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
         }
         catch (SmrCommandFailedException refused)
         {
-            var log = Logging.GetLogger(system, typeof(ActorMigration));
             if (!Interlocked.Exchange(ref _hasWarnedOfTimers, true))
-                log.Warning("Finish will fail unless later events cancel all timers. {0}", refused.Message);
+                _log.Warning("Finish will fail unless later events cancel all timers. {0}", refused.Message);
+        }
+    }
+
+    /// <summary>Sends the last command of an import. Only it checks for timers, because any later event could cancel one.</summary>
+    public async Task<long> Complete(string id, ImportEvents completion, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SendImport(id, completion with { RefusesTimers = true }, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrCommandFailedException refused) when (!FailOnSkippedTimers)
+        {
+            // A refusal for any other reason recurs here.
+            var reply = await SendImport(id, completion, cancellationToken).ConfigureAwait(false);
+            _withSkippedTimers.Enqueue(id);
+            _log.Warning("{0}", refused.Message);
+            return reply;
         }
     }
 
     /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
     public async Task<long> SendImport(string id, ImportEvents import, CancellationToken cancellationToken)
     {
-        // A later event may cancel a timer, so only the end of the import decides.
-        import = import with { RefusesTimers = import.IsComplete && !SkipTimers };
         try
         {
             object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;

@@ -158,16 +158,18 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Event_that_starts_a_timer_is_imported_only_on_request()
+    public async Task Skipped_timer_is_listed_or_fails_the_import_on_request()
     {
+        _migration.FailOnSkippedTimers = true;
         await Ask(Start("ann"), new PutIn(-5));
         Assert.Equal(1, await _migration.Copy("account-ann"));
 
         var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
 
         Assert.Contains("of ann start the timer \"fee\"", refused.Message, StringComparison.Ordinal);
-        _migration.SkipTimers = true;
+        _migration.FailOnSkippedTimers = false;
         Assert.Equal((1, -0.05m), (await _migration.Finish("account-ann"), await Balance("ann")));
+        Assert.Equal(["ann"], _migration.AggregatesWithSkippedTimers);
     }
 
     [Fact]

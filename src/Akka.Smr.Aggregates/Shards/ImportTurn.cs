@@ -16,7 +16,7 @@ internal sealed class ImportTurn(string id, AggregateRecord? record, ApplyContex
     /// <summary>The reason for refusing the import; null if no timer would be pending.</summary>
     public string? Refusal => Metadata.Timers is { } timers
         ? $"The imported events of {Id} start the timer \"{timers.Min}\". An import starts no timers, because the old actor may have run "
-            + "them. Set ActorMigration.SkipTimers, and after Finish send a command that starts those that are still due."
+            + "them. After Finish without FailOnSkippedTimers, send a command that starts those that are still due."
         : null;
 
     public override void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval) =>
