@@ -67,6 +67,20 @@ public sealed class MistakeTests(OneSystem one)
     }
 
     [Fact]
+    public void Nondeterministic_upgrade_fails_before_its_result_is_used()
+    {
+        var shard = one.Shard<NumberingCounter>();
+        shard.Restore(1);
+        shard.Run(new AggregateCommand("a", new Count(1)));
+        shard.SwitchTo(2);
+
+        Assert.StartsWith(
+            "The aggregate a can't be upgraded: Upgrade has returned two different results.",
+            Assert.Throws<InvalidOperationException>(() => shard.Save()).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Hazard(85)]
     public void Command_that_sets_an_unreadable_timer_is_refused_and_leaves_no_timer()
     {
@@ -150,6 +164,14 @@ public sealed class MistakeTests(OneSystem one)
     internal sealed class Mistaken : Aggregate<CountV2>
     {
         public Mistaken() => Upgrade<CountV1>(Props.Create<CounterV2>(), old => new CountV2(old.Sum, 0));
+    }
+
+    [StateMachineVersion(2)]
+    internal sealed class NumberingCounter : Aggregate<CountV2>
+    {
+        private int _upgraded;
+
+        public NumberingCounter() => Upgrade<CountV1>(Props.Create<CounterV1>(), old => new CountV2(old.Sum, ++_upgraded));
     }
 
     internal sealed class Retrier : Aggregate<CountV1>

@@ -82,6 +82,19 @@ internal sealed class AggregateRecordCodec
         MayBeOfPreviousVersion(record) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
 
     /// <summary>
+    /// Converts a state of the previous version. Each replica does that on its own, and no result is logged before the aggregate's next
+    /// event, so the conversion runs twice to reveal nondeterminism.
+    /// </summary>
+    /// <param name="old">Returns a new copy of the old state.</param>
+    public object? Convert(Func<object?> old)
+    {
+        var converted = _definition.Upgrade!.Convert(old());
+        return _states.WouldDiverge(converted, _definition.Upgrade.Convert(old()))
+            ? throw new InvalidOperationException("Upgrade has returned two different results. It must depend only on the old state.")
+            : converted;
+    }
+
+    /// <summary>
     /// Deserializes a record. Throws <see cref="UnreadableStateException"/> if this node cannot, although other nodes may. Exceptions from
     /// the user's upgrade propagate.
     /// </summary>
@@ -147,7 +160,7 @@ internal sealed class AggregateRecordCodec
         if (isPreviousVersion && _previousStates is null)
             throw new UnreadableStateException(_definition.StateType, "it is of the previous version, and no Upgrade is declared");
         return isPreviousVersion
-            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(_previousStates!.Decode(state)))
+            ? new AggregateRecord(sequence, metadata, Convert(() => _previousStates!.Decode(state)))
             {
                 Transactions = open,
                 OmitsMembers = ConvertsToSecondFormat || MayHaveEarlierReplicas(),

@@ -93,7 +93,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         shard.Handovers.Restore(old.Handovers.Ownership);
         if (old.Store.Rows is not null)
         {
-            shard.Store.UpgradeFrom(old.Store, state => shard.Definition.Upgrade!.Convert(StateCopy.Of(state)));
+            shard.Store.UpgradeFrom(old.Store, Convert);
             shard.ReportDisk();
             return;
         }
@@ -103,8 +103,10 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         {
             if (stored is not AggregateRecord record || !old.Store.IsLossy(record))
                 continue;
-            shard.Store.Put(id, record.Convert(state => shard.Definition.Upgrade!.Convert(StateCopy.Of(state))));
+            shard.Store.Put(id, record.Convert(Convert));
             old.Store.Remove(id);
         }
+
+        object? Convert(object? state) => shard.Store.RowCodec.Records.Convert(() => StateCopy.Of(state));
     }
 }

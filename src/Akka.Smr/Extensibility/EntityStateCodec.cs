@@ -71,6 +71,15 @@ internal sealed class EntityStateCodec(Akka.Serialization.Serialization serializ
         }
     }
 
+    /// <summary>Returns true if a replica with one state would reject the hashes of the other.</summary>
+    public bool WouldDiverge(object? one, object? other)
+    {
+        if (StateHasher.AreEqual(one, other))
+            return false;
+        var hasher = new StateHasher(type, serialization, _losses);
+        return hasher.Of(one) != hasher.Of(other);
+    }
+
     /// <summary>Describes what the initial state of a class loses in serialization; null if nothing.</summary>
     /// <exception cref="InvalidOperationException">The state cannot be deserialized.</exception>
     public string? FindInitialLoss(object? state, Type entity)
