@@ -4,6 +4,7 @@ using Akka.Event;
 namespace Akka.Remote.Sockets.Tests;
 
 /// <summary>Tests whole actor systems, with DotNetty at the other end.</summary>
+[Trait("Category", "Slow")]
 public sealed class InteropTests
 {
     [Theory]

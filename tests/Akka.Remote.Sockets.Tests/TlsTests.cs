@@ -4,6 +4,7 @@ using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Remote.Sockets.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class TlsTests : IDisposable
 {
     private const string Tls = "enable-ssl = true";

@@ -12,6 +12,7 @@ namespace Akka.Smr.Aggregates.Tests;
 /// keep all, a few or none of their aggregates active. Occasionally a shard is restored from a snapshot. SMR_SEED=n runs one seed.
 /// </summary>
 [Collection(nameof(OneSystem))]
+[Trait("Category", "Slow")]
 public sealed class ModelTests(OneSystem one)
 {
     private const int Steps = 600;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Analyzers.Tests;
 
 /// <summary>Tests the text of diagnostics, and the cases in which the analyzer reports nothing.</summary>
+[Trait("Category", "Slow")]
 public sealed class AnalyzerTests
 {
     private const string Machine = """

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Analyzers.Tests;
 
 /// <summary>Checks that a rule which is newer than 1.1.0 is a warning only in a project that has chosen it.</summary>
+[Trait("Category", "Slow")]
 public sealed class RuleLevelTests
 {
     private const string Discarded = """

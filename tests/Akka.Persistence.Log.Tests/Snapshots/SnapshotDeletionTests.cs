@@ -7,6 +7,7 @@ namespace Akka.Persistence.Log.Tests.Snapshots;
 /// <summary>
 /// An interrupted deletion must not make an older snapshot the latest, because the events after it may already be deleted.
 /// </summary>
+[Trait("Category", "Slow")]
 public class SnapshotDeletionTests
 {
     private static readonly Operation DeleteAll = new(OperationKind.DeleteSnapshots, Operation.Ids[0], 3, 0, 0);

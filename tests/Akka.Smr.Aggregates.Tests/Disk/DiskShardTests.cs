@@ -11,6 +11,7 @@ namespace Akka.Smr.Aggregates.Tests.Disk;
 
 /// <summary>Tests a shard that keeps its aggregates in a table, on replicas with different cache sizes.</summary>
 [Collection(nameof(OneSystem))]
+[Trait("Category", "Slow")]
 public sealed class DiskShardTests(OneSystem one)
 {
     private static readonly string[] Ids = [.. Enumerable.Range(0, 150).Select(static number => $"counter-{number}")];

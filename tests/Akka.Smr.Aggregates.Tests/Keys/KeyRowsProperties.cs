@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>Compares the key stores in memory and on disk with a dictionary.</summary>
+[Trait("Category", "Slow")]
 public sealed class KeyRowsProperties
 {
     private const int Slice = 1023;

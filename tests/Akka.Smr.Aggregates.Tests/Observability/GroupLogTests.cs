@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Observability;
 
 /// <summary>Tests the log of a single group, with simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class GroupLogTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);

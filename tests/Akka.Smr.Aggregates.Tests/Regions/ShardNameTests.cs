@@ -16,6 +16,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Groups whose names resemble those of the region "orders" and its two shards. Runs on simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class ShardNameTests : IDisposable
 {
     private const string Members = "members = [\"n1=akka.tcp://sim@n1:2552\"]";

@@ -6,6 +6,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
+[Trait("Category", "Slow")]
 public sealed class FailingUpgradeReportTests
 {
     [Theory]

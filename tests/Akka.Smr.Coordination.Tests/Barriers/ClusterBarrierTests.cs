@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Barriers;
 
+[Trait("Category", "Slow")]
 public sealed class ClusterBarrierTests
 {
     [Fact]

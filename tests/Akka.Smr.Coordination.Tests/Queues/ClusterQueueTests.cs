@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Queues;
 
+[Trait("Category", "Slow")]
 public sealed class ClusterQueueTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.WaitQueues;
 
+[Trait("Category", "Slow")]
 public sealed class ConcurrentTryTests
 {
     private const int Callers = 10;

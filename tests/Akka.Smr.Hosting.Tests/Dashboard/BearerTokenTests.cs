@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
 /// <summary>Tests bearer tokens, and the routes that anonymous access does not open.</summary>
+[Trait("Category", "Slow")]
 public sealed class BearerTokenTests(GroupOfOne group) : IClassFixture<GroupOfOne>
 {
     private const string Token = "0123456789abcdef";

@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Configuration;
 
 /// <summary>Tests the key <c>serializer</c> of the journal and of the snapshot store.</summary>
+[Trait("Category", "Slow")]
 public sealed class SerializerSettingTests
 {
     private static readonly string Settings = $$"""

@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Configuration;
 
 /// <summary>Tests the HOCON settings, and input that the journal cannot store.</summary>
+[Trait("Category", "Slow")]
 public sealed class SettingsTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests recoveries that overlap with the requests of other incarnations.</summary>
+[Trait("Category", "Slow")]
 public sealed class InterruptedRecoveryTests
 {
     private const int Events = 400;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests atomic writes with so many events that the journal stores their rows in several commands.</summary>
+[Trait("Category", "Slow")]
 public sealed class LongWriteTests
 {
     /// <summary>Version 1 runs while a member has release 1.1.0, and stores the write in one command.</summary>

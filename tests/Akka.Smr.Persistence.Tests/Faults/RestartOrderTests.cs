@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>Tests requests that overlap because an actor has restarted or moved while earlier ones were in flight.</summary>
+[Trait("Category", "Slow")]
 public sealed class RestartOrderTests
 {
     [Fact]

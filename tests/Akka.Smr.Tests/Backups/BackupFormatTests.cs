@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Backups;
 
 /// <summary>Tests reading and verifying backup files of both formats.</summary>
+[Trait("Category", "Slow")]
 public sealed class BackupFormatTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-backup-");

@@ -9,6 +9,7 @@ namespace Akka.Smr.Tests.Groups;
 /// Tests worker pools that hand work to each other without waking a thread. An endless watch interval ensures that polling cannot hide a
 /// missed wake-up.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class BlockingWorkerPoolTests : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

@@ -17,6 +17,7 @@ namespace Akka.Smr.Tests.Parsers;
 /// <summary>
 /// Property tests of protobuf fields, journal records and their storage envelope. <see cref="SmrSerializerTests"/> covers the messages.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class RecordParserTests
 {
     private static readonly Gen<(ulong Number, ulong Fixed, string Text, byte[] Inner)> Fields =

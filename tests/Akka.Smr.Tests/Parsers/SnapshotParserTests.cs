@@ -14,6 +14,7 @@ using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
 namespace Akka.Smr.Tests.Parsers;
 
 /// <summary>Property tests of the parts of a snapshot: frames, header, recorded outcomes, scheduled work and events.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotParserTests
 {
     private static readonly Gen<SnapshotHeader> Headers = Gen.Select(

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests reads with a bound. A replica that is fresh enough answers locally, and any other catches up first.</summary>
+[Trait("Category", "Slow")]
 public sealed class BoundedReadTests : PeeredTest
 {
     private static readonly ReadBound Recent = ReadBound.NoOlderThan(TimeSpan.FromHours(1));

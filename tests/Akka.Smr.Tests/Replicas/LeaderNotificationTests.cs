@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests leader notifications. The local proxy gets all of them, and any other proxy gets one after a refusal.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeaderNotificationTests : PeeredTest
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);

@@ -12,6 +12,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// <summary>
 /// Tests that an outgoing message waits until the record that it depends on is durable, and that other messages do not wait.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class PersistBeforeSendTests : PeeredTest
 {
     [Fact]

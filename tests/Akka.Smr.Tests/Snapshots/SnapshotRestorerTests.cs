@@ -9,6 +9,7 @@ namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Tests restoring a state machine from a snapshot.</summary>
 [Hazard(38)]
+[Trait("Category", "Slow")]
 public sealed class SnapshotRestorerTests : MachineTest
 {
     private readonly Spy _spy = new();

@@ -13,6 +13,7 @@ using Xunit;
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Tests the hash of the content that a fingerprint only samples.</summary>
+[Trait("Category", "Slow")]
 public sealed class FullFingerprintTests : ChangedTypesTest
 {
     private static readonly Func<int, Stock>[] States =
