@@ -1,3 +1,5 @@
+using Xunit;
+
 namespace Akka.Persistence.Log.Tests.Contracts;
 
 /// <summary>
