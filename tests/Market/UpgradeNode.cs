@@ -69,7 +69,11 @@ internal sealed class UpgradeNode(int number)
     /// <summary>Runs a transaction, stores a row, and persists an event with a snapshot and a deletion. Returns their results.</summary>
     private async Task<string> Round(int round)
     {
-        var bought = await _node.Buy(3 + round, price: 1, parcel: round);
+        // While a shard has members of both versions, a late or lost reply can reject a transaction. The error asks for a retry.
+        var bought = "";
+        await Node.Until("the transaction is accepted", async () =>
+            !(bought = await _node.Buy(3 + round, price: 1, parcel: round))
+                .Contains("send the transaction again", StringComparison.Ordinal));
         var stored = await _node.Smr.Client("depot").Execute<int>(new Store(Parcel.Of(60 + round)), "porter", 60 + round);
         var diary = _node.Diary("replicated", isReplicated: true);
         var noted = await diary.Ask<long>(Noted.Of(12 + round), Node.Patience);
