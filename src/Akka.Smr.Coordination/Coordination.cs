@@ -50,7 +50,7 @@ public sealed class Coordination : IExtension
         Store = StartGroup(system, Settings, Time, out var isMember);
         var hub = system.SystemActorOf(
             WatchHub.Props(Store, Settings.WatchBufferBytes).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-watches");
-        Changes = new ChangeReader(Store, Time, hub);
+        Changes = new ChangeReader(Store, hub);
         var caches = system.SystemActorOf(
             CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnDispatcher(SmrDispatchers.Replicas),
             "smr-coordination-caches");

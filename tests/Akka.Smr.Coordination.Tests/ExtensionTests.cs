@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Model;
 using Xunit;
 
@@ -19,6 +20,20 @@ public sealed class ExtensionTests
         await Coordination.Get(system).Keys.Put("a", "1");
         Assert.Equal("1", (await Coordination.Get(system).Keys.Get("a"))!.Text);
         await system.Terminate();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Watch_fails_if_the_actor_system_has_terminated(int fromRevision)
+    {
+        using var system = Start("");
+        var keys = Coordination.Get(system).Keys;
+        await system.Terminate();
+
+        var first = keys.Watch("a", new WatchOptions { FromRevision = fromRevision }).FirstAsync().AsTask();
+
+        await Assert.ThrowsAsync<SmrUnknownOutcomeException>(() => first.WaitAsync(TimeSpan.FromSeconds(30)));
     }
 
     [Fact]

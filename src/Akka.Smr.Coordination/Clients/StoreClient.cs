@@ -165,6 +165,17 @@ internal sealed class StoreClient
     /// <summary>Creates a promise that completes at the latest when the actor system terminates.</summary>
     public Promise<T> Promise<T>(CancellationToken cancellationToken) => new(_time.Promise<T>(), cancellationToken, _termination);
 
+    /// <summary>Waits for a time. Throws <see cref="SmrUnknownOutcomeException"/> if the actor system terminates.</summary>
+    public async Task Delay(TimeSpan time, CancellationToken cancellationToken)
+    {
+        // Timers do not fire in a terminated actor system.
+        var systemEnds = Promise<bool>(cancellationToken);
+        var delay = _time.Delay(time, CancellationToken.None);
+        if (await Task.WhenAny(systemEnds.Task, delay).ConfigureAwait(false) == delay)
+            systemEnds.TrySetResult(true);
+        await systemEnds.Task.ConfigureAwait(false);
+    }
+
     private Task<TResult> Ask<TAnswer, TResult>(
         object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
         where TAnswer : class

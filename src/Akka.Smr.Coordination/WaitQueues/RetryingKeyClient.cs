@@ -91,17 +91,8 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     /// Waits before the next attempt, for at least the delay that the failure requests. Throws <see cref="SmrUnknownOutcomeException"/> if
     /// the actor system terminates.
     /// </summary>
-    public async Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken)
-    {
-        // Timers do not fire in a terminated actor system.
-        var systemEnds = coordination.Store.Promise<bool>(cancellationToken);
-        var delay = coordination.Time.Delay(
-            failure is SmrRejectedException { RetryAfter: var wait } && wait > MinRetryDelay ? wait : MinRetryDelay,
-            CancellationToken.None);
-        if (await Task.WhenAny(systemEnds.Task, delay).ConfigureAwait(false) == delay)
-            systemEnds.TrySetResult(true);
-        await systemEnds.Task.ConfigureAwait(false);
-    }
+    public Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken) => coordination.Store.Delay(
+        failure is SmrRejectedException { RetryAfter: var wait } && wait > MinRetryDelay ? wait : MinRetryDelay, cancellationToken);
 
     private static bool IsWorthRetrying(Exception failure) => failure
         is SmrUnknownOutcomeException { Reason: not UnknownReason.UnreadableReply }

@@ -11,7 +11,7 @@ namespace Akka.Smr.Coordination.Watches;
 /// Streams the changes in key spans, across node and network failures. It reads from the node's watch hub, or directly from the store while
 /// the watch lags.
 /// </summary>
-internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef hub)
+internal sealed class ChangeReader(StoreClient store, IActorRef hub)
 {
     /// <summary>The delay after a query that no replica could answer.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
@@ -69,7 +69,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         new RetryLoop(DelayBeforeRetry) { AlsoAfter = IsWorthRetrying }.Run(query, cancellationToken);
 
     private Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken) =>
-        time.Delay(DelayAfter((failure as SmrRejectedException)?.Reason), cancellationToken);
+        store.Delay(DelayAfter((failure as SmrRejectedException)?.Reason), cancellationToken);
 
     /// <summary>Fetches the previous entries that did not fit into one reply with their event. Compacted entries stay missing.</summary>
     private async Task<IReadOnlyList<Protos.Event>> WithPrevious(IReadOnlyList<Protos.Event> events, CancellationToken cancellationToken)
@@ -98,7 +98,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.FutureRevision)
             {
                 // At a standby, the answer has come from a replica that has not applied the reported change yet.
-                await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+                await store.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
                 i--;
             }
         }
