@@ -395,24 +395,4 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             });
         }
     }
-
-    private sealed class DelayedRead(SqlReadJournal journal) : ICurrentEventsByPersistenceIdQuery
-    {
-        public TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public TaskCompletionSource<bool> Released { get; } = new();
-
-        public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr)
-        {
-            Reached.TrySetResult();
-            var events = journal.CurrentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr);
-            return Source.FromTask(Released.Task).ConcatMany(_ => events);
-        }
-    }
-
-    private sealed class Wrapped(SqlReadJournal journal) : ICurrentEventsByPersistenceIdQuery
-    {
-        public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-            journal.CurrentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr);
-    }
 }
