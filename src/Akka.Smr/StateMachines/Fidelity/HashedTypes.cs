@@ -41,7 +41,7 @@ internal sealed class HashedTypes
     }
 }
 
-/// <summary>What a <see cref="FullFingerprint"/> knows about one type.</summary>
+/// <summary>The data that a <see cref="FullFingerprint"/> caches for one type.</summary>
 internal sealed class HashedType(TypeModel model)
 {
     public TypeModel Model { get; } = model;
