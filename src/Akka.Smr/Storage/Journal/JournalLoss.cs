@@ -1,0 +1,21 @@
+namespace Akka.Smr.Storage.Journal;
+
+/// <summary>Reads the details that Akka.Persistence.Log puts in the <see cref="Exception.Data"/> of its failures.</summary>
+internal static class JournalLoss
+{
+    public const string EndUncertainKey = "Akka.Persistence.Log.EndUncertain";
+    public const string CorruptEventKey = "Akka.Persistence.Log.CorruptEvent";
+    public const string DiskFullKey = "Akka.Persistence.Log.DiskFull";
+
+    /// <summary>True if unknown events are lost. The persistence id is unusable until <see cref="EmbeddedFolder.StartAfresh"/>.</summary>
+    public static bool IsEndUncertain(Exception failure) => Find(failure, EndUncertainKey) is true;
+
+    /// <summary>Returns the sequence number of the corrupt event that has failed a replay, or null after any other failure.</summary>
+    public static long? CorruptEventOf(Exception failure) => Find(failure, CorruptEventKey) as long?;
+
+    /// <summary>True if a write was refused, without any effect, because the disk is full.</summary>
+    public static bool IsDiskFull(Exception failure) => Find(failure, DiskFullKey) is true;
+
+    private static object? Find(Exception? failure, string key) =>
+        failure is null ? null : failure.Data[key] ?? Find(failure.InnerException, key);
+}
