@@ -58,6 +58,9 @@ public sealed record GroupSettings
     /// <summary>The dispatcher of replica and proxy. Empty: <c>akka.smr.dispatchers.replicas</c>.</summary>
     public string UseDispatcher { get; init; } = "";
 
+    /// <summary>Repairs corrupt storage without an operator. If false, a replica with a corrupt journal or snapshot stops.</summary>
+    public bool Repair { get; init; } = true;
+
     /// <summary>Allows an in-memory journal.</summary>
     public bool AllowVolatileJournal { get; init; }
 

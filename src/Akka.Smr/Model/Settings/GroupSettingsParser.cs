@@ -44,6 +44,7 @@ internal static class GroupSettingsParser
         SnapshotPluginId = reader.Text("snapshot-plugin-id"),
         StorageName = reader.Text("storage-name"),
         UseDispatcher = reader.Text("use-dispatcher"),
+        Repair = reader.Switch("repair"),
         AllowVolatileJournal = reader.Switch("allow-volatile-journal"),
         AllowLocalSnapshotStore = reader.Switch("allow-local-snapshot-store"),
         LeaderZone = reader.Text("leader-zone"),
