@@ -1,3 +1,5 @@
 using Accounts;
+using Akka.Smr;
 
+SmrGarbageCollection.UseLowLatency();
 BankApplication.Build(args).Run();

@@ -1,3 +1,4 @@
+using Akka.Smr;
 using KeyValue.Hosting;
 using KeyValue.Launching;
 using KeyValue.Options;
@@ -11,6 +12,7 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
+        SmrGarbageCollection.UseLowLatency();
         try
         {
             if (args is ["--help"] or ["-h"])

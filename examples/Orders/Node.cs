@@ -51,6 +51,7 @@ internal static class Node
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           remote.dot-netty.tcp.transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
           remote.log-remote-lifecycle-events = off
+          smr.low-latency-gc = on
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", ports.Take(InitialMembers).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
             shards = {{Shards}}

@@ -47,6 +47,7 @@ internal static class Node
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           remote.dot-netty.tcp.transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
           remote.log-remote-lifecycle-events = off
+          smr.low-latency-gc = on
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", Names.Zip(ports, (name, member) => $"\"{name}=akka.tcp://bank@127.0.0.1:{member}\""))}}]
             shards = 4

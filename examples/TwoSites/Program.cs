@@ -1,5 +1,8 @@
 using System.Globalization;
+using Akka.Smr;
 using TwoSites;
+
+SmrGarbageCollection.UseLowLatency();
 
 if (Layout.FromEnvironment() is not { } layout)
 {

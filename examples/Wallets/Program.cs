@@ -1,7 +1,10 @@
 using System.Globalization;
 using Akka.Actor;
+using Akka.Smr;
 using Microsoft.Extensions.DependencyInjection;
 using Wallets;
+
+SmrGarbageCollection.UseLowLatency();
 
 int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4080 4081 4082 4083").Split(' ').Select(
     port => int.Parse(port, CultureInfo.InvariantCulture))];

@@ -30,6 +30,9 @@ public sealed record SmrSettings
     /// <summary>If true, regions, the parsing of durations and the check of messages have the defaults of version 1.0.0.</summary>
     public bool LegacyDefaults { get; init; }
 
+    /// <summary>If true, loading the extension calls <c>SmrGarbageCollection.UseLowLatency</c>, which affects the whole process.</summary>
+    public bool LowLatencyGc { get; init; }
+
     /// <summary>If true, groups that name their state machine in HOCON start when the extension is loaded.</summary>
     public bool AutoStart { get; init; } = true;
 
@@ -100,6 +103,7 @@ public sealed record SmrSettings
             Zone = reader.Text("zone"),
             ZoneRole = reader.Text("zone-role"),
             RandomSeed = reader.Text("random-seed"),
+            LowLatencyGc = reader.Switch("low-latency-gc"),
             LegacyDefaults = reader.Switch("legacy-defaults"),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),

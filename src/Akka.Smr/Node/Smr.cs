@@ -42,6 +42,8 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
+        if (Settings.LowLatencyGc && system.Scheduler is not ISimulatedScheduler && !SmrGarbageCollection.UseLowLatency())
+            system.Log.Warning("akka.smr.low-latency-gc has no effect without concurrent collection. Set System.GC.Concurrent to true.");
         UnreachableNodeLogLimiter.Install(system, Settings.UnreachableLogInterval);
         _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Guardian);
         var highThroughput = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);

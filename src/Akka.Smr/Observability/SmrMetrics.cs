@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Observability;
 
 /// <summary>
-/// The meter "Akka.Smr" and its instruments. Every measurement carries the tag <c>smr.node</c>, and all but those of compression carry
+/// The meter "Akka.Smr" and its instruments. Every measurement carries the tag <c>smr.node</c>, and those that concern one group carry
 /// <c>smr.group</c>. Nothing is computed or allocated without a listener.
 /// </summary>
 internal static class SmrMetrics
@@ -71,6 +71,7 @@ internal static class SmrMetrics
         StandbyGauge("smr.standby.lag.entries", "{entry}", "Entries that a standby replica has yet to apply.", static lag => lag.Entries);
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
         BackupMetrics.CreateGauges(Meter);
+        CollectionMetrics.Create(Meter, Replicas);
     }
 
     public static Counter<long> Requests { get; } = Meter.CreateCounter<long>(
