@@ -55,7 +55,7 @@ internal sealed class AggregateSystems : IDisposable
     /// <summary>Loads the systems in turn, in an order that rotates, and returns the rows of each round.</summary>
     public async Task<IReadOnlyList<IReadOnlyList<Row>>> Measure()
     {
-        var measurement = new Measurement(_options.Seconds("warm-up", 2), _options.Seconds("seconds", 4));
+        var measurement = new Measurement(_options.Seconds("warm-up", 2), _options.Seconds("seconds", 4)) { SnapshotWait = TimeSpan.Zero };
         var rounds = new List<List<Row>>();
         Console.WriteLine(Report.Head);
         for (var round = 0; round < _options.Number("runs", 3); round++)
@@ -151,7 +151,10 @@ internal sealed class AggregateSystems : IDisposable
             await nodes.Reach(Probed);
             if (kind != NodeKind.Kommander)
                 await nodes.Nodes[0].Ask<bool>(new NodeRequest(Verb.Activate, _loads.MaxBy(static load => load.Clients * load.Slots)));
-            await WarmUp.Of(await WritersOf(nodes), _loads[0], _options.Seconds("compile", 90));
+            if (kind == NodeKind.Region)
+                await Deployment.TakeSnapshots(nodes.Nodes);
+            var writers = await WritersOf(nodes);
+            await WarmUp.Of(writers, _loads, _options.Seconds("compile", 90), [.. nodes.Nodes.Except(writers)]);
             _all.Add((name, nodes));
         }
         catch

@@ -13,13 +13,16 @@ internal static class BuildsBenchmark
 {
     private const int Aggregates = 10_000;
 
+    // Each shard then takes a snapshot in a turn of a few seconds.
+    private const string FrequentSnapshots = "akka.smr.group.raft.snapshot-after-bytes = 4 MiB";
+
     public static async Task Run(string[] words)
     {
         var options = new Options(
             words, "baseline", "with", "baseline-with", "transport", "rows", "shards", "clients", "reads", "compile", "warm-up", "seconds",
             "runs", "folder");
-        var baseline = options.Text("baseline") is { } file ? Path.GetFullPath(file) : null;
-        if (baseline is null ? options.Text("with") is null && options.Text("baseline-with") is null : !File.Exists(baseline))
+        var baseline = options.Baseline;
+        if (baseline is null && options.Text("with") is null && options.Text("baseline-with") is null)
             throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll, or --with and HOCON.");
         string[] common = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
         Console.WriteLine(Report.Head);
@@ -30,20 +33,22 @@ internal static class BuildsBenchmark
             string[] settings = [NodeOptions.WithShards(options.Number("shards", 32)), NodeConfiguration.FixedShards, .. common];
             await Compare(options, baseline, NodeKind.Region, settings, minRatio: 0.85);
         }
+
+        if (options.IsWanted("orders"))
+            await Compare(options, baseline, NodeKind.Orders, [NodeConfiguration.FixedShards, FrequentSnapshots, .. common], minRatio: 1.25);
     }
 
     private static async Task Compare(Options options, string? baseline, NodeKind kind, string[] settings, double minRatio)
     {
-        var what = kind == NodeKind.Region ? "aggregates" : "one actor";
+        var what = kind switch { NodeKind.Region => "aggregates", NodeKind.Orders => "JSON orders", _ => "one actor" };
         var reads = options.Number("reads", 0);
-        var loads = options.Numbers("clients", 64, 1024).Select(clients => kind == NodeKind.Region
-            ? new Workload(Target.Group, clients, Slots: Math.Max(1, Aggregates / clients))
+        var loads = options.Numbers("clients", 64, 1024).Select(clients => kind != NodeKind.Group
+            ? new Workload(Target.Group, clients, Slots: Math.Max(1, Aggregates / clients)) { PlacesOrders = kind == NodeKind.Orders }
             : new Workload(Target.Group, clients, ReadPercent: reads)).ToList();
         using var before = await Deployment.Start(baseline, kind, options.Folder, 3, [.. settings, .. options.Settings("baseline-with")]);
         using var after = await Deployment.Start(kind, options.Folder, 3, [.. settings, .. options.Settings("with")]);
-
-        // Both warm up at once, so that neither has had more time to compile.
-        await Task.WhenAll(new[] { before, after }.Select(side => WarmUp.Of(side.Nodes, loads[^1], options.Seconds("compile", 90))));
+        foreach (var side in new[] { before, after })
+            await WarmUp.Of(side.Nodes, loads, options.Seconds("compile", 90), []);
         var sides = new SideBySide(options, ($"{what}, baseline", before), ($"{what}, this build", after));
         foreach (var load in loads)
             await sides.Compare($"{(reads > 0 ? "requests" : "writes")} to {what}, to the baseline's", load, minRatio);

@@ -9,7 +9,7 @@ namespace Akka.Smr.Benchmarks;
 /// <summary>
 /// Measures the goals for speed, on the socket transport and segments. Both sides of each ratio are measured in the same section, in
 /// turns. Each section is saved when it ends and replaces its earlier result, so <c>--sections</c> can spread a run over several calls.
-/// The table and the chart are written from all sections in the file. README.md lists the options.
+/// The table and the charts are written from all sections in the file. README.md lists the options.
 /// </summary>
 internal static class GoalsBenchmark
 {
@@ -19,14 +19,15 @@ internal static class GoalsBenchmark
     private static readonly TimeSpan WatchedAfterKill = TimeSpan.FromSeconds(1.5);
 
     // Later arguments override these.
-    private static readonly string[] Defaults = ["--runs", "3", "--warm-up", "0.5", "--seconds", "2", "--compile", "60"];
+    private static readonly string[] Defaults =
+        ["--runs", "3", "--warm-up", "0.5", "--seconds", "4", "--compile", "60", "--rows", "disk,baselines,writes,reads,latency"];
 
     public static async Task Run(string[] words)
     {
         var options = new Options(
             [.. Defaults, .. words], "sections", "runs", "warm-up", "seconds", "compile", "clients", "rivals", "variants",
             "latency-seconds", "aggregate-clients", "partitions", "postgres", "starts", "kills", "with", "folder", "json", "markdown",
-            "chart");
+            "charts", "baseline", "rows");
         var sections = options.Choices("sections", Sections);
         var variants = options.Choices("variants", ["dotnetty", "spare"]);
         var rivals = RivalSet.Wanted(options);
@@ -61,8 +62,12 @@ internal static class GoalsBenchmark
         var page = GoalsPage.Of(results);
         Console.WriteLine(page);
         await Write(options.Text("markdown") ?? "goals.md", page);
-        if (results.Sections.TryGetValue("writes", out var writes))
-            await Write(options.Text("chart") ?? Path.Combine("docs", "images", "throughput.svg"), ThroughputChart.Of(writes));
+        if (!results.Sections.TryGetValue("writes", out var writes))
+            return;
+        var charts = options.Text("charts") ?? Path.Combine("docs", "images");
+        await Write(Path.Combine(charts, "throughput.svg"), ThroughputChart.Of(writes));
+        if (writes.Latencies.Count > 0)
+            await Write(Path.Combine(charts, "latency.svg"), LatencyChart.Of(writes));
     }
 
     private static string[] SettingsOn(string transport, Options options) =>
@@ -70,18 +75,19 @@ internal static class GoalsBenchmark
 
     private static async Task<SectionResult> Writes(Options options, string[] variants, IReadOnlyList<string> rivals)
     {
-        var all = new Dictionary<string, (string, string[])>(StringComparer.Ordinal)
+        var all = new Dictionary<string, (string, string[], string?)>(StringComparer.Ordinal)
         {
-            ["dotnetty"] = (RowNames.WritesOnDotNetty, SettingsOn("dotnetty", options)),
-            ["spare"] = (RowNames.WritesWithSpare, [.. SettingsOn("sockets", options), SpareFollowerDelay]),
+            ["dotnetty"] = (RowNames.WritesOnDotNetty, SettingsOn("dotnetty", options), null),
+            ["spare"] = (RowNames.WritesWithSpare, [.. SettingsOn("sockets", options), SpareFollowerDelay], null),
+            ["baseline"] = (RowNames.Baseline, SettingsOn("sockets", options.With("with", "")), options.Baseline),
         };
-        var rounds = new LoadRounds(options.With("rows", "disk,baselines,writes,reads,latency"), SettingsOn("sockets", options))
+        var rounds = new LoadRounds(options, SettingsOn("sockets", options))
         {
-            OtherGroups = [.. variants.Select(variant => all[variant])],
+            OtherGroups = [.. variants.Concat(options.Baseline is null ? [] : ["baseline"]).Select(variant => all[variant])],
         };
         await rounds.Run(rivals);
         Findings.Add(Report.Of(rounds.Rows).Findings);
-        return new SectionResult { Rounds = rounds.Rows, LeftOut = rounds.LeftOut };
+        return new SectionResult { Rounds = rounds.Rows, Latencies = rounds.Latencies, LeftOut = rounds.LeftOut };
     }
 
     private static async Task<SectionResult> Aggregates(Options options)

@@ -52,8 +52,11 @@ internal sealed class LoadRounds
     /// <summary>The reason, by name, why a requested competing system was not measured.</summary>
     public IReadOnlyDictionary<string, string> LeftOut { get; private set; } = new Dictionary<string, string>();
 
-    /// <summary>Further groups whose writes are measured, each with the name of its rows and its settings.</summary>
-    public IReadOnlyList<(string What, string[] Settings)> OtherGroups { get; init; } = [];
+    /// <summary>The rows of each round with open-loop clients.</summary>
+    public IReadOnlyList<IReadOnlyList<Row>> Latencies { get; private set; } = [];
+
+    /// <summary>Further groups whose writes are measured, each with the name of its rows, its settings and its build.</summary>
+    public IReadOnlyList<(string What, string[] Settings, string? Build)> OtherGroups { get; init; } = [];
 
     // The row "baselines" is the part of "alone" that the goals need.
     private bool WantsBaselines => _options.IsWanted("alone") || _options.IsWanted("baselines");
@@ -68,29 +71,29 @@ internal sealed class LoadRounds
 
     public async Task Run(IReadOnlyList<string> rivals)
     {
-        var others = new List<(string What, Deployment Group)>();
+        var (deployments, others) = (new List<Deployment>(), new List<FilledGroup>());
         try
         {
-            foreach (var (what, settings) in OtherGroups)
+            foreach (var (what, settings, build) in OtherGroups)
             {
-                others.Add((what, await Deployment.Start(_options.Folder, _nodes[0], settings)));
-                await WarmUp.Of(others[^1].Group.Nodes, new Workload(Target.Group, 64), _compile);
+                deployments.Add(await Deployment.Start(build, NodeKind.Group, _options.Folder, _nodes[0], settings));
+                others.Add(await new FilledGroup(what, deployments[^1], Bytes).Prepare(_compile));
             }
 
             await Run(rivals, others);
         }
         finally
         {
-            others.ForEach(static other => other.Group.Dispose());
+            deployments.ForEach(static deployment => deployment.Dispose());
         }
     }
 
-    private async Task Run(IReadOnlyList<string> rivals, List<(string What, Deployment Group)> others)
+    private async Task Run(IReadOnlyList<string> rivals, List<FilledGroup> others)
     {
         using var group = OfGroup.Any(_options.IsWanted) ? await Deployment.Start(_options.Folder, _nodes[0], _settings) : null;
         using var plain = WantsBaselines ? await Deployment.Start(NodeKind.Plain, _options.Folder, 1) : null;
-        if (group is not null)
-            await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
+        var filled = group is null ? null : await new FilledGroup(RowNames.Writes, group, Bytes).Prepare(_compile);
+        List<FilledGroup> writers = _options.IsWanted("writes") ? [filled!, .. others] : others;
         foreach (var (_, target, journal) in WantedLoneActors)
             await WarmUp.Of(plain!.Nodes, new Workload(target, 64, Journal: journal), _compile);
         using var rivalSet = await RivalSet.Start(_options.Folder, rivals, _compile);
@@ -105,7 +108,7 @@ internal sealed class LoadRounds
             var nodes = group is null ? [] : await group.LeaderFirst();
             if (WantsBaselines)
                 await MeasureBaselines(nodes);
-            Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet), .. others.Select(TurnOf)];
+            Func<int, Task>[] turns = [.. writers.Select(TurnOf), .. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet)];
             foreach (var clients in _clients)
             {
                 for (var turn = 0; turn < turns.Length; turn++)
@@ -117,7 +120,10 @@ internal sealed class LoadRounds
         }
 
         if (_options.IsWanted("latency") && _options.IsWanted("writes"))
-            await MeasureLatencies([(RowNames.Writes, group!), .. others]);
+        {
+            var baseline = others.Find(static other => other.What == RowNames.Baseline);
+            Latencies = await new LatencyRounds(_options, Report.Of(Rows).Rows, filled!, baseline, rivalSet).Run(Bytes);
+        }
 
         // Large writes run last, because they would make later reads large as well.
         foreach (var bytes in _options.IsWanted("sizes") ? _sizes[1..] : [])
@@ -132,11 +138,8 @@ internal sealed class LoadRounds
             if (_rounds.Count == 0)
                 Begin();
             using var group = await Deployment.Start(_options.Folder, count, _settings);
-            await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
-            await Measure(
-                RowNames.WritesOf(count),
-                await group.LeaderFirst(),
-                new Workload(Target.Group, _clients[^Math.Min(2, _clients.Length)], Bytes: Bytes));
+            var filled = await new FilledGroup(RowNames.WritesOf(count), group, Bytes).Prepare(_compile);
+            await TurnOf(filled)(_clients[^Math.Min(2, _clients.Length)]);
         }
     }
 
@@ -148,21 +151,15 @@ internal sealed class LoadRounds
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
 
-    private async Task MeasureLatencies((string What, Deployment Group)[] groups)
+    private Func<int, Task> TurnOf(FilledGroup group) => async clients =>
     {
-        var medians = Report.Of(Rows).Rows;
-        var measurement = _measurement with { Time = _options.Seconds("latency-seconds", 20) };
-        foreach (var (what, group) in groups)
-            Add(await HalfLoad.Measure(medians.Where(row => row.What == what).MaxBy(row => row.PerSecond)!, group, measurement));
-    }
-
-    private Func<int, Task> TurnOf((string What, Deployment Group) other) =>
-        async clients => await Measure(other.What, await other.Group.LeaderFirst(), new Workload(Target.Group, clients, Bytes: Bytes));
+        // Of the baseline, only the peak is needed. The verb builds compares the other loads.
+        if (group.What != RowNames.Baseline || clients == _clients.Max())
+            Add(await group.Throughput(_measurement, clients));
+    };
 
     private IEnumerable<Func<int, Task>> TurnsOf(NodeProcess[] nodes)
     {
-        if (_options.IsWanted("writes"))
-            yield return clients => Measure(RowNames.Writes, nodes, new Workload(Target.Group, clients, Bytes: Bytes));
         if (_options.IsWanted("reads"))
             yield return clients =>
                 Measure(RowNames.Linearizable, nodes, new Workload(Target.Group, clients, Bytes: Bytes, ReadPercent: 100));
@@ -182,11 +179,13 @@ internal sealed class LoadRounds
     {
         foreach (var name in rivalSet.Names)
         {
-            yield return async clients => Add(await rivalSet.Measure(name, rival => rival.Write(_measurement, clients, Bytes)));
+            yield return async clients => Add(await rivalSet.Measure(name, rival => rival.Write(_measurement, LoadOf(clients))));
             if (name == RivalSet.Etcd && _options.IsWanted("etcd"))
                 yield return async clients =>
-                    Add(await rivalSet.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, clients, Bytes)));
+                    Add(await rivalSet.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, LoadOf(clients))));
         }
+
+        Workload LoadOf(int clients) => new(Target.Group, clients, Bytes: Bytes);
     }
 
     /// <summary>Measures other request patterns on the same group.</summary>

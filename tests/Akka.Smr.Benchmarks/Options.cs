@@ -53,6 +53,11 @@ internal sealed class Options
     /// <summary>Returns true if the given part of a benchmark should run. All parts run unless <c>--rows</c> selects some.</summary>
     public bool IsWanted(string rows) => Text("rows") is not { } wanted || wanted.Split(',').Contains(rows);
 
+    /// <summary>The full path of another build's benchmark assembly, from <c>--baseline</c>.</summary>
+    public string? Baseline => Text("baseline") is not { } file ? null
+        : File.Exists(file) ? Path.GetFullPath(file)
+        : throw new ArgumentException($"{file} does not exist. --baseline takes the path of another build's Akka.Smr.Benchmarks.dll.");
+
     /// <summary>The folder for everything that is written.</summary>
     public string Folder => Text("folder") ?? Path.GetTempPath();
 

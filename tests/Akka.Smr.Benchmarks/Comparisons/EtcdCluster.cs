@@ -26,6 +26,8 @@ internal sealed class EtcdCluster : IRival
     /// <summary>The client endpoints.</summary>
     public IReadOnlyList<Uri> Endpoints { get; }
 
+    public string What => RowNames.EtcdWrites;
+
     private static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
         .Any(folder => File.Exists(Path.Combine(folder, Program)));
@@ -40,6 +42,9 @@ internal sealed class EtcdCluster : IRival
             for (var node = 0; node < Nodes; node++)
                 cluster.StartNode(node);
             await cluster.WaitUntilItServes();
+
+            // Its clients run in this process, and must be compiled too.
+            await cluster.Write(new Measurement(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1)), new Workload(Target.Group, 16));
             return cluster;
         }
         catch
@@ -49,12 +54,10 @@ internal sealed class EtcdCluster : IRival
         }
     }
 
-    public Task<Row> Write(Measurement measurement, int clients, int bytes) =>
-        EtcdLoad.Measure(this, RowNames.EtcdWrites, clients, bytes, measurement);
+    public Task<Row> Write(Measurement measurement, Workload workload) => EtcdLoad.Measure(this, What, workload, measurement);
 
     /// <summary>Measures linearizable reads.</summary>
-    public Task<Row> Read(Measurement measurement, int clients, int bytes) =>
-        EtcdLoad.Measure(this, RowNames.EtcdReads, clients, bytes, measurement);
+    public Task<Row> Read(Measurement measurement, Workload workload) => EtcdLoad.Measure(this, RowNames.EtcdReads, workload, measurement);
 
     public void Dispose() => _processes.Dispose();
 

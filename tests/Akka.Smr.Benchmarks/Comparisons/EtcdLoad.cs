@@ -4,24 +4,25 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
-/// <summary>Runs closed-loop clients, spread over the etcd nodes, each with one request in flight.</summary>
+/// <summary>Runs clients that are spread over the etcd nodes.</summary>
 internal static class EtcdLoad
 {
-    public static async Task<Row> Measure(EtcdCluster etcd, string name, int clients, int bytes, Measurement measurement)
+    public static async Task<Row> Measure(EtcdCluster etcd, string name, Workload workload, Measurement measurement)
     {
+        var (clients, bytes) = (workload.Clients, workload.Bytes);
         var connections = etcd.Endpoints.Select(endpoint => new EtcdClient(endpoint)).ToArray();
         var sampler = new Sampler();
         try
         {
             await using var all = new TaskClients(
-                clients, client => RequestsOf(connections[client % connections.Length], name, client, bytes), sampler);
+                workload, client => RequestsOf(connections[client % connections.Length], name, client, bytes), sampler);
             await Task.Delay(measurement.WarmUp);
             sampler.Take();
             await Task.Delay(measurement.Time);
             var (latencies, failures, seconds, _) = sampler.Take();
             return new Row(
                 name, clients, bytes, latencies.Total / seconds, latencies.Quantile(0.5), latencies.Quantile(0.99))
-            { Failures = failures };
+            { Failures = failures, P999 = latencies.Quantile(0.999), Offered = workload.Offered, Seconds = seconds };
         }
         finally
         {

@@ -6,6 +6,9 @@ namespace Akka.Smr.Benchmarks.Comparisons;
 /// <summary>A third-party replicated log on three processes. It runs until it is disposed.</summary>
 internal interface IRival : IDisposable
 {
-    /// <summary>Measures writes by closed-loop clients, each with one request in flight.</summary>
-    Task<Row> Write(Measurement measurement, int clients, int bytes);
+    /// <summary>The name of its rows.</summary>
+    string What { get; }
+
+    /// <summary>Measures writes.</summary>
+    Task<Row> Write(Measurement measurement, Workload workload);
 }

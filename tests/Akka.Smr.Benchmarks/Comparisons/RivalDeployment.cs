@@ -9,17 +9,19 @@ namespace Akka.Smr.Benchmarks.Comparisons;
 /// </summary>
 internal sealed class RivalDeployment : IRival
 {
-    private readonly string _what;
     private readonly Deployment _deployment;
 
-    private RivalDeployment(string what, Deployment deployment) => (_what, _deployment) = (what, deployment);
+    private RivalDeployment(string what, Deployment deployment) => (What, _deployment) = (what, deployment);
+
+    public string What { get; }
 
     public static async Task<IRival> Start(NodeKind kind, string what, string folder, TimeSpan warmUp)
     {
         var deployment = await Deployment.Start(kind, folder, 3);
         try
         {
-            await WarmUp.Of([await deployment.WaitForLeader()], new Workload(Target.Group, 64), warmUp);
+            var nodes = await deployment.LeaderFirst();
+            await WarmUp.Of(nodes[..1], [new(Target.Group, 256), new(Target.Group, 3, PerSecond: 500)], warmUp, nodes[1..]);
             return new RivalDeployment(what, deployment);
         }
         catch
@@ -29,11 +31,11 @@ internal sealed class RivalDeployment : IRival
         }
     }
 
-    public async Task<Row> Write(Measurement measurement, int clients, int bytes)
+    public async Task<Row> Write(Measurement measurement, Workload workload)
     {
         var leader = await _deployment.WaitForLeader();
         NodeProcess[] others = [.. _deployment.Nodes.Where(node => node != leader)];
-        return await measurement.Of(_what, [leader], others, new Workload(Target.Group, clients, Bytes: bytes));
+        return await measurement.Of(What, [leader], others, workload);
     }
 
     public void Dispose() => _deployment.Dispose();

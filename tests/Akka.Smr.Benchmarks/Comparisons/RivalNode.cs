@@ -24,7 +24,7 @@ internal abstract class RivalNode(NodeOptions options) : INode
             case Verb.Start:
                 await Stop();
                 var workload = request.Workload!;
-                _clients = new TaskClients(workload.Clients, client => RequestsOf(workload, client), _meter.Renew());
+                _clients = new TaskClients(workload, client => RequestsOf(workload, client), _meter.Renew());
                 return true;
             case Verb.Stop:
                 await Stop();

@@ -67,6 +67,8 @@ internal sealed class RivalSet : IDisposable
         return rivals;
     }
 
+    public string RowNameOf(string name) => _all[name].What;
+
     /// <summary>Measures the named system. If it fails, stops it and returns null.</summary>
     public async Task<Row?> Measure(string name, Func<IRival, Task<Row>> measure)
     {

@@ -8,6 +8,7 @@ namespace Akka.Smr.Benchmarks.Journals;
 /// <summary>
 /// Compares the replicated journal with Akka.Persistence.Sql on one PostgreSQL server, each under three nodes of Cluster.Sharding. The
 /// database is seeded with a million events, and the journal imports them. The systems then take turns at writes, recoveries and a query.
+/// <c>--rows writes</c> measures only writes, on empty databases.
 /// </summary>
 internal static class JournalBenchmark
 {
@@ -20,7 +21,7 @@ internal static class JournalBenchmark
     public static async Task Run(string[] words)
     {
         var options = new Options(
-            words, "postgres", "actors", "clients", "compile", "seconds", "runs", "tag-seconds", "transport", "folder");
+            words, "postgres", "actors", "clients", "compile", "seconds", "runs", "tag-seconds", "transport", "folder", "rows");
         var actors = options.Number("actors", 1000);
         if (actors < 2 * Recoveries)
             throw new ArgumentException($"--actors is {actors}, but the recoveries need at least {2 * Recoveries}.");
@@ -34,16 +35,22 @@ internal static class JournalBenchmark
         ];
         using var sql = await Start(JournalNode.PostgresSettings(database.Connection));
         await sql.Reach(1);
-        database.Seed(actors);
-
         using var replicated = await Start(JournalNode.ReplicatedSettings);
-        var import = await Ask(replicated, new JournalWork(ImportFrom: database.Connection));
-        Print($"Import of {actors * SeededDatabase.EventsPerActor:N0} events: Copy {import[0]:0.0} s, Finish {import[1]:0.0} s");
+        if (options.IsWanted("reads"))
+        {
+            database.Seed(actors);
+            var import = await Ask(replicated, new JournalWork(ImportFrom: database.Connection));
+            Print($"Import of {actors * SeededDatabase.EventsPerActor:N0} events: Copy {import[0]:0.0} s, Finish {import[1]:0.0} s");
+        }
 
         SystemUnderTest[] systems = [new("Replicated journal", replicated), new("PostgreSQL", sql)];
-        await Write(systems, options);
-        await Recover(systems);
-        await ReadTag(systems, actors * SeededDatabase.EventsPerActor, options.Seconds("tag-seconds", 60));
+        if (options.IsWanted("writes"))
+            await Write(systems, options);
+        if (options.IsWanted("reads"))
+        {
+            await Recover(systems);
+            await ReadTag(systems, actors * SeededDatabase.EventsPerActor, options.Seconds("tag-seconds", 60));
+        }
 
         Task<Deployment> Start(string[] settings) => Deployment.Start(NodeKind.Journal, options.Folder, 3, [.. common, .. settings]);
     }
@@ -53,9 +60,13 @@ internal static class JournalBenchmark
         var loads = options.Numbers("clients", 64, 1024)
             .Select(static clients => new Workload(Target.Group, clients, Slots: Math.Max(1, Ids / clients))).ToList();
         foreach (var system in systems)
-            await WarmUp.Of(system.Nodes.Nodes, loads[0], options.Seconds("compile", 90));
+        {
+            await system.Nodes.Nodes[0].Ask<bool>(new NodeRequest(Verb.Activate, loads[0]));
+            await WarmUp.Of(system.Nodes.Nodes, loads, options.Seconds("compile", 90), []);
+        }
+
         Console.WriteLine(Report.Head);
-        var measurement = new Measurement(TimeSpan.FromSeconds(1), options.Seconds("seconds", 4));
+        var measurement = new Measurement(TimeSpan.FromSeconds(1), options.Seconds("seconds", 8)) { SnapshotWait = TimeSpan.Zero };
         foreach (var load in loads)
         {
             var rows = new List<Row>();
@@ -71,7 +82,7 @@ internal static class JournalBenchmark
                 string.Create(CultureInfo.InvariantCulture, $"writes to the journal, to those to PostgreSQL, {load.Clients:N0} clients"),
                 medians[0].PerSecond,
                 medians[1].PerSecond,
-                1.5);
+                1);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
 
@@ -5,9 +6,18 @@ namespace Akka.Smr.Benchmarks.Load;
 
 /// <summary>The durations for running each workload.</summary>
 /// <param name="WarmUp">The time before measuring starts.</param>
-/// <param name="Time">The time that is measured.</param>
+/// <param name="Time">The minimum time that is measured.</param>
 internal sealed record Measurement(TimeSpan WarmUp, TimeSpan Time)
 {
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>
+    /// If set, the load and the measurement continue until every replica has stored a snapshot that it began meanwhile. A group's replicas
+    /// get this much longer to do so by themselves, and are then asked. Those of a region or a journal are always asked.
+    /// </summary>
+    public TimeSpan? SnapshotWait { get; init; }
+
     /// <summary>Runs and measures a workload, with its clients spread over the given nodes.</summary>
     /// <param name="what">The name of the row.</param>
     /// <param name="nodes">The nodes that run clients, filled in order.</param>
@@ -16,12 +26,30 @@ internal sealed record Measurement(TimeSpan WarmUp, TimeSpan Time)
     public async Task<Row> Of(string what, IReadOnlyList<NodeProcess> nodes, IReadOnlyList<NodeProcess> others, Workload workload)
     {
         NodeProcess[] all = [.. nodes, .. others];
+        var kind = SnapshotWait is null ? NodeKind.Plain : all[0].Options.Kind;
         await Deployment.StartLoad(nodes, workload);
         await Task.Delay(WarmUp);
         await Deployment.Samples(all);
+        var first = kind == NodeKind.Group ? (await all[0].Status()).Commit : 0;
         await Task.Delay(Time);
+        if (kind == NodeKind.Group)
+            await Task.WhenAll(all.Select(node => AwaitSnapshot(node, first)));
+        else if (kind is NodeKind.Region or NodeKind.Journal)
+            await Deployment.TakeSnapshots(all);
         var samples = await Deployment.Samples(all);
         await Deployment.StopLoad(nodes);
-        return Row.Of(what, workload.Clients, workload.Bytes, samples);
+        return Row.Of(what, workload.Clients, workload.Bytes, samples) with { Offered = workload.Offered };
+    }
+
+    private async Task AwaitSnapshot(NodeProcess node, long after)
+    {
+        var (clock, isAsked) = (Stopwatch.StartNew(), false);
+        while ((await node.Status()).Snapshot <= after)
+        {
+            if (clock.Elapsed > SnapshotTimeout)
+                throw new TimeoutException($"Node {node.Options.Name} has stored no snapshot after index {after}.");
+            isAsked = isAsked || (clock.Elapsed >= SnapshotWait && await node.Ask<bool>(new NodeRequest(Verb.TakeSnapshot)));
+            await Task.Delay(Poll);
+        }
     }
 }

@@ -14,8 +14,9 @@ namespace Akka.Smr.Benchmarks.Load;
 /// </param>
 /// <param name="Records">The number of journal records, each of which is one transaction and one flush.</param>
 /// <param name="Compiling">The elapsed time spent in JIT compilation.</param>
+/// <param name="Paused">The time for which garbage collections stopped the process.</param>
 internal readonly record struct ProcessCost(
-    double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HandedBytes, long Records, TimeSpan Compiling)
+    double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HandedBytes, long Records, TimeSpan Compiling, TimeSpan Paused)
 {
     private const string WrittenLine = "write_bytes:";
     private const string HandedLine = "wchar:";
@@ -23,7 +24,7 @@ internal readonly record struct ProcessCost(
 
     public static ProcessCost Now(long records) => new(
         Environment.CpuUsage.TotalTime.TotalMicroseconds, GC.GetTotalAllocatedBytes(), Account(WrittenLine), Account(HandedLine), records,
-        JitInfo.GetCompilationTime());
+        JitInfo.GetCompilationTime(), GC.GetTotalPauseDuration());
 
     public static ProcessCost operator -(ProcessCost left, ProcessCost right) => new(
         left.CpuMicroseconds - right.CpuMicroseconds,
@@ -31,7 +32,8 @@ internal readonly record struct ProcessCost(
         left.WrittenBytes - right.WrittenBytes,
         left.HandedBytes - right.HandedBytes,
         left.Records - right.Records,
-        left.Compiling - right.Compiling);
+        left.Compiling - right.Compiling,
+        left.Paused - right.Paused);
 
     public static ProcessCost operator +(ProcessCost left, ProcessCost right) => new(
         left.CpuMicroseconds + right.CpuMicroseconds,
@@ -39,7 +41,8 @@ internal readonly record struct ProcessCost(
         left.WrittenBytes + right.WrittenBytes,
         left.HandedBytes + right.HandedBytes,
         left.Records + right.Records,
-        left.Compiling + right.Compiling);
+        left.Compiling + right.Compiling,
+        left.Paused + right.Paused);
 
     private static long Account(string name)
     {

@@ -41,6 +41,9 @@ internal sealed record Workload(
     /// <summary>If true, the requests are <see cref="Standby.Orders"/>, and each slot is a customer.</summary>
     public bool PlacesOrders { get; init; }
 
+    /// <summary>The rate of all open-loop clients together; null for closed loops.</summary>
+    public double? Offered => PerSecond > 0 ? Math.Round(PerSecond * Clients) : null;
+
     /// <summary>Returns the endless sequence of one client's requests, which is the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client) => PlacesOrders ? Standby.Orders.Of(FirstSlot + client, Slots) : BlobsOf(client);
 

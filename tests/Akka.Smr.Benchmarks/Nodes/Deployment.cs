@@ -141,6 +141,10 @@ internal sealed class Deployment : IDisposable
     public static Task StopLoad(IEnumerable<NodeProcess> nodes) =>
         Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Stop))));
 
+    /// <inheritdoc cref="Verb.TakeSnapshot"/>
+    public static Task TakeSnapshots(IEnumerable<NodeProcess> nodes) =>
+        Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.TakeSnapshot))));
+
     /// <summary>Returns each node's results and resource use since its last sample.</summary>
     public static Task<LoadSample[]> Samples(IEnumerable<NodeProcess> nodes) =>
         Task.WhenAll(nodes.Select(node => node.Ask<LoadSample>(new NodeRequest(Verb.Sample))));

@@ -55,7 +55,7 @@ internal static class NodeConfiguration
     public static string[] Transport(string name) => name switch
     {
         "dotnetty" => [],
-        "sockets" => [$"akka.remote.dot-netty.tcp.transport-class = \"{typeof(SocketTransport).AssemblyQualifiedName}\""],
+        "sockets" => [$"akka.remote.dot-netty.tcp.transport-class = \"{typeof(SocketTransport)}, Akka.Remote.Sockets\""],
         _ => throw new ArgumentException($"There is no transport called {name}: --transport dotnetty, or sockets."),
     };
 

@@ -16,6 +16,9 @@ internal static class NodeProgram
         var answers = Console.Out;
         Console.SetOut(Console.Error);
 
+        // The .NET rivals get the same settings of the collector.
+        SmrGarbageCollection.UseLowLatency();
+
         await using var node = await Start(NodeOptions.Of(words));
         while (await Console.In.ReadLineAsync() is { } line)
         {

@@ -40,7 +40,7 @@ internal enum Verb
     /// <summary>Do the work in <see cref="NodeRequest.Journal"/>. Answered by its measurements.</summary>
     Journal,
 
-    /// <summary>Take a snapshot. Answered by true, at once.</summary>
+    /// <summary>Take a snapshot of each replica. Answered by true: at once by a group's node, and otherwise when they are stored.</summary>
     TakeSnapshot,
 
     /// <summary>

@@ -56,6 +56,10 @@ internal class PlainNode : INode
             case Verb.Activate:
                 await _load.ActivateAll(request.Workload!);
                 return true;
+            case Verb.TakeSnapshot:
+                if (System.TryGetExtension<Smr>(out var smr))
+                    await Task.WhenAll(smr.Groups.Where(group => group.HasReplica).Select(group => smr.Client(group.Name).TakeSnapshot()));
+                return true;
             case Verb.Memory:
                 return MemorySample.Take(state: 0, status: null);
             default:

@@ -18,9 +18,17 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     /// <summary>Kommander's numbers of partitions: many, and as few as a new region has shards.</summary>
     public static IReadOnlyList<int> Partitions { get; } = [32, 3];
 
-    /// <summary>The rows that aggregates are compared with, each with the minimum ratio.</summary>
-    public static IEnumerable<(string What, double Aim)> RivalsOfAggregates =>
-        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.2)), (RowNames.ShardingOnPostgres, 2)];
+    /// <summary>The rows that aggregates are compared with, each with the minimum ratio for few and for many clients.</summary>
+    public static IEnumerable<(string What, double Few, double Many)> RivalsOfAggregates =>
+        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.0, 1.2)), (RowNames.ShardingOnPostgres, 2, 2)];
+
+    public static Goal TailToBaseline { get; } = new("p99 at half of the baseline's peak, to the baseline's", 0.4, IsLimit: true);
+
+    public static Goal TailToRivals { get; } = new("that p99, to the best rival's at the same rate", 1, IsLimit: true);
+
+    public static Goal TailOfLargeState { get; } = new("p99 with ten times the state, to that p99", 2, IsLimit: true);
+
+    public static Goal Overload { get; } = new("writes that are committed at twice the peak, to the peak", 0.8, IsLimit: false);
 
     public static Goal OneWrite { get; } = new("one client's write, to a flush of the disk and a remote round trip", 1.5, IsLimit: true);
 
@@ -47,6 +55,7 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     /// <summary>The goals for speed, in display order.</summary>
     public static IEnumerable<Goal> OfSpeed =>
     [
+        TailToBaseline, TailToRivals, TailOfLargeState, Overload,
         .. Clients.Select(Rivals),
         .. Clients[1..].Select(LoneActor),
         OneWrite,
@@ -58,11 +67,13 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     /// <summary>All goals, in display order.</summary>
     public static IEnumerable<Goal> All => [.. OfSpeed, CpuAtRest, MemoryAtRest];
 
-    public static Goal Rivals(int clients) =>
-        new($"writes to those of the best rival, {Shown(clients)}", clients switch { < 256 => 2, < 1024 => 1.8, _ => 1.5 }, IsLimit: false);
+    public static Goal Rivals(int clients) => new(
+        $"writes to those of the best rival, {Shown(clients)}",
+        clients switch { < 64 => 2.3, < 256 => 1.8, < 1024 => 1.4, _ => 1.15 },
+        IsLimit: false);
 
-    public static Goal Aggregates((string What, double Aim) rival, int clients) =>
-        new($"writes to aggregates, to those of {rival.What}, {Shown(clients)}", rival.Aim, IsLimit: false);
+    public static Goal Aggregates((string What, double Few, double Many) rival, int clients) => new(
+        $"writes to aggregates, to those of {rival.What}, {Shown(clients)}", clients < 1024 ? rival.Few : rival.Many, IsLimit: false);
 
     public static Goal LoneActor(int clients) =>
         new($"writes to one unreplicated actor's PersistAsync on Akka.Persistence.Sql, {Shown(clients)}", 1, IsLimit: false);

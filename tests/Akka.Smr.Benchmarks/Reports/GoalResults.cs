@@ -43,6 +43,9 @@ internal sealed record SectionResult
     /// <summary>The rows of each round.</summary>
     public IReadOnlyList<IReadOnlyList<Row>> Rounds { get; init; } = [];
 
+    /// <summary>The rows of each round with open-loop clients.</summary>
+    public IReadOnlyList<IReadOnlyList<Row>> Latencies { get; init; } = [];
+
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     /// <summary>The reason, by name, why a competing system was not measured.</summary>

@@ -45,17 +45,14 @@ internal static class GoalsPage
         var single = rows.Where(row => row is { Clients: 1, What: RowNames.Flush or RowNames.RoundTrip or RowNames.Writes });
         WriteTable(page, "median latency in µs", single, row => Whole(row.P50));
 
-        Heading(page, "Latency at half of peak load");
-        page.WriteLine("Each node has one open-loop client. A latency counts from the time at which the write was due.");
-        page.WriteLine();
-        page.WriteLine("| group | offered a second | done a second | p50, ms | p99, ms | p99.9, ms | failed | replicas with a snapshot |");
-        page.WriteLine("|---|---|---|---|---|---|---|---|");
-        foreach (var group in RowNames.Groups)
+        Heading(page, "Latency of open-loop clients");
+        page.WriteLine("| system | offered a second | done a second | p50, ms | p99, ms | p99.9, ms | refused or failed |");
+        page.WriteLine("|---|---|---|---|---|---|---|");
+        foreach (var row in Report.Of(writes.Latencies).Rows.OrderBy(row => row.Offered))
         {
-            if (rows.FirstOrDefault(row => row.What == RowNames.AtHalfLoad(group)) is { } row)
-                page.WriteLine(
-                    $"| {WritesTable.NameOf(group)} | {Whole(row.Offered)} | {Whole(row.PerSecond)} | {Milliseconds(row.P50)} "
-                    + $"| {Milliseconds(row.P99)} | {Milliseconds(row.P999)} | {row.Failures} | {row.Snapshotted} |");
+            page.WriteLine(
+                $"| {WritesTable.NameOf(row.What)} | {Whole(row.Offered)} | {Whole(row.PerSecond)} | {Milliseconds(row.P50)} "
+                + $"| {Milliseconds(row.P99)} | {Milliseconds(row.P999)} | {row.Failures} |");
         }
     }
 

@@ -17,8 +17,14 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
     /// <summary>The requests per second that open-loop clients sent.</summary>
     public double? Offered { get; init; }
 
-    /// <summary>The number of replicas that took a snapshot during a measurement with open-loop clients.</summary>
-    public int? Snapshotted { get; init; }
+    /// <summary>The length of the measurement in seconds.</summary>
+    public double? Seconds { get; init; }
+
+    /// <summary>The percentage of that time for which garbage collections stopped a node, on average.</summary>
+    public double? Paused { get; init; }
+
+    /// <summary>The percentage of that time for which a node compiled code, on average.</summary>
+    public double? Compiling { get; init; }
 
     /// <summary>CPU time of all nodes per request, in microseconds, including the clients.</summary>
     public double? Cpu { get; init; }
@@ -45,9 +51,13 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
     {
         var sample = LoadSample.Sum(nodes);
         var requests = Math.Max(1, sample.Latencies.Total);
+        var seconds = requests / Math.Max(1, sample.PerSecond);
         return new Row(what, clients, bytes, sample.PerSecond, sample.Latencies.Quantile(0.5), sample.Latencies.Quantile(0.99))
         {
             P999 = sample.Latencies.Quantile(0.999),
+            Seconds = seconds,
+            Paused = 100 * sample.Cost.Paused.TotalSeconds / seconds / nodes.Count,
+            Compiling = 100 * sample.Cost.Compiling.TotalSeconds / seconds / nodes.Count,
             Cpu = sample.Cost.CpuMicroseconds / requests,
             Allocated = (double)sample.Cost.AllocatedBytes / requests,
             Written = (double)sample.Cost.WrittenBytes / requests,
@@ -64,6 +74,9 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
         P50 = Median(runs, row => row.P50)!.Value,
         P99 = Median(runs, row => row.P99)!.Value,
         P999 = Median(runs, row => row.P999),
+        Seconds = Median(runs, row => row.Seconds),
+        Paused = Median(runs, row => row.Paused),
+        Compiling = Median(runs, row => row.Compiling),
         Cpu = Median(runs, row => row.Cpu),
         Allocated = Median(runs, row => row.Allocated),
         Written = Median(runs, row => row.Written),

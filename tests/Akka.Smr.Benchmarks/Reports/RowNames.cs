@@ -13,6 +13,9 @@ internal static class RowNames
     public const string PersistSql = "one actor, Persist, SQLite";
     public const string PersistAsyncSql = "one actor, PersistAsync, SQLite";
     public const string Writes = "writes";
+    public const string Baseline = "writes, baseline";
+    public const string Overload = "writes, twice the peak";
+    public const string LargeState = "writes, ten times the state";
     public const string WritesOnDotNetty = "writes, DotNetty";
     public const string WritesWithSpare = "writes, spare follower";
     public const string WritesElsewhere = "writes, client beside a follower";
@@ -29,13 +32,10 @@ internal static class RowNames
     public const string ShardingOnPostgres = "Cluster.Sharding on PostgreSQL";
 
     /// <summary>The writes to groups of Akka.Smr with different settings.</summary>
-    public static IReadOnlyList<string> Groups { get; } = [Writes, WritesWithSpare, WritesOnDotNetty];
+    public static IReadOnlyList<string> Groups { get; } = [Writes, WritesWithSpare, WritesOnDotNetty, Baseline];
 
     /// <summary>The competing systems that also replicate, and store a write on a majority of disks before acknowledging it.</summary>
     public static IReadOnlyList<string> Rivals { get; } = [KommanderWrites, DotNextWrites, EtcdWrites];
-
-    /// <summary>Writes from open-loop clients, at half of the peak throughput of the given row.</summary>
-    public static string AtHalfLoad(string what) => $"{what}, half load";
 
     public static string KommanderWith(int partitions) =>
         string.Create(CultureInfo.InvariantCulture, $"Kommander, {partitions} partitions");

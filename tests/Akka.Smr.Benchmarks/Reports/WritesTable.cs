@@ -14,6 +14,7 @@ internal static class WritesTable
         (RowNames.Writes, "Akka.Smr", Majority),
         (RowNames.WritesWithSpare, "Akka.Smr with `spare-follower-delay`", Majority),
         (RowNames.WritesOnDotNetty, "Akka.Smr on DotNetty", Majority),
+        (RowNames.Baseline, "The baseline", Majority),
         (RowNames.KommanderWrites, "Kommander", Majority),
         (RowNames.DotNextWrites, "DotNext.Net.Cluster", "on a majority of disks, since the benchmark has followers wait for their flush"),
         (RowNames.EtcdWrites, "etcd", Majority),

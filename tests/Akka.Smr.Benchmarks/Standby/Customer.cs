@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates;
-using Akka.Smr.Benchmarks.Load;
 
 namespace Akka.Smr.Benchmarks.Standby;
 
@@ -16,7 +15,6 @@ internal sealed record OrderLine(string Article, int Quantity, decimal UnitPrice
 internal sealed record Delivery(string Street, string PostalCode, string City);
 
 internal sealed record PlaceOrder(long Number, Guid OrderId, SalesChannel Channel, Delivery Delivery, IReadOnlyList<OrderLine> Lines)
-    : INumbered
 {
     public OrderPlaced ToEvent(DateTimeOffset at) =>
         new(Number, OrderId, at, Channel, Delivery, Lines, Lines.Sum(static line => line.Quantity * line.UnitPrice), "EUR");
@@ -26,7 +24,7 @@ internal sealed record OrderPlaced(
     long Number, Guid OrderId, DateTimeOffset At, SalesChannel Channel, Delivery Delivery, IReadOnlyList<OrderLine> Lines, decimal Total,
     string Currency);
 
-internal sealed record OrderAccepted(long Number) : INumbered;
+internal sealed record OrderAccepted(long Number);
 
 /// <summary>Both a command and its event. The benchmark measures the lag by the time that a marker takes to reach the standby.</summary>
 internal sealed record Marker(long Number);
