@@ -45,7 +45,7 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
     /// <summary>The number of redirects that a query has followed at a site that takes no commands.</summary>
     public int Redirects { get; set; }
 
-    public bool HasCaller => completion is not null;
+    public override bool HasCaller => completion is not null;
 
     public override Type? Expected => completion?.Expected;
 

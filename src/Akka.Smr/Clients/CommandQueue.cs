@@ -10,6 +10,11 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
 {
     private readonly PriorityQueue<PendingRequest, long> _unnumbered = new();
 
+    public override int Count => base.Count + _unnumbered.Count;
+
+    /// <summary>The command that has waited longest to be sent, even if the session's window has no room for it.</summary>
+    public PendingRequest? Oldest => Older(base.Peek(), Head(_unnumbered));
+
     /// <summary>
     /// True if the proxy must open a session for the waiting commands. It first waits for the replies to those of its previous session,
     /// which may return for a new number: later commands would overtake them.
@@ -48,10 +53,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
             ready = base.Peek();
         }
 
-        var unnumbered = session.HasRoom ? Head(_unnumbered) : null;
-        if (ready is null || unnumbered is null)
-            return ready ?? unnumbered;
-        return ready.Arrival < unnumbered.Arrival ? ready : unnumbered;
+        return Older(ready, session.HasRoom ? Head(_unnumbered) : null);
     }
 
     public override PendingRequest TakeNext()
@@ -73,6 +75,9 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
             all.Add(Dequeue(_unnumbered));
         return all;
     }
+
+    private static PendingRequest? Older(PendingRequest? one, PendingRequest? other) =>
+        one is null || other?.Arrival < one.Arrival ? other : one;
 
     // A deferred command may wait for a lock that only a later command releases.
     private static bool AwaitsReplyInOwnSession(SendAttempt attempt) =>

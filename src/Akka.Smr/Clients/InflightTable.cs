@@ -16,6 +16,8 @@ internal sealed class InflightTable
     public InflightBatch Send(RequestQueue queue, string target, IReadOnlyList<PendingRequest> requests, TimeSpan deadline)
     {
         var batch = new InflightBatch(queue, target) { Deadline = deadline, Unanswered = requests.Count };
+        batch.Attempts.Capacity = requests.Count;
+        queue.InFlight += requests.Count;
         foreach (var request in requests)
         {
             var attempt = new SendAttempt(NextId(), request, batch);
@@ -55,7 +57,8 @@ internal sealed class InflightTable
     public static void Abandon(InflightBatch batch)
     {
         batch.IsAbandoned = true;
-        batch.Queue.InflightBatches.Remove(batch);
+        if (batch.Queue.InflightBatches.Remove(batch))
+            batch.Queue.InFlight -= batch.Unanswered;
     }
 
     /// <summary>Returns the request of an attempt that is deferred and has no answer yet; otherwise null.</summary>
@@ -77,6 +80,8 @@ internal sealed class InflightTable
         var batch = attempt.Batch;
         if (attempt.IsDeferred)
             batch.Deferred--;
+        if (!batch.IsAbandoned)
+            batch.Queue.InFlight--;
         if (--batch.Unanswered == 0)
             batch.Queue.InflightBatches.Remove(batch);
     }

@@ -26,6 +26,7 @@ internal sealed class ProxyContext
         Shutdown = new ProxyShutdown(settings, Self);
         ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
         Session = new ProxySession(settings.Sessions.WindowCommands);
+        Shedder = new LoadShedder(settings);
     }
 
     public GroupSettings Settings { get; }
@@ -48,6 +49,8 @@ internal sealed class ProxyContext
     public ShardNameCheck ShardName { get; }
 
     public ProxySession Session { get; }
+
+    public LoadShedder Shedder { get; }
 
     public InflightTable Inflight { get; } = new();
 

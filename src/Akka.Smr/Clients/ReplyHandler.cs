@@ -8,6 +8,9 @@ namespace Akka.Smr.Clients;
 /// <summary>Handles replies from replicas, and their consequences for requests, the session and the search for the leader.</summary>
 internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, ProxyQueues queues, BatchRetries retries)
 {
+    private readonly Func<ReadOnlyMemory<byte>, Type?, object?> _decode =
+        (payload, expected) => UserPayload.DecodeReply(proxy.Serialization, payload, expected);
+
     public void OnReplies(ReplyBatch batch)
     {
         proxy.Routing.UpdateLeaderName(batch.LeaderName);
@@ -27,6 +30,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
         // Refusals affect routing once per batch, after all its replies have been processed.
         var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
+        var servedCommands = 0;
         foreach (var received in batch.Replies)
         {
             var reply = received;
@@ -35,6 +39,8 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
             var inflight = attempt.Batch;
             var isWithheld = proxy.Lease is { IsHeld: false } && Withhold(attempt.Request, ref reply);
             OnReply(attempt.Request, reply, isWithheld ? batch with { Fault = SiteLease.Missing } : batch);
+            if (inflight.Queue == queues.Commands && reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown))
+                servedCommands++;
             if (inflight.IsAbandoned)
                 continue;
             inflight.Deadline = now + queues.ReplyTimeoutOf(inflight.Queue);
@@ -52,6 +58,8 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
         foreach (var (inflight, reason) in refused)
             retries.OnRefused(inflight, reason, batch, now);
+        if (servedCommands > 0)
+            proxy.Shedder.OnServed(now, servedCommands, (proxy.PreciseNow - queues.Commands.Oldest?.ArrivedAt) ?? TimeSpan.Zero);
     }
 
     /// <summary>
@@ -76,7 +84,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
             proxy.Description.RefreshIfDue(proxy.Now);
-        switch (RetryDecision.Decide(request, reply, batch, Decode, out var result))
+        switch (RetryDecision.Decide(request, reply, batch, _decode, out var result))
         {
             case NextStep.Finish:
                 if (request == tracker.Opening)
@@ -101,9 +109,6 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
         else
             queues.Enqueue(request);
     }
-
-    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) =>
-        UserPayload.DecodeReply(proxy.Serialization, payload, expected);
 
     private void OnServed(InflightBatch inflight, ReplyBatch batch, TimeSpan now)
     {

@@ -9,5 +9,8 @@ internal abstract class RequestCompletion
     /// <summary>The expected reply type; null if any type is accepted.</summary>
     public virtual Type? Expected => null;
 
+    /// <summary>False if the result is discarded, because the message had no sender.</summary>
+    public virtual bool HasCaller => true;
+
     public abstract void Answer(in SmrResult<object?> result);
 }

@@ -9,18 +9,28 @@ namespace Akka.Smr.Clients;
 internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, ProxyQueues queues)
 {
     private readonly GroupSettings _settings = proxy.Settings;
+    private readonly SheddableCommands _sheddable = new();
 
     // Requests that arrived before the state machine's handled types were known, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
 
     public bool NeedsDescription => _undescribed.Count > 0 || (proxy.Description.Classifier is null && tracker.Pending.Count > 0);
 
+    private string ShedDetail => field ??=
+        $"The group \"{_settings.Name}\" receives commands faster than it applies them, so this one was not sent. Retry later at a lower "
+        + "rate. To queue longer bursts, raise "
+        + (_settings.MaxQueueDelay > TimeSpan.Zero
+            ? $"max-queue-delay ({_settings.MaxQueueDelay.TotalMilliseconds:0} ms)."
+            : $"request-timeout ({_settings.RequestTimeout.TotalMilliseconds:0} ms) and max-pending-requests "
+                + $"({_settings.MaxPendingRequests}).");
+
     /// <summary>Takes a caller's request. Returns false if it was refused before it became pending.</summary>
     public bool TryAccept(object message, MessageKind intent, RequestCompletion? caller, in ActivityContext callersSpan)
     {
-        var deadline = proxy.Now + _settings.RequestTimeout;
+        var now = proxy.Now;
+        var deadline = now + _settings.RequestTimeout;
         var request = IncomingRequests.Unwrap(message, intent, caller, tracker.NextArrival(), deadline, _settings.Read);
-        if (RefusalOf(request, message) is var (reason, detail))
+        if (RefusalOf(request, message, now) is var (reason, detail))
         {
             tracker.Refuse(caller, reason, detail, reason == SmrRejection.Overloaded ? _settings.RetryInterval : default);
             return false;
@@ -63,7 +73,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
             _undescribed.Dequeue();
     }
 
-    private (SmrRejection Reason, string Detail)? RefusalOf(PendingRequest request, object message)
+    private (SmrRejection Reason, string Detail)? RefusalOf(PendingRequest request, object message, TimeSpan now)
     {
         if (request.Message is null)
             return (SmrRejection.NotHandled, "The request contains no message.");
@@ -75,8 +85,16 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
 
         if (proxy.SiteGate.RefusalOf(request, request.Intent) is { } refusal)
             return (SmrRejection.NotPrimary, refusal);
+        if (!proxy.Shedder.HasRoom(now, queues.Commands.Count, queues.Commands.InFlight)
+            && _sheddable.Include(request, proxy.Description.Classifier))
+        {
+            proxy.Shedder.OnRefused(now);
+            return (SmrRejection.Overloaded, ShedDetail);
+        }
+
         if (tracker.Pending.IsFull)
         {
+            proxy.Shedder.OnLimitReached(now);
             return (SmrRejection.Overloaded,
                 $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. "
                 + $"Retry later or raise max-pending-requests.");
@@ -154,6 +172,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
 
         if (!tracker.Pending.TryReserve(request, length))
         {
+            proxy.Shedder.OnLimitReached(proxy.Now);
             tracker.Finish(request, Results.Rejected(
                 SmrRejection.Overloaded,
                 $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "

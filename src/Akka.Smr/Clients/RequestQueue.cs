@@ -27,6 +27,12 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// <summary>The number of batches in flight that count towards <c>max-inflight-batches</c>.</summary>
     public int ActiveBatches => InflightBatches.Count(static batch => batch.Unanswered > batch.Deferred);
 
+    /// <summary>The number of requests that wait to be sent.</summary>
+    public virtual int Count => _ready.Count;
+
+    /// <summary>The number of unanswered attempts in <see cref="InflightBatches"/>.</summary>
+    public int InFlight { get; set; }
+
     /// <summary>Nothing is sent before this time.</summary>
     public TimeSpan PausedUntil { get; private set; }
 
@@ -56,7 +62,7 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// </summary>
     public List<PendingRequest> TakeBatch(int maxRequests, int maxBytes)
     {
-        var batch = new List<PendingRequest>();
+        var batch = new List<PendingRequest>(Math.Min(Count, maxRequests));
         var bytes = 0;
         while (batch.Count < maxRequests && Peek() is { } next)
         {

@@ -72,6 +72,8 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
                 Opening = null;
             else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
                 request.Fault = Opening?.Fault ?? request.Fault;
+            if (request.Kind != RequestKind.Query)
+                proxy.Shedder.OnLimitReached(now);
             if (!request.WasSent)
                 request.LacksSiteLease = Opening?.LacksSiteLease == true || proxy.Lease is { IsHeld: false };
             Finish(request, RetryDecision.TimedOut(

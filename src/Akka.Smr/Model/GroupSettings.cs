@@ -121,6 +121,12 @@ public sealed record GroupSettings
     public int MaxPendingRequests { get; init; } = 65_536;
 
     /// <summary>
+    /// The expected wait in a saturated group at which a proxy starts to reject excess commands as overloaded. Zero means
+    /// <see cref="RequestTimeout"/>.
+    /// </summary>
+    public TimeSpan MaxQueueDelay { get; init; }
+
+    /// <summary>
     /// The maximum serialized size of the pending requests in one proxy, at least <see cref="MaxCommandBytes"/>. Further requests are
     /// rejected as overloaded.
     /// </summary>

@@ -59,6 +59,7 @@ internal static class GroupSettingsParser
         MaxBatchRequests = reader.Count("max-batch-requests"),
         MaxBatchBytes = reader.Bytes("max-batch-bytes"),
         MaxPendingRequests = reader.Count("max-pending-requests"),
+        MaxQueueDelay = reader.Time("max-queue-delay"),
         MaxPendingBytes = reader.LongBytes("max-pending-bytes", MemoryDefaults.Current.PartBytes),
         MaxCommandBytes = reader.Bytes("max-command-bytes"),
         Sessions = ReadSessions(reader.Section("sessions")),

@@ -123,6 +123,11 @@ internal static class GroupSettingsValidator
         errors.Between("max-batch-requests", settings.MaxBatchRequests, 1, 65_536);
         errors.Between("max-batch-bytes", settings.MaxBatchBytes, KiB, GiB);
         errors.Between("max-pending-requests", settings.MaxPendingRequests, 1, 10_000_000);
+        errors.Require(
+            settings.MaxQueueDelay == TimeSpan.Zero
+                || (settings.MaxQueueDelay >= 100 * Millisecond && settings.MaxQueueDelay <= settings.RequestTimeout),
+            "max-queue-delay", settings.MaxQueueDelay,
+            $"it must be 0, or between 100 ms and request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}");
         errors.Between("max-pending-bytes", settings.MaxPendingBytes, settings.MaxCommandBytes, 64L * GiB);
         errors.Between("max-command-bytes", settings.MaxCommandBytes, 256, GiB);
         errors.Between("idempotency-key-retention", settings.IdempotencyKeyRetention, Tick, TimeSpan.FromDays(3650));
