@@ -9,6 +9,8 @@ namespace Akka.Smr.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Input
 {
+    internal const byte RoutineFlag = 2;
+
     private Input(
         InputKind kind, long number = 0, object? body = null, ReadOnlyMemory<Proposal> proposals = default,
         ReadOnlyMemory<long> waiters = default, byte flag = 0)
@@ -108,6 +110,9 @@ public readonly struct Input
 
     /// <summary>Like <see cref="SnapshotWanted"/>, for a snapshot that the host may decline; see <see cref="Effect.IsOptional"/>.</summary>
     public static Input OptionalSnapshotWanted() => new(InputKind.SnapshotWanted, flag: 1);
+
+    /// <summary>Like <see cref="SnapshotWanted"/>, but it does not set <see cref="RaftReplica.IsSnapshotAwaited"/>.</summary>
+    public static Input RoutineSnapshotWanted() => new(InputKind.SnapshotWanted, flag: RoutineFlag);
 
     /// <summary>The transfer requested by <see cref="EffectKind.StageSnapshot"/> is complete, durable and verified.</summary>
     public static Input SnapshotStaged(TransferId transfer) => new(InputKind.SnapshotStaged, body: transfer);

@@ -117,6 +117,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.SnapshotDamaged:
                 state.Snapshots.OnCorrupt((TransferId)input.Body!);
                 break;
+            case InputKind.SnapshotWanted when input.Flag == Input.RoutineFlag:
+                state.Snapshots.RequestRoutine();
+                break;
             case InputKind.SnapshotWanted when input.Flag != 0:
                 state.Snapshots.RequestOptional();
                 break;

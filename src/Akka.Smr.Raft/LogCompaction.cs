@@ -111,7 +111,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
         var minIndex = Math.Max(Log.Base.Index.Value, saved.Value - Options.TrailingEntries);
         for (var room = Options.TrailingBytes; start.Value > minIndex; start = start.Previous)
         {
-            room -= Log[start].Size;
+            room -= Log.SizeAt(start);
             if (room < 0)
                 break;
         }
@@ -129,10 +129,5 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
             ? LogIndex.Min(target, retained)
             : target;
 
-    private void RecountTrailingBytes()
-    {
-        TrailingBytes = 0;
-        for (var index = Log.Base.Index.Next; index <= _state.SavedUpTo; index = index.Next)
-            TrailingBytes += Log[index].Size;
-    }
+    private void RecountTrailingBytes() => TrailingBytes = Log.BytesUpTo(_state.SavedUpTo);
 }

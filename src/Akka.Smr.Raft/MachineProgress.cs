@@ -31,6 +31,7 @@ internal sealed class MachineProgress(RaftState state, LogIndex start)
         {
             Issued = limit;
             Applied = limit;
+            _state.Log.PackBefore(Applied);
             return;
         }
 
@@ -49,6 +50,7 @@ internal sealed class MachineProgress(RaftState state, LogIndex start)
         if (index > Issued)
             throw new InvariantException($"Index {index} was reported as applied, but entries were issued only up to {Issued}.");
         Applied = LogIndex.Max(Applied, index);
+        _state.Log.PackBefore(Applied);
         if (index < Installing)
             return;
         Installing = null;

@@ -100,6 +100,9 @@ public sealed class RaftReplica
     /// <summary>The size of the latest durable snapshot, or zero if there is none.</summary>
     public long SnapshotBytes => _state.Snapshot?.Length ?? 0;
 
+    /// <summary>True if a caller or a follower needs the next snapshot, so that the host should not delay it.</summary>
+    public bool IsSnapshotAwaited => _state.Snapshots.IsAwaited;
+
     /// <summary>The active configuration, or null for a member that has not joined a group yet.</summary>
     public Configuration? Configuration => _state.Configurations.Latest;
 
@@ -190,6 +193,9 @@ public sealed class RaftReplica
     /// is no leader, and resumes from the last log entry after all members were restarted.
     /// </summary>
     public TimeSpan ClusterTimeAt(Instant now) => new((CurrentRole as Leader)?.ClusterTimeAt(now) ?? _state.ClusterTime);
+
+    /// <summary>Returns the next block of applied entries after an index, for a host that retains them too; or null.</summary>
+    public PackedEntries? PackedAfter(LogIndex index) => _state.Log.PackedAfter(index);
 
     /// <summary>Returns the retained entries between two indexes, inclusive, but no more than <paramref name="maxEntries"/>.</summary>
     public ReadOnlyMemory<Entry> Read(LogIndex from, LogIndex to, int maxEntries)

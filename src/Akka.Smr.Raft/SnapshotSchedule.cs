@@ -35,6 +35,12 @@ internal sealed class SnapshotSchedule(RaftState state)
         Issued > _state.SavedUpTo && Issued >= Log.Base.Index
             && (_state.Snapshot is not null || _state.Configurations.AsOf(Issued).Configuration is not null);
 
+    /// <inheritdoc cref="RaftReplica.IsSnapshotAwaited" />
+    public bool IsAwaited => AwaitedUpTo > _state.SavedUpTo || IsLatestCorrupt;
+
+    // No rule of the protocol reads this, so it is not encoded.
+    private LogIndex AwaitedUpTo { get; set; }
+
     private LogIndex? AwaitsEntriesAt { get; set; }
 
     /// <summary>True if an optional snapshot is to be taken, unless a required one comes first.</summary>
@@ -94,13 +100,23 @@ internal sealed class SnapshotSchedule(RaftState state)
     /// <summary>Requests a snapshot, provided there are entries that neither the last snapshot nor the one in progress covers.</summary>
     public void Request()
     {
+        AwaitedUpTo = Issued;
+        RequestRoutine();
+    }
+
+    /// <summary>Like <see cref="Request"/>, for a snapshot that nothing waits for.</summary>
+    public void RequestRoutine()
+    {
         if (HasUnsavedEntries && Issued > (InProgressAt ?? LogIndex.Zero))
             IsRequested = true;
     }
 
     /// <summary>Like <see cref="Request"/>, for a snapshot that the host may decline.</summary>
-    public void RequestOptional() =>
+    public void RequestOptional()
+    {
+        AwaitedUpTo = Issued;
         IsOptionalRequested |= HasUnsavedEntries && Issued > (InProgressAt ?? LogIndex.Zero);
+    }
 
     /// <summary>
     /// Records that a snapshot cannot be read. If it is the latest one, a replacement is needed; a snapshot in progress will do.

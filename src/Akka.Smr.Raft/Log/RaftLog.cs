@@ -49,10 +49,40 @@ internal sealed class RaftLog
         {
             if (index <= Base.Index || index > Last.Index)
                 throw new InvariantException($"Entry {index} is not retained in {Base}..{Last}.");
-            var segment = SegmentOf(index);
-            return segment.Items[index.Value - segment.First];
+            return SegmentOf(index)[index];
         }
     }
+
+    /// <summary>Returns the size of a retained entry.</summary>
+    public int SizeAt(LogIndex index) => SegmentOf(index).SizeAt(index.Value);
+
+    /// <summary>Returns the total size of the retained entries at or before an index.</summary>
+    public long BytesUpTo(LogIndex upTo)
+    {
+        var bytes = 0L;
+        for (var index = Base.Index.Next; index <= upTo; index = index.Next)
+        {
+            if (SegmentOf(index).Packed is { } packed && packed.Last <= upTo)
+                (bytes, index) = (bytes + packed.Bytes, packed.Last);
+            else
+                bytes += SizeAt(index);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Packs the segments that end before an index. This changes only how the entries are stored.</summary>
+    public void PackBefore(LogIndex index)
+    {
+        if (index <= Base.Index || index > Last.Index)
+            return;
+        for (var position = PositionOf(index) - 1; position >= 0 && _segments[position].Packed is null; position--)
+            _segments[position] = _segments[position].Pack();
+    }
+
+    /// <summary>Returns the block with the first retained entry after an index; null if there is none or it is not packed.</summary>
+    public PackedEntries? PackedAfter(LogIndex index) =>
+        LogIndex.Max(index, Base.Index).Next is var next && next <= Last.Index ? SegmentOf(next).Packed : null;
 
     /// <summary>Returns the term at an index, or null if the index is outside the known range.</summary>
     public Term? TermAt(LogIndex index)
@@ -120,8 +150,7 @@ internal sealed class RaftLog
         if (upTo <= Base.Index)
             return;
         var term = TermAt(upTo) ?? throw new InvariantException($"Cannot compact to {upTo}: the log ends at {Last}.");
-        for (var index = Base.Index.Next; index <= upTo; index = index.Next)
-            Bytes -= this[index].Size;
+        Bytes -= BytesUpTo(upTo);
 
         var dropped = 0;
         while (dropped < _segments.Count && (_segments[dropped].Limit <= upTo.Value + 1 || upTo == Last.Index))
@@ -166,11 +195,10 @@ internal sealed class RaftLog
             throw new InvariantException($"Entry {from} is not retained in {Base}..{Last}.");
 
         var segment = SegmentOf(from);
-        var offset = (int)(from.Value - segment.First);
         if (end < segment.Limit)
         {
-            var count = CountFitting(segment.Items.AsSpan(offset, (int)(end - from.Value + 1)), maxBytes);
-            return new ReadOnlyMemory<Entry>(segment.Items, offset, count);
+            var entries = segment.Slice(from.Value, (int)(end - from.Value + 1));
+            return entries[..CountFitting(entries.Span, maxBytes)];
         }
 
         return Gather(from, end, maxBytes);
@@ -197,18 +225,12 @@ internal sealed class RaftLog
 
     public RaftLog Clone() => new(this);
 
-    private Term TermBelow(LogIndex from)
-    {
-        var segment = SegmentOf(from.Previous);
-        return segment.Items[from.Previous.Value - segment.First].Term;
-    }
+    private Term TermBelow(LogIndex from) => SegmentOf(from.Previous)[from.Previous].Term;
 
-    private LogSegment SegmentOf(LogIndex index)
-    {
-        // Segments are aligned, so the distance from the first one gives the position in the list.
-        var distance = (index.Value / LogSegment.Capacity) - (_segments[0].First / LogSegment.Capacity);
-        return _segments[(int)distance];
-    }
+    private LogSegment SegmentOf(LogIndex index) => _segments[PositionOf(index)];
+
+    // Segments are aligned, so the distance from the first one gives the position in the list.
+    private int PositionOf(LogIndex index) => (int)((index.Value / LogSegment.Capacity) - (_segments[0].First / LogSegment.Capacity));
 
     private ReadOnlyMemory<Entry> Gather(LogIndex from, long end, long maxBytes)
     {

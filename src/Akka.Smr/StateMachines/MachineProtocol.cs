@@ -98,6 +98,9 @@ internal readonly record struct PendingQuery(long Waiter, ReadOnlyMemory<byte> P
 /// </summary>
 internal sealed record QueriesRun(ReadOnlyMemory<PendingQuery> Queries, ReadOnlyMemory<Outcome> Outcomes) : ILocalMessage;
 
+/// <summary>To the state machine: the log now keeps these applied entries in a block, which the rollback log can share.</summary>
+internal sealed record EntriesPacked(PackedEntries Block) : ILocalMessage;
+
 /// <summary>
 /// To the state machine: take a snapshot as of the last applied entry, which is the snapshot's entry. The pieces are sent to
 /// <see cref="Storage.Snapshots.SnapshotsActor"/> as <see cref="Storage.Snapshots.AppendSnapshot"/>, interleaved with other messages.

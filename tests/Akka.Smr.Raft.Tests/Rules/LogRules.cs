@@ -74,6 +74,50 @@ public sealed class LogRules
     }
 
     [Fact]
+    public void Packed_log_has_the_same_entries_through_compaction_and_truncation()
+    {
+        var (log, list, random) = (new RaftLog(EntryId.Zero), new List<Entry>(), new Random(1));
+        Grow(4500);
+        log.PackBefore(new LogIndex(4400));
+        var (clone, slice, original) = (log.Clone(), All(log), list.ToArray());
+        Assert.Equal(4095, log.PackedAfter(new LogIndex(3071))!.Last.Value);
+        Assert.Null(log.PackedAfter(new LogIndex(4095)));
+
+        log.CompactTo(new LogIndex(1500));
+        log.TruncateFrom(new LogIndex(3500));
+        list = list[1500..3499];
+        Grow(2000);
+        log.PackBefore(log.Last.Index);
+
+        Assert.Equal(1501, log.PackedAfter(LogIndex.Zero)!.First.Value);
+        Assert.Equal(list.Sum(entry => (long)entry.Size), log.Bytes);
+        Assert.Equal(log.Bytes, log.BytesUpTo(log.Last.Index));
+        AssertSame(list, All(log));
+        AssertSame(list[100..102], log.Slice(list[100].Index, log.Last.Index, 10, list[100].Size + list[101].Size));
+        AssertSame(original, slice);
+        AssertSame(original, All(clone));
+
+        void Grow(int count)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                var payload = new byte[random.Next(4) * random.Next(800)];
+                random.NextBytes(payload);
+                var id = new EntryId(log.Last.Index.Next, new Term(log.Last.Term.Value + random.Next(101) / 100));
+                var entry = new Entry(id, i % 2 == 0 ? EntryKind.Command : EntryKind.Receipt, i, -i, payload);
+                list.Add(i % 9 == 0 ? entry.Stripped() : entry);
+                log.Append(list[^1]);
+            }
+        }
+
+        static ReadOnlyMemory<Entry> All(RaftLog log) => log.Slice(log.Base.Index.Next, log.Last.Index, int.MaxValue, long.MaxValue);
+
+        static void AssertSame(IEnumerable<Entry> expected, ReadOnlyMemory<Entry> actual) => Assert.Equal(
+            expected.Select(entry => (entry.Hash, entry.IsStripped, true)),
+            actual.ToArray().Select(entry => (entry.Hash, entry.IsStripped, entry.IsSound)));
+    }
+
+    [Fact]
     public void Compacted_entries_are_garbage_collected()
     {
         var log = new RaftLog(EntryId.Zero);

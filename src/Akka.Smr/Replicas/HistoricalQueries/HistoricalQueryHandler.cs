@@ -85,13 +85,12 @@ internal sealed class HistoricalQueryHandler(
 
         // An entry with a later time proves that the state is complete. Without one, it must be known that no earlier entry is still to
         // come.
-        var entries = incarnation.Core.Read(LogIndex.Zero, applied, int.MaxValue).Span;
-        var last = entries.Length - 1;
-        while (last >= 0 && entries[last].UtcTicks > time.UtcTicks)
-            last--;
-        if (last == entries.Length - 1 && !queries.IsCompleteAsOf(time.UtcTicks))
+        var (last, compacted) = (applied, incarnation.Core.LogBase.Index);
+        while (incarnation.Core.Read(last, last, 1).Span is [var entry] && entry.UtcTicks > time.UtcTicks)
+            last = last.Previous;
+        if (last == applied && !queries.IsCompleteAsOf(time.UtcTicks))
             return null;
-        return last >= 0 ? entries[last].Index : new LogIndex(Math.Max(0, incarnation.Core.LogBase.Index.Value - 1));
+        return last > compacted ? last : new LogIndex(Math.Max(0, compacted.Value - 1));
     }
 
     /// <summary>Asks the leader for its progress, and tells the requester to retry.</summary>
@@ -116,7 +115,8 @@ internal sealed class HistoricalQueryHandler(
         }
 
         // The replay runs the handlers again, so even the leader needs the receipts.
-        var receipts = Receipt.AllIn(incarnation.Core.Read(snapshot.Id.Index.Next, incarnation.Core.LastEntry.Index, int.MaxValue).Span);
+        var log = incarnation.Core.Read(snapshot.Id.Index.Next, incarnation.Core.LastEntry.Index, int.MaxValue);
+        var receipts = Receipt.AllIn(log.Span);
         if (index > queries.Unconfirmed.Confirmed && !receipts.Exists(receipt => receipt.Last >= index.Value))
         {
             RequestRetry(requester, queries.Unconfirmed.Confirmed);
@@ -124,7 +124,7 @@ internal sealed class HistoricalQueryHandler(
         }
 
         _requester = requester;
-        var entries = incarnation.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
+        var entries = log[..(int)(index.Value - snapshot.Id.Index.Value)];
         _copy = _host.Context.ActorOnSameDispatcher(
             HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, new ExpectResults(receipts), query));
 

@@ -11,6 +11,9 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
 {
     private readonly ReplicaContext _host = incarnation.Host;
 
+    // The end of the last block that the state machine was given.
+    private LogIndex _sharedUpTo;
+
     public override void Register(ComponentRoutes routes)
     {
         routes.From<MachineStarted>(components.Machine, OnMachineStarted);
@@ -30,6 +33,16 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
         if (!incarnation.HasEnded)
             OnResults(applied);
         components.Follower.Report();
+        SharePackedEntries();
+    }
+
+    private void SharePackedEntries()
+    {
+        while (!incarnation.HasEnded && incarnation.Core.PackedAfter(_sharedUpTo) is { } block)
+        {
+            components.Machine.Tell(new EntriesPacked(block), _host.Me);
+            _sharedUpTo = block.Last;
+        }
     }
 
     /// <summary>Handles the results of entries that the core already knows to be applied.</summary>

@@ -103,7 +103,7 @@ internal sealed class FinalSnapshot(
     private bool HasCommandsToReplay()
     {
         var core = incarnation.Core;
-        foreach (var entry in core.Read(core.SnapshotId.Index.Next, core.CommitIndex, int.MaxValue).Span)
+        for (var next = core.SnapshotId.Index.Next; core.Read(next, core.CommitIndex, 1).Span is [var entry]; next = entry.Index.Next)
         {
             if (entry.Kind != EntryKind.Noop && entry.Kind != EntryKind.Configuration && entry.Kind != EntryKind.Receipt
                 && entry.Kind != EntryKind.OpenSession && entry.Kind != EntryKind.CloseSession)

@@ -23,6 +23,7 @@ internal sealed class MachineHost
     private readonly MachineContext _context;
     private readonly TableCheckpoints _tables;
     private readonly ProgressReporter _reporter;
+    private readonly StateRollback _rollback;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly StateSaver _saver;
@@ -36,20 +37,20 @@ internal sealed class MachineHost
         _context = new MachineContext(versions, entries, start, actor, log);
         _tables = new TableCheckpoints(_context);
         _reporter = new ProgressReporter(_context, _tables);
-        var rollback = new StateRollback(_context);
-        var backups = new BackupRunner(_context, rollback, _tables);
-        _applier = new EntryApplier(_context, rollback, _tables, _reporter);
+        _rollback = new StateRollback(_context);
+        var backups = new BackupRunner(_context, _rollback, _tables);
+        _applier = new EntryApplier(_context, _rollback, _tables, _reporter);
         _queries = new QueryRunner(_context);
-        _saver = new StateSaver(_context, rollback, _tables);
-        _restore = new LoggedRestore(_context, backups, rollback, _reporter);
-        _loader = new StateLoader(_context, rollback, _tables, _restore, _reporter);
-        Replay = new BackupReplayCheck(_context, backups, rollback, _tables);
+        _saver = new StateSaver(_context, _rollback, _tables);
+        _restore = new LoggedRestore(_context, backups, _rollback, _reporter);
+        _loader = new StateLoader(_context, _rollback, _tables, _restore, _reporter);
+        Replay = new BackupReplayCheck(_context, backups, _rollback, _tables);
 
         versions.SetRunner(entries);
         (entries.Results.IsEnabled, entries.Results.PendingAcceptance) = (settings.DigestIntervalEntries > 0, start.PendingAcceptance);
         versions.ReportLossesTo(
             loss => _context.Report(new SerializationLossFound(loss)), settings.LossyState, GroupOrigin.IsChecked(start.Group));
-        rollback.Begin(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
+        _rollback.Begin(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }
 
     /// <summary>Creates other instances of all versions, for <see cref="TryUpgrade"/>; null for a host without a replica.</summary>
@@ -102,6 +103,9 @@ internal sealed class MachineHost
                 return true;
             case ApplyEntries apply:
                 _applier.Apply(apply);
+                return true;
+            case EntriesPacked packed:
+                _rollback.Pack(packed.Block);
                 return true;
             case IPipelineMessage deciding:
                 _applier.OnPipelineMessage(deciding);

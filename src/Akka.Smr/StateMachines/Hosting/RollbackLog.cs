@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
@@ -12,7 +13,10 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// </summary>
 internal sealed class RollbackLog(GroupSettings settings)
 {
-    private readonly List<(Entry Entry, DoneCommand Command)> _since = [];
+    private readonly List<PackedCommands> _packed = [];
+
+    // The commands after the packed ones.
+    private readonly List<(Entry Entry, DoneCommand Command)> _recent = [];
     private long _bytes;
     private bool _isLarge;
 
@@ -23,7 +27,10 @@ internal sealed class RollbackLog(GroupSettings settings)
     public (SnapshotMeta Snapshot, IActorRef Store)? Stored { get; private set; }
 
     /// <summary>The commands that succeeded since the base, in order.</summary>
-    public IReadOnlyList<(Entry Entry, DoneCommand Command)> Since => _since;
+    public IEnumerable<(Entry Entry, DoneCommand Command)> Since => _packed.SelectMany(static packed => packed.Unpack()).Concat(_recent);
+
+    /// <summary>True if a command has succeeded since the base.</summary>
+    public bool HasCommands => _bytes > 0;
 
     /// <summary>True if enough commands have run since the base to justify a new checkpoint, and the checkpoint is likely to fit.</summary>
     public bool IsCheckpointDue => _bytes > settings.RollbackLogBytes && !_isLarge;
@@ -34,8 +41,18 @@ internal sealed class RollbackLog(GroupSettings settings)
     /// <summary>Records a successful command.</summary>
     public void Add(Entry entry, in DoneCommand command)
     {
-        _since.Add((entry, command));
+        _recent.Add((entry, command));
         _bytes += entry.Size;
+    }
+
+    /// <summary>Releases the objects of the entries that the log has packed into this block.</summary>
+    public void Pack(PackedEntries block)
+    {
+        var count = CountRecentUpTo(block.Last);
+        if (count == 0)
+            return;
+        _packed.Add(new PackedCommands(block, CollectionsMarshal.AsSpan(_recent)[..count]));
+        _recent.RemoveRange(0, count);
     }
 
     /// <summary>Moves the base to an in-memory checkpoint.</summary>
@@ -75,9 +92,18 @@ internal sealed class RollbackLog(GroupSettings settings)
 
     private void RemoveUpTo(LogIndex index)
     {
-        var covered = 0;
-        while (covered < _since.Count && _since[covered].Entry.Index <= index)
-            _bytes -= _since[covered++].Entry.Size;
-        _since.RemoveRange(0, covered);
+        _recent.RemoveRange(0, CountRecentUpTo(index));
+        _packed.RemoveAll(commands => commands.Last <= index);
+        if (_packed.Count > 0)
+            _packed[0] = _packed[0].After(index);
+        _bytes = _packed.Sum(static commands => commands.Bytes) + _recent.Sum(static done => (long)done.Entry.Size);
+    }
+
+    private int CountRecentUpTo(LogIndex index)
+    {
+        var count = 0;
+        while (count < _recent.Count && _recent[count].Entry.Index <= index)
+            count++;
+        return count;
     }
 }

@@ -33,6 +33,9 @@ internal sealed class StateRollback(MachineContext context)
     /// <inheritdoc cref="RollbackLog.Reset" />
     public void Reset() => _rollback?.Reset();
 
+    /// <inheritdoc cref="RollbackLog.Pack" />
+    public void Pack(PackedEntries block) => _rollback?.Pack(block);
+
     /// <summary>Moves the base to an in-memory checkpoint.</summary>
     public void Advance(Checkpoint checkpoint) => _rollback?.Advance(checkpoint);
 
@@ -61,7 +64,7 @@ internal sealed class StateRollback(MachineContext context)
     {
         foreach (var (entry, command) in _rollback!.Since)
             _versions.Current.Commands.Replay(entry, command);
-        if (_rollback.Since.Count > 0 && !_rollback.IsLarge && context.TrustsCheckpoints)
+        if (_rollback.HasCommands && !_rollback.IsLarge && context.TrustsCheckpoints)
             TakeCheckpoint();
     }
 
