@@ -29,6 +29,30 @@ public sealed class SnapshotSaverTests : SnapshotTest
         Assert.InRange(Script.MaxConcurrentCalls, 1, 2);
     }
 
+    [Theory]
+    [InlineData(7)]
+    [InlineData(8)]
+    public void Later_pieces_are_stored_joined_and_are_read_in_chunks(int pieces)
+    {
+        var (store, bytes) = (Store(settings: Settings with { SnapshotChunkBytes = PieceBytes }), Bytes((pieces * PieceBytes) - 1));
+        store.Tell(new BeginSnapshot(Meta(9)) { UnpacedBytes = PieceBytes, JoinedBytes = 3 * PieceBytes });
+        foreach (var (index, piece) in bytes.Chunk(PieceBytes).Index())
+        {
+            Machine.Send(store, new AppendSnapshot(Meta(9).Id, piece, IsLast: index == pieces - 1));
+            if (index == 0 || index == pieces - 1)
+                Machine.ExpectMsg<SnapshotAppended>();
+            else
+                Replica.ExpectMsg(new SnapshotProgressed(Meta(9).Id, (index + 1) * PieceBytes));
+        }
+
+        var stored = Machine.ExpectMsg<SnapshotStored>().Snapshot;
+
+        Assert.Equal(pieces - 4, Script.Calls.Count(call => call is { Operation: StoreOperation.Save, Record: SnapshotPiece }));
+        Assert.Equal(bytes, Read(store, stored));
+        Machine.Send(store, new ReadSnapshot(stored, 2) { IsPinned = true });
+        Assert.Equal(bytes[(2 * PieceBytes)..(3 * PieceBytes)], Machine.ExpectMsg<SnapshotRead>().Bytes.ToArray());
+    }
+
     [Fact]
     public void Append_is_acknowledged_only_after_the_piece_is_stored()
     {

@@ -25,6 +25,7 @@ internal sealed class ReplicaSnapshots(
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<(IActorRef Requester, LogIndex Index)> _requesters = [];
+    private readonly SnapshotPacer _pacer = new(incarnation, store, machine);
 
     // The snapshot that the journal refers to.
     private SnapshotMeta? _durable = latest;
@@ -54,6 +55,7 @@ internal sealed class ReplicaSnapshots(
         routes.On<DemandSnapshot>(_ => OnSnapshotRequested(), when: static request => request.PurgeUpTo is null);
         routes.On<SnapshotChunk>(chunk => Forward(chunk, chunk.Group, chunk.From, chunk.To));
         routes.On<SnapshotChunkReceived>(received => Forward(received, received.Group, received.From, received.To));
+        routes.From<SnapshotProgressed>(store, _pacer.OnProgress);
         routes.From<SnapshotNotStored>(store, OnNotStored);
         routes.From<SnapshotSent>(store, OnSent);
     }
@@ -67,7 +69,7 @@ internal sealed class ReplicaSnapshots(
         {
             case EffectKind.TakeSnapshot:
                 (_taking, _takingSince) = (effect.Snapshot.Id, _host.PreciseClock);
-                store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
+                _pacer.Begin(effect.Snapshot);
                 machine.Tell(
                     new TakeSnapshot(effect.Snapshot, store)
                     {

@@ -8,8 +8,11 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private long _bytes;
 
+    /// <summary>True until the parts exceed the size limit.</summary>
+    public bool Fits => _bytes <= maxBytes;
+
     /// <summary>The checkpoint, once all parts were added; null if they exceeded the size limit.</summary>
-    public Checkpoint? Checkpoint => _bytes <= maxBytes ? new Checkpoint(at, _parts) : null;
+    public Checkpoint? Checkpoint => Fits ? new Checkpoint(at, _parts) : null;
 
     /// <summary>Adds the next part. Returns false once the size limit is exceeded.</summary>
     public bool Add(ReadOnlyMemory<byte> part)

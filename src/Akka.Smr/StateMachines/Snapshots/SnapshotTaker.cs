@@ -16,6 +16,8 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// </summary>
 internal sealed class SnapshotTaker
 {
+    private const int MaxSmallPartBytes = 64 * 1024;
+
     private readonly FrameCutter _pieces;
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
@@ -135,21 +137,29 @@ internal sealed class SnapshotTaker
 
     /// <summary>
     /// Serializes a part and prepares its check. Commands may mutate the part before the store runs the check, so the check gets a copy.
+    /// The small parts of a large state are checked at once instead, which delays commands only briefly and saves copying the whole state.
     /// </summary>
     private byte[] Encode(object? part, PayloadFormatVersion formatVersion)
     {
         using var comparers = ComparerScope.OmitIf(_omitsComparers);
-        var (codec, bytes, isDetached) = (_codec, _codec.Encode(part, formatVersion), true);
-        var original = codec.IsCompared ? StateCopy.Of(part, out isDetached) : null;
-        if (isDetached)
-        {
-            _unverified.Add(() => codec.FindLoss(original, bytes));
-            return bytes;
-        }
-
-        var loss = codec.FindLoss(part, bytes);
-        _unverified.Add(() => loss);
+        var (codec, bytes) = (_codec, _codec.Encode(part, formatVersion));
+        var isDeferred = !codec.IsCompared || _checkpoint.Fits || bytes.Length > MaxSmallPartBytes;
+        var original = codec.IsCompared && isDeferred ? StateCopy.Of(part, out isDeferred) : null;
+        _unverified.Add(isDeferred ? () => codec.FindLoss(original, bytes) : CheckNow(part, bytes));
         return bytes;
+    }
+
+    private Func<StateLoss?> CheckNow(object? part, byte[] bytes)
+    {
+        try
+        {
+            var loss = _codec.FindLoss(part, bytes);
+            return () => loss;
+        }
+        catch (UnreadablePartException unreadable)
+        {
+            return () => throw unreadable;
+        }
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Frames(

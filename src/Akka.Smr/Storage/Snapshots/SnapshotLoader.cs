@@ -6,10 +6,11 @@ namespace Akka.Smr.Storage.Snapshots;
 /// <summary>Serves a locally stored snapshot to the state machine, which requests one piece at a time.</summary>
 /// <param name="store">The snapshot store.</param>
 /// <param name="ids">The replica's persistence ids.</param>
+/// <param name="maxBytes">The size to which larger stored pieces are cut, so that each part of a backup fits in a frame.</param>
 /// <param name="ended">
 /// Called when the state machine no longer needs the snapshot, because it has read all of it or reading has failed.
 /// </param>
-internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids, Action ended)
+internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids, int maxBytes, Action ended)
 {
     private SnapshotReader? _reader;
 
@@ -42,21 +43,25 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
 
     private void Load(SnapshotReader reader, ReadSnapshot read, IActorRef machine)
     {
-        if (reader.Pieces == 0 && read.Piece == 0)
+        var isCut = reader.MaxPieceBytes > maxBytes;
+        var pieces = isCut ? (read.Snapshot.Length + maxBytes - 1) / maxBytes : reader.Pieces;
+        var offset = (long)read.Piece * maxBytes;
+        if (pieces == 0 && read.Piece == 0)
             SendPiece(read, machine, default, isLast: true);
-        else if (read.Piece < 0 || read.Piece >= reader.Pieces)
-            SendFailure(
-                read,
-                machine,
-                new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {reader.Pieces}.", false));
+        else if (read.Piece < 0 || read.Piece >= pieces)
+            OnRead(default, new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {pieces}.", false));
+        else if (isCut)
+            reader.ReadRange(offset, (int)Math.Min(maxBytes, read.Snapshot.Length - offset), OnRead);
         else
-            reader.Read(read.Piece, (bytes, failure) =>
-            {
-                if (failure is null)
-                    SendPiece(read, machine, bytes, read.Piece == reader.Pieces - 1);
-                else
-                    SendFailure(read, machine, failure);
-            });
+            reader.Read(read.Piece, OnRead);
+
+        void OnRead(ReadOnlyMemory<byte> bytes, SnapshotReadFailure? failure)
+        {
+            if (failure is null)
+                SendPiece(read, machine, bytes, read.Piece == pieces - 1);
+            else
+                SendFailure(read, machine, failure);
+        }
     }
 
     private void SendPiece(ReadSnapshot read, IActorRef machine, ReadOnlyMemory<byte> bytes, bool isLast)

@@ -10,7 +10,7 @@ namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
 /// The next piece of a local snapshot, from the state machine to <see cref="SnapshotsActor"/>. <see cref="SnapshotAppended"/> is sent once
-/// the piece is stored, so that at most one piece is in memory in addition to the state. After the last piece the actor writes the manifest
+/// the piece is accepted, which bounds the memory needed in addition to the state. After the last piece the actor writes the manifest
 /// and sends <see cref="SnapshotStored"/> to the state machine and the replica.
 /// </summary>
 internal sealed record AppendSnapshot(EntryId Id, ReadOnlyMemory<byte> Bytes, bool IsLast) : ILocalMessage
@@ -22,7 +22,7 @@ internal sealed record AppendSnapshot(EntryId Id, ReadOnlyMemory<byte> Bytes, bo
     public Func<string?>? ReadBack { get; init; }
 }
 
-/// <summary>Tells the state machine that the piece is stored and it may send the next.</summary>
+/// <summary>Tells the state machine that the piece is accepted and it may send the next.</summary>
 internal sealed record SnapshotAppended(EntryId Id) : ILocalMessage;
 
 /// <summary>From the state machine to <see cref="SnapshotsActor"/>: a local snapshot that was started will not be finished.</summary>
@@ -43,7 +43,20 @@ internal sealed record SnapshotNotStored(EntryId Id, string Reason) : ILocalMess
 /// From the replica to <see cref="SnapshotsActor"/>, before <see cref="StateMachines.TakeSnapshot"/>: starts a local snapshot, replacing
 /// any unfinished one.
 /// </summary>
-internal sealed record BeginSnapshot(SnapshotMeta Snapshot) : ILocalMessage;
+internal sealed record BeginSnapshot(SnapshotMeta Snapshot) : ILocalMessage
+{
+    /// <summary>The length above which each piece but the last is acknowledged through <see cref="SnapshotProgressed"/>.</summary>
+    public long UnpacedBytes { get; init; } = long.MaxValue;
+
+    /// <summary>The size to which the pieces after <see cref="UnpacedBytes"/> are joined before they are stored.</summary>
+    public int JoinedBytes { get; init; }
+}
+
+/// <summary>
+/// From <see cref="SnapshotsActor"/> to the replica: the local snapshot has reached this length. The replica sends
+/// <see cref="SnapshotAppended"/> to the state machine when the next piece is due.
+/// </summary>
+internal sealed record SnapshotProgressed(EntryId Id, long Length) : ILocalMessage;
 
 /// <summary>
 /// From the state machine to <see cref="SnapshotsActor"/>: requests a piece, numbered from zero, of a complete stored snapshot.

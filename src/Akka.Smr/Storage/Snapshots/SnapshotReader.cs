@@ -14,6 +14,7 @@ internal sealed class SnapshotReader
     private readonly long _attempt;
     private readonly IReadOnlyList<PieceSummary> _pieces;
     private long[]? _ends;
+    private int? _maxPieceBytes;
     private int _cachedPiece = -1;
     private ReadOnlyMemory<byte> _cachedBytes;
 
@@ -25,6 +26,9 @@ internal sealed class SnapshotReader
 
     /// <summary>The number of pieces.</summary>
     public int Pieces => _pieces.Count;
+
+    /// <summary>The size of the largest piece.</summary>
+    public int MaxPieceBytes => _maxPieceBytes ??= _pieces.Max(static piece => (int?)piece.Length) ?? 0;
 
     /// <summary>Reads the manifest and checks it against the requested snapshot. The callback receives a reader or the failure.</summary>
     public static void Open(

@@ -1,23 +1,27 @@
+using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Saves a local snapshot, from its first piece to its manifest. Each piece is stored as the state machine produced it, before the next is
-/// produced, so at most one is in memory.
+/// Saves a local snapshot, from its first piece to its manifest. Each piece is stored before the next is produced, so at most one is in
+/// memory. The later pieces of a large snapshot may be joined first; see <see cref="BeginSnapshot.JoinedBytes"/>.
 /// </summary>
-internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer, IActorRef replica)
+internal sealed class SnapshotSaver(BeginSnapshot request, SnapshotWriter writer, IActorRef replica)
 {
     private SnapshotDigest _digest;
     private long _length;
     private IActorRef? _machine;
 
+    // The pieces that were accepted but are not stored yet.
+    private ArrayBufferWriter<byte>? _joined;
+
     // The piece that is being stored. It stays set after the last piece.
     private AppendSnapshot? _append;
 
     /// <summary>The snapshot that is being saved.</summary>
-    public SnapshotMeta Snapshot => snapshot;
+    public SnapshotMeta Snapshot => request.Snapshot;
 
     /// <summary>True once the snapshot has been stored, has failed or was abandoned.</summary>
     public bool HasEnded { get; private set; }
@@ -61,7 +65,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
         if (HasEnded)
             return;
         Abandon(reason);
-        replica.Tell(new SnapshotNotStored(snapshot.Id, reason));
+        replica.Tell(new SnapshotNotStored(Snapshot.Id, reason));
     }
 
     /// <summary>Abandons the snapshot and notifies only the state machine, as when the replica has requested another snapshot.</summary>
@@ -69,19 +73,20 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
     {
         if (HasEnded)
             return;
-        HasEnded = true;
+        (HasEnded, _joined) = (true, null);
         writer.Discard();
-        _machine?.Tell(new SnapshotNotStored(snapshot.Id, reason));
+        _machine?.Tell(new SnapshotNotStored(Snapshot.Id, reason));
     }
 
     private void Write(AppendSnapshot append)
     {
         _digest.Append(append.Bytes.Span);
         _length += append.Bytes.Length;
-        if (append.Bytes.IsEmpty)
+        var bytes = _length > request.UnpacedBytes && request.JoinedBytes > 0 ? Join(append) : append.Bytes;
+        if (bytes.IsEmpty)
             Written(append);
         else
-            writer.Write(append.Bytes, failure =>
+            writer.Write(bytes, failure =>
             {
                 if (failure is not null)
                     Fail(failure);
@@ -90,9 +95,22 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
             });
     }
 
+    /// <summary>Returns the bytes to store now, if any. They are valid until the next call.</summary>
+    private ReadOnlyMemory<byte> Join(AppendSnapshot append)
+    {
+        var joined = _joined ??= new ArrayBufferWriter<byte>(request.JoinedBytes);
+        if (joined.WrittenCount >= request.JoinedBytes)
+            joined.ResetWrittenCount();
+        joined.Write(append.Bytes.Span);
+        return append.IsLast || joined.WrittenCount >= request.JoinedBytes ? joined.WrittenMemory : default;
+    }
+
     private void Written(AppendSnapshot append)
     {
-        _machine!.Tell(new SnapshotAppended(snapshot.Id));
+        if (append.IsLast || _length <= request.UnpacedBytes)
+            _machine!.Tell(new SnapshotAppended(Snapshot.Id));
+        else
+            replica.Tell(new SnapshotProgressed(Snapshot.Id, _length));
         if (append.IsLast)
             Finish();
         else
@@ -101,7 +119,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
 
     private void Finish()
     {
-        var stored = snapshot with { Length = _length, Digest = _digest.Value };
+        var stored = Snapshot with { Length = _length, Digest = _digest.Value };
         writer.Finish(stored, failure =>
         {
             if (failure is not null)
@@ -111,7 +129,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
             }
 
             // Notify the state machine first, so that it releases an older snapshot before the replica has that one deleted.
-            HasEnded = true;
+            (HasEnded, _joined) = (true, null);
             _machine!.Tell(new SnapshotStored(stored));
             replica.Tell(new SnapshotStored(stored));
         });

@@ -37,7 +37,7 @@ internal sealed class SnapshotWriter(
         });
     }
 
-    /// <summary>Writes the next piece, whose bytes must not change any more.</summary>
+    /// <summary>Writes the next piece, whose bytes must not change before the callback.</summary>
     public void Write(ReadOnlyMemory<byte> bytes, Action<string?> done)
     {
         if (_pieces.Count == SnapshotNumbers.MaxPieces)

@@ -55,8 +55,8 @@ internal sealed class SnapshotsActor : TimerActor
         _store = new SnapshotStoreClient(Context, settings);
         var catalog = new SnapshotCatalog(_store, _ids.List);
         _deleter = new SnapshotDeleter(_store, catalog, _ids, IsInUse);
-        _loader = new SnapshotLoader(_store, _ids, _deleter.Sweep);
-        _pinnedLoader = new SnapshotLoader(_store, _ids, static () => { });
+        _loader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, _deleter.Sweep);
+        _pinnedLoader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, static () => { });
         _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
         _receiver = new SnapshotReceiver(
             group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes,
@@ -91,7 +91,7 @@ internal sealed class SnapshotsActor : TimerActor
                 OnSendingTick(tick.To);
                 break;
             case BeginSnapshot begin:
-                OnBegin(begin.Snapshot);
+                OnBegin(begin);
                 break;
             case AbandonSnapshot abandon when _saver is { } saver && saver.Snapshot.Id == abandon.Id:
                 saver.Fail(abandon.Reason);
@@ -122,8 +122,9 @@ internal sealed class SnapshotsActor : TimerActor
         }
     }
 
-    private void OnBegin(SnapshotMeta snapshot)
+    private void OnBegin(BeginSnapshot begin)
     {
+        var snapshot = begin.Snapshot;
         _saver?.Abandon("another snapshot was started");
         if (_deleter.Keep is { } kept && SnapshotName.Of(kept) == SnapshotName.Of(snapshot) && kept.Transfer != _damaged)
         {
@@ -131,7 +132,7 @@ internal sealed class SnapshotsActor : TimerActor
             return;
         }
 
-        _saver = new SnapshotSaver(snapshot, _newWriter(SnapshotName.Of(snapshot)), _replica);
+        _saver = new SnapshotSaver(begin, _newWriter(SnapshotName.Of(snapshot)), _replica);
         _saver.Begin();
     }
 
