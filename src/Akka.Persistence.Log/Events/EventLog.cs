@@ -10,13 +10,14 @@ internal sealed class EventLog
 {
     private readonly Func<IJournalStore> _open;
     private readonly StorageThread<LogRequest> _thread;
+    private readonly DiskFaults? _faults;
     private IJournalStore? _file;
     private bool _wasOpened;
 
     /// <summary>Starts the log's thread. The file is opened by the first request.</summary>
-    public EventLog(Func<IJournalStore> open)
+    public EventLog(Func<IJournalStore> open, DiskFaults? faults = null)
     {
-        _open = open;
+        (_open, _faults) = (open, faults);
         _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, OnThreadExit);
     }
 
@@ -36,8 +37,36 @@ internal sealed class EventLog
     public Task<long> HighestOf(string id) => Enqueue(false, file => file.HighestOf(id));
 
     /// <summary>Reads a batch of events from a range of sequence numbers. The batch is empty only if the range has no events.</summary>
-    public Task<List<StoredEvent>> Read(string id, long from, long to, long maxCount) =>
-        Enqueue(false, file => file.Read(id, from, to, maxCount));
+    public Task<List<StoredEvent>> Read(string id, long from, long to, long maxCount) => Enqueue(false, file =>
+    {
+        try
+        {
+            return file.Read(id, from, to, maxCount);
+        }
+        catch (RefusedException) when (file.NeedsSweep)
+        {
+            // The intact events leave the corrupt file.
+            Sweep(id);
+            throw;
+        }
+    });
+
+    /// <summary>Runs an operation outside a group of changes, and starts the sweep that its findings need.</summary>
+    public Task<T> Inspect<T>(Func<IJournalStore, T> inspect) => Enqueue(false, file =>
+    {
+        var result = inspect(file);
+        if (file.NeedsSweep)
+            Sweep("");
+        return result;
+    });
+
+    /// <inheritdoc cref="IJournalStore.StartAfresh"/>
+    public Task<long> StartAfresh(string id, StoredEvent? first) => Enqueue(true, file =>
+    {
+        var highest = file.StartAfresh(id, first);
+        Sweep(id);
+        return highest;
+    });
 
     /// <summary>Deletes all events up to a sequence number.</summary>
     public Task<bool> Delete(string id, long to) => Enqueue(true, file =>
@@ -140,6 +169,8 @@ internal sealed class EventLog
         }
         catch (Exception failure)
         {
+            if (_file is not null)
+                _faults?.OnWriteFailed(failure);
             Close();
             foreach (var request in requests)
                 request.Fail(failure);

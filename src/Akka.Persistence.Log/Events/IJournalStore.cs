@@ -54,4 +54,35 @@ internal interface IJournalStore : IDisposable
     /// an event of this id that was deleted before <see cref="BeginScrub"/>.
     /// </summary>
     bool ContinueScrub(string id);
+
+    /// <summary>Returns the newest intact event of a persistence id, even if later ones may be lost.</summary>
+    StoredEvent? ReadLastIntact(string id)
+    {
+        for (var number = HighestOf(id); number > 0; number--)
+        {
+            try
+            {
+                return Read(id, number, number, 1).FirstOrDefault();
+            }
+            catch (RefusedException)
+            {
+                // The previous event may be intact.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Atomically deletes all events of a persistence id, accepts that others may be lost, and appends an event with the next number if one
+    /// is given. Returns the highest sequence number.
+    /// </summary>
+    long StartAfresh(string id, StoredEvent? first)
+    {
+        var highest = HighestOf(id);
+        if (first is not null)
+            Append([(id, first with { SequenceNr = highest + 1 })]);
+        Delete(id, highest);
+        return HighestOf(id);
+    }
 }

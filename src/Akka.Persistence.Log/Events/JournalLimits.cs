@@ -24,8 +24,9 @@ internal static class JournalLimits
         // Nearly every write has a single persistence id, and needs no table.
         Dictionary<string, long>? earlier = null;
         var (current, highest, streams) = ((string?)null, 0L, (long)store.Ids.Count);
-        foreach (var (id, added) in events)
+        for (var i = 0; i < events.Count; i++)
         {
+            var (id, added) = events[i];
             if (id != current)
             {
                 if (current is not null)
@@ -34,7 +35,7 @@ internal static class JournalLimits
                 if (earlier is null || !earlier.TryGetValue(id, out highest))
                 {
                     highest = store.HighestOf(id);
-                    if (!store.Contains(id) && ++streams > MaxStreams)
+                    if (highest == 0 && !store.Contains(id) && ++streams > MaxStreams)
                         throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxStreams} persistence ids.");
                 }
             }

@@ -22,6 +22,12 @@ internal interface IDisk
     /// <summary>Returns the names of the files in a folder; none if the folder is missing.</summary>
     IReadOnlyList<string> Files(string folder);
 
+    /// <summary>Returns the paths of the folders in a folder; none if the folder is missing.</summary>
+    IReadOnlyList<string> Folders(string folder);
+
+    /// <summary>Returns the available and the total bytes of a folder's file system; -1 if they are unknown.</summary>
+    (long Free, long Total) SpaceOf(string folder);
+
     /// <summary>Returns true if a file is empty or missing.</summary>
     bool IsEmpty(string path);
 

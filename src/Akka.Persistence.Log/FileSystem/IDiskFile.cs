@@ -12,4 +12,7 @@ internal interface IDiskFile : IDisposable
 
     /// <summary>Makes the file's data and length durable. After a failure, a second call proves nothing about earlier writes.</summary>
     void Flush();
+
+    /// <summary>Makes the next read of the file's first bytes go to the disk, where the system allows it. 0 means all bytes.</summary>
+    void DropCache(long length);
 }

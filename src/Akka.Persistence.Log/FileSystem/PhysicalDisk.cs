@@ -60,6 +60,21 @@ internal sealed class PhysicalDisk : IDisk
     public IReadOnlyList<string> Files(string folder) =>
         Paths.Exists(folder) ? [.. Directory.EnumerateFiles(folder).Select(static path => Path.GetFileName(path))] : [];
 
+    public IReadOnlyList<string> Folders(string folder) => Paths.Exists(folder) ? Directory.GetDirectories(folder) : [];
+
+    public (long Free, long Total) SpaceOf(string folder)
+    {
+        try
+        {
+            var drive = new DriveInfo(folder);
+            return (drive.AvailableFreeSpace, drive.TotalSize);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return (-1, -1);
+        }
+    }
+
     public bool IsEmpty(string path) => !Paths.HasBytes(path);
 
     public byte[]? Read(string path) => Paths.IsFile(path) ? File.ReadAllBytes(path) : null;

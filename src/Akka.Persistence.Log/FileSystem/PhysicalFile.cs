@@ -22,5 +22,7 @@ internal sealed class PhysicalFile(string path, FileMode mode, FileAccess access
 
     public void Flush() => DurableFiles.FlushData(_handle, path);
 
+    public void DropCache(long length) => PageCache.Drop(_handle, length);
+
     public void Dispose() => _handle.Dispose();
 }

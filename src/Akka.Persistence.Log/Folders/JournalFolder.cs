@@ -16,10 +16,24 @@ namespace Akka.Persistence.Log.Folders;
 internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = null)
 {
     /// <summary>The name of the SQLite journal, and of the marker of a segment journal.</summary>
-    public const string DatabaseName = "events.db";
+    public const string DatabaseName = SegmentFolder.MarkerName;
 
     private readonly SegmentFolder _segments = new(path, disk);
     private readonly string _database = Path.Combine(path, DatabaseName);
+
+    /// <inheritdoc cref="SegmentFolder.Schedule"/>
+    public Action<Action> Schedule
+    {
+        get => _segments.Schedule;
+        init => _segments = _segments with { Schedule = value };
+    }
+
+    /// <summary>Receives the faults that a segment journal finds.</summary>
+    public DiskFaults Faults
+    {
+        get => _segments.Faults;
+        init => _segments = _segments with { Faults = value };
+    }
 
     private bool HasMarker => FormatMarker.FormatOf(_database, disk) == FormatMarker.Format;
 
@@ -28,20 +42,20 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
     {
         var files = disk.Files(path);
         var format = FormatMarker.FormatOf(_database, disk);
-        if (format == FormatMarker.Format)
+        var hasManifest = files.Contains(Path.GetFileName(_segments.Manifest));
+        if (format == FormatMarker.Format
+            || (hasManifest && disk.IsEmpty(_database + "-wal") && FormatMarker.IsReplaceable(_database, disk)))
             return JournalFormat.Segments;
 
         // Opening the database reports a newer format.
         if (format > FormatMarker.Format)
             return JournalFormat.Sqlite;
-        if (files.Contains(Path.GetFileName(_segments.Manifest)))
+        if (hasManifest)
         {
-            return disk.IsEmpty(_database) && disk.IsEmpty(_database + "-wal")
-                ? JournalFormat.Segments
-                : throw new IOException(
-                    $"{path} has a journal in segments, but its file {DatabaseName} is not the marker of such a journal. The marker was "
-                    + "damaged, or was replaced by another journal. Nothing was changed. To continue with the segments, move "
-                    + $"{DatabaseName} and {DatabaseName}-wal out of the folder.");
+            throw new IOException(
+                $"{path} has a journal in segments, but its file {DatabaseName} is not the marker of such a journal. The marker was "
+                + "damaged, or was replaced by another journal. Nothing was changed. To continue with the segments, move "
+                + $"{DatabaseName} and {DatabaseName}-wal out of the folder.");
         }
 
         if (!disk.IsEmpty(_database) || !disk.IsEmpty(_database + "-wal"))
@@ -146,11 +160,20 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
 
     private Manifest ReadManifest()
     {
-        if (disk.Read(_segments.Manifest) is { } file)
-            return Manifest.Read(_segments.Manifest, file);
-        return HasMarker && disk.Read(_segments.PendingManifest) is { } pending
-            ? Manifest.Read(_segments.PendingManifest, pending)
-            : throw Database.CorruptionError(_segments.Manifest, "it is missing, but other files of the journal exist");
+        if (!HasMarker)
+            Faults.OnCorrupt(_database, "it is missing or is not the marker of a journal in segments");
+        var pending = Manifest.Find(_segments.PendingManifest, disk);
+        if (Manifest.Find(_segments.Manifest, disk) is { } manifest)
+            return manifest with { IsFinal = pending?.Journal == manifest.Journal && pending.Segments.SequenceEqual(manifest.Segments) };
+
+        // A journal that has just been committed has only the pending manifest.
+        var (copy, isMissing) = (Manifest.Find(_segments.ManifestCopy, disk), disk.IsEmpty(_segments.Manifest));
+        var what = isMissing ? "it is missing or empty, but other files of the journal exist" : "its header or checksum is wrong";
+        if (!isMissing || pending is null || pending.Journal == copy?.Journal)
+            Faults.OnCorrupt(_segments.Manifest, what);
+        return pending is not null && HasMarker ? pending with { IsFinal = true }
+            : copy is not null ? copy with { IsCopy = true }
+            : throw Database.CorruptionError(_segments.Manifest, what);
     }
 
     private void WriteMarker() => _segments.Replace(_database, FormatMarker.ToBytes());

@@ -1,6 +1,8 @@
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Snapshots;
+using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Folders;
 
@@ -15,19 +17,33 @@ internal sealed class LogFolder : IDisposable
 
     private readonly Lock _gate = new();
     private readonly IDisk _disk;
-    private IDisposable? _lock;
+    private readonly StorageThread<Action> _background = new(
+        "akka-persistence-segments", static jobs => jobs.ForEach(static job => job()), static () => { });
 
-    /// <summary>Starts the journal and snapshot threads.</summary>
+    private IDisposable? _lock;
+    private volatile bool _hasOpenedSegments;
+
+    /// <summary>Starts the folder's threads.</summary>
     public LogFolder(string path, JournalOptions options, IDisk disk, Action<string>? log = null, Action<string>? warn = null)
     {
-        (Path, _disk) = (path, disk);
-        Events = new EventLog(() =>
+        (Path, _disk, Faults) = (path, disk, new DiskFaults(warn));
+        Events = new EventLog(OpenJournal, Faults);
+        Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder, Faults);
+
+        IJournalStore OpenJournal()
         {
             LockFolder();
-            return new JournalFolder(path, disk).Open(options, log, warn);
-        });
-        Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder);
+            var store = new JournalFolder(path, disk) { Schedule = job => _background.Post(job), Faults = Faults }.Open(options, log, warn);
+            _hasOpenedSegments = store is SegmentJournal;
+            return store;
+        }
     }
+
+    /// <summary>The faults of the folder's disk.</summary>
+    public DiskFaults Faults { get; }
+
+    /// <summary>True if the folder has a journal in segments. A snapshot store's folder may have no journal at all.</summary>
+    public bool HasSegments => _hasOpenedSegments || !_disk.IsEmpty(new SegmentFolder(Path, _disk).Manifest);
 
     /// <summary>The path of the folder.</summary>
     public string Path { get; }
@@ -43,7 +59,7 @@ internal sealed class LogFolder : IDisposable
 
     public void Dispose()
     {
-        if (Events.Stop(StopTimeout) & Snapshots.Stop(StopTimeout))
+        if (Events.Stop(StopTimeout) & Snapshots.Stop(StopTimeout) & _background.Stop(StopTimeout))
             _lock?.Dispose();
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Segments;
@@ -47,26 +48,62 @@ internal static class Batch
     public static bool StartsWithSalt(ReadOnlySpan<byte> bytes, long salt) =>
         BinaryPrimitives.TryReadInt64LittleEndian(bytes, out var first) && first == salt;
 
-    /// <summary>Returns true if a valid batch header is at this offset or at any later one.</summary>
-    public static bool HasHeaderFrom(ReadOnlySpan<byte> segment, long salt, int offset)
+    /// <summary>Returns the salt of a segment's first batch, for a segment whose header is corrupt.</summary>
+    public static long FirstSalt(ReadOnlySpan<byte> segment) =>
+        segment.Length >= SegmentHeader.Bytes + sizeof(long) ? BinaryPrimitives.ReadInt64LittleEndian(segment[SegmentHeader.Bytes..]) : 0;
+
+    /// <summary>Returns the offset of the first valid batch header after this offset, if there is one.</summary>
+    public static int? FindHeaderAfter(ReadOnlySpan<byte> segment, long salt, int offset)
     {
         Span<byte> pattern = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(pattern, salt);
-        for (; offset < segment.Length && segment[offset..].IndexOf(pattern) is >= 0 and var distance; offset += distance + 1)
+        while (offset < segment.Length && segment[(offset + 1)..].IndexOf(pattern) is >= 0 and var distance)
         {
-            if (HasHeader(segment, salt, offset + distance))
-                return true;
+            offset += distance + 1;
+            if (HasHeader(segment, salt, offset))
+                return offset;
         }
 
-        return false;
+        return null;
     }
 
-    private static bool HasHeader(ReadOnlySpan<byte> segment, long salt, int offset)
+    /// <summary>Like <see cref="LengthOf"/>, but reads the batch from a file, through a buffer that may be smaller.</summary>
+    public static int Verify(IDiskFile file, long salt, int offset, Span<byte> buffer)
     {
-        var header = segment[offset..];
-        return header.Length >= HeaderBytes
-            && BinaryPrimitives.ReadInt64LittleEndian(header) == salt
-            && BinaryPrimitives.ReadInt32LittleEndian(header[OffsetAt..]) == offset
-            && BinaryPrimitives.ReadUInt32LittleEndian(header[HeaderChecksumAt..]) == Checksum.Of(header[..HeaderChecksumAt]);
+        Span<byte> header = stackalloc byte[HeaderBytes];
+        if (file.Read(header, offset) < HeaderBytes || !IsHeader(header, salt, offset))
+            return 0;
+        var (sum, length) = (new Checksum(), BinaryPrimitives.ReadInt32LittleEndian(header[LengthAt..]));
+        for (var at = HeaderBytes; at < length; at += buffer.Length)
+        {
+            var part = buffer[..Math.Min(buffer.Length, length - at)];
+            if (file.Read(part, (long)offset + at) < part.Length)
+                return 0;
+            sum.AddContent(part);
+        }
+
+        return length >= HeaderBytes && sum.Value == BinaryPrimitives.ReadUInt32LittleEndian(header[RecordsChecksumAt..]) ? length : 0;
     }
+
+    /// <summary>Visits the records of an intact batch, which is stored at this offset.</summary>
+    public static void Visit(Segment segment, ReadOnlySpan<byte> batch, int offset, RecordVisitor visit)
+    {
+        for (var at = HeaderBytes; at < batch.Length;)
+        {
+            var length = SegmentRecord.LengthOfFirst(batch[at..]);
+            if (length == 0)
+                throw Database.CorruptionError(segment.Path, $"its record at offset {offset + at} has an invalid length");
+            var record = new SegmentRecord(batch.Slice(at, length));
+            visit(record, new RecordLocation(record.SequenceNr, segment, offset + at, length));
+            at += length;
+        }
+    }
+
+    private static bool HasHeader(ReadOnlySpan<byte> segment, long salt, int offset) =>
+        segment.Length - offset >= HeaderBytes && IsHeader(segment[offset..], salt, offset);
+
+    private static bool IsHeader(ReadOnlySpan<byte> header, long salt, int offset) =>
+        BinaryPrimitives.ReadInt64LittleEndian(header) == salt
+        && BinaryPrimitives.ReadInt32LittleEndian(header[OffsetAt..]) == offset
+        && BinaryPrimitives.ReadUInt32LittleEndian(header[HeaderChecksumAt..]) == Checksum.Of(header[..HeaderChecksumAt]);
 }

@@ -25,13 +25,15 @@ internal sealed record DiscardedWrite(Segment Segment, int Offset, ReadOnlyMemor
         return new DiscardedWrite(segment, offset, rest[..Math.Clamp(length, 0, rest.Length)]);
     }
 
-    /// <summary>Deletes the copies from all segments but these. That is durable after the next flush of the folder.</summary>
+    /// <summary>Durably deletes the copies from all segments but these.</summary>
     public static void DeleteCopiesExcept(SegmentFolder folder, IReadOnlyCollection<Segment> segments)
     {
         foreach (var name in folder.Disk.Files(folder.Path).Where(static name => name.EndsWith(Extension, StringComparison.Ordinal)))
         {
-            if (!segments.Any(segment => name.StartsWith(PrefixOf(segment), StringComparison.Ordinal)))
-                folder.Disk.Delete(Path.Combine(folder.Path, name));
+            if (segments.Any(segment => name.StartsWith(PrefixOf(segment), StringComparison.Ordinal)))
+                continue;
+            folder.Disk.Delete(Path.Combine(folder.Path, name));
+            folder.Disk.FlushFolder(folder.Path);
         }
     }
 

@@ -20,7 +20,7 @@ internal static class FlushMark
 
     /// <summary>Returns the marked offset; 0 if there is none, or if its write was interrupted.</summary>
     public static int Read(ReadOnlySpan<byte> segment) =>
-        BinaryPrimitives.ReadInt32LittleEndian(segment[At..]) is var offset
+        segment.Length >= SegmentHeader.Bytes && BinaryPrimitives.ReadInt32LittleEndian(segment[At..]) is var offset
         && BinaryPrimitives.ReadUInt32LittleEndian(segment[(At + sizeof(int))..]) == ChecksumOf(offset)
             ? offset
             : 0;

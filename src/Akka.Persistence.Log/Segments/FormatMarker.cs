@@ -12,7 +12,10 @@ internal static class FormatMarker
     /// <summary>The marker's <c>user_version</c>.</summary>
     public const int Format = 3;
 
+    // One flipped bit turns format 3 into 7, but into none of the formats before that.
+    private const int LastFutureFormat = 6;
     private const int PageBytes = 512;
+    private const int SectorBytes = 4096;
     private const int UserVersionAt = 60;
 
     private static ReadOnlySpan<byte> Magic => "SQLite format 3\0"u8;
@@ -30,6 +33,16 @@ internal static class FormatMarker
         return file.Read(header, 0) == header.Length && header.StartsWith(Magic)
             ? BinaryPrimitives.ReadUInt32BigEndian(header[UserVersionAt..])
             : null;
+    }
+
+    /// <summary>True if a file is missing or too short to have a table, and is not the marker of a newer version.</summary>
+    public static bool IsReplaceable(string path, IDisk disk)
+    {
+        if (disk.IsEmpty(path))
+            return true;
+        using var file = disk.Open(path, FileAccess.Read);
+        return FormatOf(path, disk) is not (> Format and <= LastFutureFormat)
+            && (file.Length <= PageBytes || (file.Length <= SectorBytes && FormatOf(path, disk) is null));
     }
 
     /// <summary>Returns the content of the marker. See https://sqlite.org/fileformat2.html#the_database_header.</summary>

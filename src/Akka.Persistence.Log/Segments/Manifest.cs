@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Segments;
@@ -12,7 +13,17 @@ internal sealed record Manifest(Guid Journal, IReadOnlyList<(long Number, int Le
 {
     private const int EntryBytes = 12;
 
+    /// <summary>True if the journal was closed with this manifest, so that the last segment has no further batches.</summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>True if this was read from the manifest's copy, which may lack the newest segments.</summary>
+    public bool IsCopy { get; init; }
+
     private static ReadOnlySpan<byte> Magic => "AKKALOGM"u8;
+
+    /// <summary>Reads a file. Returns null if it is missing or has a wrong checksum.</summary>
+    public static Manifest? Find(string path, IDisk disk, bool dropsCache = false) =>
+        disk.TryRead(path, dropsCache) is { } file && FileHeader.Read(path, file, Magic) is not null ? Read(path, file) : null;
 
     /// <summary>Parses a file. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
     public static Manifest Read(string path, ReadOnlySpan<byte> file)

@@ -8,4 +8,7 @@ internal enum RecordKind : byte
 
     /// <summary>An event.</summary>
     Event = 2,
+
+    /// <summary>A stream record of a persistence id that has started afresh after the journal lost unknown records.</summary>
+    StreamAfterLoss = 3,
 }

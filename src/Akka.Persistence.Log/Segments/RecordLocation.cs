@@ -7,5 +7,9 @@ internal readonly record struct RecordLocation(long SequenceNr, Segment Segment,
     public void Retain() => Segment.LiveBytes += Length;
 
     /// <summary>Counts the record as garbage in its segment.</summary>
-    public void Release() => (Segment.LiveBytes, Segment.HasGarbage) = (Segment.LiveBytes - Length, true);
+    public void Release()
+    {
+        (Segment.LiveBytes, Segment.HasGarbage) = (Segment.LiveBytes - Length, true);
+        Segment.RemoveLost(this);
+    }
 }

@@ -1,5 +1,7 @@
-using System.Security.Cryptography;
+using System.Buffers;
+using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
+using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Segments;
 
@@ -7,24 +9,22 @@ namespace Akka.Persistence.Log.Segments;
 /// The segments of a journal and their manifest. Records are appended to the last segment, the active one. A segment is durable before the
 /// manifest lists it, and is deleted or reused only after the manifest has durably dropped it.
 /// </summary>
-/// <param name="folder">The folder.</param>
-/// <param name="manifestPath">The file to which the manifest is written.</param>
-/// <param name="journal">The journal's id.</param>
-/// <param name="segments">The existing segments, in ascending order.</param>
-/// <param name="capacity">The size of new segments.</param>
-internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Guid journal, List<Segment> segments, int capacity)
-    : IDisposable
+internal sealed class SegmentFiles : IDisposable
 {
-    /// <summary>The number of removed segments that are kept for reuse, which saves filling a new file with zeros.</summary>
-    public const int MaxSpares = 4;
-
-    private const int PageBytes = 4096;
-    private const int MaxFillBytes = 256 << 10;
     private const int InitialBatchBytes = 16 << 10;
 
-    private readonly Stack<Segment> _spares = [];
+    private readonly SegmentFolder _folder;
+    private readonly string _manifestPath;
+    private readonly Guid _journal;
+    private readonly List<Segment> _segments;
+    private readonly SpaceReserve _reserve;
+    private readonly SegmentSupply _supply;
+
+    // The entries of the active segment's summary.
+    private readonly ArrayBufferWriter<byte> _entries = new();
+    private readonly RecordVisitor _summarize;
     private IDiskFile? _active;
-    private (Segment Segment, IDiskFile File)? _lastRead;
+    private bool _hasRefusedEvents;
 
     // The batch that the next flush writes, starting with the space for its header.
     private byte[] _batch = new byte[InitialBatchBytes];
@@ -33,48 +33,95 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     // The batches that this run has written to the active segment.
     private (long Bytes, int Count) _written;
 
-    /// <summary>The segments that are no longer written.</summary>
-    public IEnumerable<Segment> Sealed => segments.SkipLast(1);
+    /// <param name="folder">The folder.</param>
+    /// <param name="manifestPath">The file to which the manifest is written.</param>
+    /// <param name="journal">The journal's id.</param>
+    /// <param name="segments">The existing segments, in ascending order.</param>
+    /// <param name="capacity">The size of new segments.</param>
+    public SegmentFiles(SegmentFolder folder, string manifestPath, Guid journal, List<Segment> segments, int capacity)
+    {
+        (_folder, _manifestPath, _journal, _segments, Capacity) = (folder, manifestPath, journal, segments, capacity);
+        Background = new BackgroundWork(folder.Schedule, folder.Faults);
+        _reserve = new SpaceReserve(folder, IsCommitted ? capacity : 0);
+        _supply = new SegmentSupply(folder, journal, capacity, Background, _reserve);
+        _summarize = SegmentSummary.Collect(_entries);
+    }
 
-    public int Capacity => capacity;
+    public IReadOnlyList<Segment> All => _segments;
+
+    /// <summary>The segments that are no longer written.</summary>
+    public IEnumerable<Segment> Sealed => _segments.Take(_segments.Count - 1);
+
+    public int Capacity { get; }
+
+    public BackgroundWork Background { get; }
+
+    public bool IsShortOfSpace => _hasRefusedEvents || _reserve.IsDepleted;
+
+    // False during a migration, which writes only segments and the pending manifest.
+    private bool IsCommitted => _manifestPath == _folder.Manifest;
+
+    private long AverageBatchBytes => _written.Bytes / Math.Max(1, _written.Count);
 
     /// <summary>
     /// Makes everything that was loaded durable, and deletes the files that the manifest does not list. After a failed flush, the operating
     /// system may show data that is not on the disk, and a later flush may do nothing. So all data that may be affected is written again.
     /// </summary>
-    /// <param name="unconfirmed">The active segment's last batch, unless the manifest covers it.</param>
-    public void Recover(ReadOnlySpan<byte> unconfirmed)
+    public void Recover(SegmentReader loaded)
     {
-        if (segments is [.., var last])
+        var unconfirmed = loaded.UnconfirmedBatch;
+        if (_segments is [.., var last] && (!last.IsCorrupt || !unconfirmed.Bytes.IsEmpty))
         {
-            _active = folder.Disk.Open(last.Path, FileAccess.ReadWrite);
-            if (!unconfirmed.IsEmpty)
-                _active.Write(unconfirmed, last.Length - unconfirmed.Length);
+            _active = _folder.Disk.Open(last.Path, FileAccess.ReadWrite);
+            if (!unconfirmed.Bytes.IsEmpty)
+                _active.Write(unconfirmed.Bytes.Span, unconfirmed.Offset);
+            if (!last.IsCorrupt)
+            {
+                // Without this, a later interrupted write could supply the missing part of a batch that has now been discarded.
+                _reserve.Run(() => _active.Write(new byte[Batch.HeaderBytes], last.Length));
+                FlushMark.Write(_active, 0);
+            }
 
-            // Without this, a later interrupted write could supply the missing part of a batch that has now been discarded.
-            _active.Write(new byte[Batch.HeaderBytes], last.Length);
-            FlushMark.Write(_active, 0);
             _active.Flush();
         }
 
-        WriteManifest();
-        if (manifestPath == folder.Manifest)
-            folder.DeleteLeftovers([.. folder.SegmentNumbers().Except(segments.Select(static segment => segment.Header.Number))]);
+        _entries.Write(loaded.LastEntries);
+        foreach (var (segment, entries) in loaded.Unsummarized)
+            WriteSummary(segment, entries);
+        if (_segments is [.., { IsCorrupt: true }])
+            Seal();
+        else
+            WriteManifest();
+        if (IsCommitted)
+            DeleteUnlisted();
+        Background.Post(_reserve.FillMinimum);
+        Background.Drain();
     }
 
     /// <summary>
-    /// Starts a new segment if the active one is full. Call it before each atomic change. The change then goes into one batch, and extends
-    /// the file if it does not fit.
+    /// Starts a new segment if the active one is full. Call it or <see cref="ReserveForCleanup"/> before each atomic change. The change
+    /// then goes into one batch, and extends the file if it does not fit. Throws <see cref="RefusedException"/> if the disk is full.
     /// </summary>
-    /// <param name="hasEvents">False for a change that needs next to no space. It may overfill a segment, so that a disk without room for
-    /// another segment still accepts deletions.</param>
-    public void Reserve(bool hasEvents)
+    public void ReserveForEvents(long bytes)
     {
-        if (segments is [.., var last] && (long)last.Length + _batchLength < last.Header.Capacity * (hasEvents ? 1L : 2L))
-            return;
-        Flush();
-        StartSegment();
+        if (!HasRoom(capacities: 1))
+            StartSegment(mayUseReserve: false);
+
+        // A batch that fails would close the journal, and fail the deletions in it.
+        var (start, end) = (Math.Max(_segments[^1].Length, _segments[^1].Header.Capacity), _segments[^1].Length + bytes + _batchLength);
+        if (end > start && _folder.Disk.SpaceOf(_folder.Path).Free < end - start + InitialBatchBytes)
+            Extend(start, end);
     }
+
+    /// <summary>Prepares for a deletion or a copy, which may use the reserved space. A deletion may also overfill a segment.</summary>
+    public void ReserveForCleanup(bool hasEvents)
+    {
+        if (!HasRoom(capacities: hasEvents ? 1 : 2))
+            StartSegment(mayUseReserve: true);
+    }
+
+    /// <summary>Starts a new segment, so that the active one can be compacted.</summary>
+    public void Seal() => StartSegment(mayUseReserve: true);
 
     /// <summary>Adds a record to the batch. The caller fills <paramref name="record"/> before the next call.</summary>
     public RecordLocation Add(long sequenceNr, int length, out Span<byte> record)
@@ -82,7 +129,7 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
         if (_batch.Length - _batchLength < length)
             Array.Resize(ref _batch, (int)Math.Min(Math.Max(2L * _batch.Length, (long)_batchLength + length), Array.MaxLength));
         record = _batch.AsSpan(_batchLength, length);
-        var location = new RecordLocation(sequenceNr, segments[^1], segments[^1].Length + _batchLength, length);
+        var location = new RecordLocation(sequenceNr, _segments[^1], _segments[^1].Length + _batchLength, length);
         _batchLength += length;
         return location;
     }
@@ -92,156 +139,148 @@ internal sealed class SegmentFiles(SegmentFolder folder, string manifestPath, Gu
     {
         if (_batchLength == Batch.HeaderBytes)
             return;
-        var (segment, length) = (segments[^1], _batchLength);
+        var (segment, length) = (_segments[^1], _batchLength);
         Batch.WriteHeader(_batch.AsSpan(0, length), segment.Header.Salt, segment.Length);
-        _active!.Write(_batch.AsSpan(0, length), segment.Length);
-        FlushMark.Write(_active, segment.Length);
-        _active.Flush();
+        if (segment.Length + length > segment.Header.Capacity)
+            _reserve.Run(WriteBatch);
+        else
+            WriteBatch();
+        FlushMark.Write(_active!, segment.Length);
+        _active!.Flush();
+        Batch.Visit(segment, _batch.AsSpan(0, length), segment.Length, _summarize);
         segment.Length += length;
         _written = (_written.Bytes + length, _written.Count + 1);
         _batchLength = Batch.HeaderBytes;
-        if (_batch.Length > Math.Max(capacity, InitialBatchBytes))
+        if (_batch.Length > Math.Max(Capacity, InitialBatchBytes))
             _batch = new byte[InitialBatchBytes];
+        if (!_supply.IsPreparing && segment.Length >= segment.Header.Capacity / 2)
+            _supply.Prepare(segment.Header.Number + 1, AverageBatchBytes);
     }
 
-    /// <summary>Reads from a segment. Returns false if the file ends too early.</summary>
-    public bool TryRead(Segment segment, int offset, Span<byte> buffer)
-    {
-        if (_lastRead?.Segment != segment)
-        {
-            CloseLastRead();
-            _lastRead = (segment, folder.Disk.Open(segment.Path, FileAccess.Read));
-        }
-
-        return _lastRead.Value.File.Read(buffer, offset) == buffer.Length;
-    }
-
-    /// <summary>Removes the sealed segments that have no live record, and writes the manifest.</summary>
-    public void RemoveEmpty()
+    /// <summary>Removes sealed segments that have no live record, and writes the manifest.</summary>
+    public void Remove(IReadOnlyCollection<Segment> removed)
     {
         // The batch may hold the deletions and copies that have emptied the segments.
         Flush();
-        var removed = Sealed.Where(static segment => segment.LiveBytes == 0).ToHashSet();
-        segments.RemoveAll(removed.Contains);
-        DiscardedWrite.DeleteCopiesExcept(folder, segments);
+        _segments.RemoveAll(removed.ToHashSet().Contains);
         WriteManifest();
-        CloseLastRead();
         foreach (var segment in removed)
-        {
-            if (!segment.MustBeDeleted && _spares.Count < MaxSpares && segment.Header.Capacity == capacity
-                && segment.Length < capacity + (capacity / 2))
-                _spares.Push(segment);
-            else
-                folder.Disk.Delete(segment.Path);
-        }
+            _supply.Retire(segment, IsShortOfSpace);
+        Segment[] kept = [.. _segments];
+        Background.Post(() => DiscardedWrite.DeleteCopiesExcept(_folder, kept));
     }
 
-    /// <summary>Deletes the files that are kept for reuse.</summary>
-    public void DeleteSpares()
+    /// <summary>Deletes the spare files, and records that the manifest is final. Call it directly after <see cref="Remove"/>.</summary>
+    public void Close()
     {
-        while (_spares.TryPop(out var spare))
-            folder.Disk.Delete(spare.Path);
+        _supply.Clear();
+        SummarizeActive();
+        var manifest = ManifestBytes();
+        if (IsCommitted)
+            Background.Post(() => _folder.Disk.WriteUnflushed(_folder.PendingManifest, manifest));
+        Background.Drain();
     }
 
-    /// <summary>Marks the segments that have more than live records, and seals the active one if it is among them.</summary>
-    public void MarkForScrub()
+    /// <summary>Writes the summary of the batches that the active segment has by now.</summary>
+    public void SummarizeActive()
     {
-        DeleteSpares();
-        var files = folder.Disk.Files(folder.Path);
-        foreach (var segment in segments)
-            segment.MustBeDeleted |= segment.HasGarbage || !HasCleanTail(segment) || DiscardedWrite.HasCopy(files, segment);
-        if (segments is [.., { MustBeDeleted: true }])
-            StartSegment();
+        if (_segments is [.., var last] && last.SummarizedLength != last.Length)
+            WriteSummary(last, _entries.WrittenSpan);
+    }
+
+    /// <inheritdoc cref="SegmentSupply.Clear"/>
+    public void DeleteSpares() => _supply.Clear();
+
+    /// <summary>Deletes what the background or an earlier run has failed to delete.</summary>
+    public void DeleteUnlisted()
+    {
+        Background.Drain();
+        var listed = _segments.Select(static segment => segment.Header.Number).ToList();
+        foreach (var number in _folder.SummaryNumbers().Except(listed))
+            _folder.Disk.Delete(_folder.SummaryPath(number));
+        DiscardedWrite.DeleteCopiesExcept(_folder, _segments);
+        _folder.DeleteLeftovers([.. _folder.SegmentNumbers().Except(listed).Except(_supply.Numbers())]);
+    }
+
+    public void WriteManifest()
+    {
+        var manifest = ManifestBytes();
+        _reserve.Run(() => _folder.Replace(_manifestPath, manifest));
+        if (IsCommitted)
+            Background.Post(() => _folder.Disk.WriteUnflushed(_folder.ManifestCopy, manifest));
     }
 
     public void Dispose()
     {
-        CloseLastRead();
+        // No job may run once the folder is opened again.
+        Background.Drain();
         _active?.Dispose();
     }
 
-    private bool HasCleanTail(Segment segment)
+    private bool HasRoom(long capacities) =>
+        _segments is [.., { IsCorrupt: false } last] && (long)last.Length + _batchLength < last.Header.Capacity * capacities;
+
+    private void WriteBatch() => _active!.Write(_batch.AsSpan(0, _batchLength), _segments[^1].Length);
+
+    private void Extend(long start, long end)
     {
-        if (segment.HasCleanTail)
-            return true;
-        using var file = folder.Disk.Open(segment.Path, FileAccess.Read);
-        var buffer = new byte[InitialBatchBytes];
-        for (long offset = segment.Length, end = file.Length; offset < end; offset += buffer.Length)
+        try
         {
-            if (buffer.AsSpan(0, file.Read(buffer, offset)).ContainsAnyExcept((byte)0))
-                return false;
+            for (var (zeros, offset) = (new byte[InitialBatchBytes], start); offset < end; offset += zeros.Length)
+                _active!.Write(zeros.AsSpan(0, (int)Math.Min(zeros.Length, end - offset)), offset);
+        }
+        catch (IOException failure) when (IsCommitted && DiskErrors.IsFull(failure))
+        {
+            _hasRefusedEvents = true;
+            throw Refusals.DiskFull(_folder.Path, end - start, failure);
+        }
+    }
+
+    private void StartSegment(bool mayUseReserve)
+    {
+        Flush();
+        Segment segment;
+        try
+        {
+            segment = _supply.Take(_segments is [.., var last] ? last.Header.Number + 1 : 1, AverageBatchBytes, mayUseReserve);
+        }
+        catch (IOException failure) when (IsCommitted && DiskErrors.IsFull(failure))
+        {
+            _hasRefusedEvents = true;
+            throw Refusals.DiskFull(_folder.Path, 2L * Capacity, failure);
         }
 
-        return segment.HasCleanTail = true;
-    }
-
-    private void StartSegment()
-    {
-        var number = segments is [.., var last] ? last.Header.Number + 1 : 1;
-        var salt = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
-
-        // Linux caches a file in units of the size in which it was first written, and each flush writes whole units. Small units suit
-        // small batches, but take twice as long to fill.
-        var average = Math.Clamp(_written.Bytes / Math.Max(1, _written.Count), PageBytes, MaxFillBytes);
-        var segment = new Segment(folder.SegmentPath(number), new SegmentHeader(journal, number, salt, capacity))
-        {
-            FillBytes = 1 << (int)long.Log2(average),
-        };
+        _hasRefusedEvents &= mayUseReserve;
+        SummarizeActive();
+        _entries.ResetWrittenCount();
         _written = default;
         _active?.Dispose();
-        _active = null;
-        _active = CreateFile(segment);
-        folder.Disk.FlushFolder(folder.Path);
-        segments.Add(segment);
+        _active = _folder.Disk.Open(segment.Path, FileAccess.ReadWrite);
+        _segments.Add(segment);
         WriteManifest();
     }
 
-    private IDiskFile CreateFile(Segment segment)
+    /// <summary>The summary of an intact segment can be rebuilt, so only that of a corrupt one is flushed.</summary>
+    private void WriteSummary(Segment segment, ReadOnlySpan<byte> entries)
     {
-        Segment? spare;
-        while (_spares.TryPop(out spare) && spare.FillBytes > 2 * segment.FillBytes)
-            folder.Disk.Delete(spare.Path);
-        if (spare is not null)
+        var (path, length) = (_folder.SummaryPath(segment.Header.Number), segment.Length);
+        var summary = SegmentSummary.ToBytes(segment, entries);
+        if (segment.IsCorrupt)
         {
-            folder.Disk.Move(spare.Path, segment.Path);
-            segment.FillBytes = spare.FillBytes;
+            Background.Drain();
+            _reserve.Run(() => _folder.Replace(path, summary));
+            segment.SummarizedLength = length;
         }
-
-        var file = spare is null ? folder.Disk.CreateFile(segment.Path) : folder.Disk.Open(segment.Path, FileAccess.ReadWrite);
-        try
+        else if (IsCommitted)
         {
-            if (spare is null)
-                Preallocate(file, segment.FillBytes);
-            file.Write(segment.Header.ToBytes(), 0);
-            file.Flush();
-            return file;
-        }
-        catch
-        {
-            // On a full disk, the partial file would take the space that reopening the journal needs.
-            file.Dispose();
-            folder.Disk.Delete(segment.Path);
-            throw;
+            Background.Post(() =>
+            {
+                _folder.Disk.WriteUnflushed(path, summary);
+                segment.SummarizedLength = length;
+            });
         }
     }
 
-    /// <summary>Fills a file with zeros. A flush of data that overwrites them needs no change of the file system's metadata.</summary>
-    private void Preallocate(IDiskFile file, int fillBytes)
-    {
-        // Each flush also writes the header, so its page is cached as a unit of its own.
-        var zeros = new byte[fillBytes];
-        if (fillBytes > PageBytes)
-            file.Write(zeros.AsSpan(0, Math.Min(PageBytes, capacity)), 0);
-        for (var offset = 0; offset < capacity; offset += zeros.Length)
-            file.Write(zeros.AsSpan(0, Math.Min(zeros.Length, capacity - offset)), offset);
-    }
-
-    private void WriteManifest() => folder.Replace(
-        manifestPath, new Manifest(journal, [.. segments.Select(static segment => (segment.Header.Number, segment.Length))]).ToBytes());
-
-    private void CloseLastRead()
-    {
-        _lastRead?.File.Dispose();
-        _lastRead = null;
-    }
+    private byte[] ManifestBytes() =>
+        new Manifest(_journal, [.. _segments.Select(static segment => (segment.Header.Number, segment.Length))]).ToBytes();
 }

@@ -1,38 +1,60 @@
-using System.Buffers;
 using Akka.Persistence.Log.Events;
-using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Segments;
 
 /// <summary>
-/// A journal in append-only segment files that all persistence ids share. To free the space of deleted events, compaction copies the live
-/// records of a segment to the end of the journal, and the segment is then removed. docs/internals/formats.md specifies the files.
+/// A journal in append-only segment files that all persistence ids share. docs/internals/formats.md specifies the files.
+/// <para>A corrupt event fails only the reads that include it. If unknown records are lost, every persistence id is refused until it starts
+/// afresh. No file changes before the first one does.</para>
 /// </summary>
 internal sealed class SegmentJournal : IJournalStore
 {
     /// <summary>The maximum size of one write. With the largest segment size, it keeps all offsets below 2^31.</summary>
     public const int MaxWriteBytes = 1 << 30;
 
-    // Events with smaller gaps between them are read with one call.
-    private const int MaxReadGap = 4096;
-
-    private readonly SegmentFolder _folder;
-    private readonly JournalIndex _index;
-    private readonly SegmentFiles _files;
+    private readonly JournalIndex _index = new();
+    private readonly EventReader _events;
+    private readonly Action<string>? _warn;
+    private readonly bool _hasNewLoss;
     private bool _hasSweptSinceBegin;
 
-    private SegmentJournal(SegmentFolder folder, JournalIndex index, SegmentFiles files) =>
-        (_folder, _index, _files) = (folder, index, files);
+    // What was found at the start, until it is made durable.
+    private SegmentReader? _loaded;
+
+    private SegmentJournal(SegmentFolder folder, Manifest manifest, string manifestPath, int capacity, Action<string>? warn)
+    {
+        (Folder, _warn, _loaded, _events) = (folder, warn, new SegmentReader(folder), new EventReader(folder));
+        var segments = _loaded.Load(manifest, _index.Load);
+        var losses = segments.Select(static segment => segment.Loss).Append(_index.Losses).Max() + (_loaded.WithGaps.Count > 0 ? 1 : 0);
+        foreach (var segment in _loaded.WithGaps)
+            segment.Loss = losses;
+        _hasNewLoss = losses > _index.Losses;
+        _index.FinishLoading(folder.Path, losses);
+        Files = new SegmentFiles(folder, manifestPath, manifest.Journal, segments, capacity);
+        Compactor = new Compactor(folder, _index, Files, _events);
+    }
+
+    public SegmentFolder Folder { get; }
+
+    public SegmentFiles Files { get; }
+
+    public Compactor Compactor { get; }
+
+    /// <summary>False if the journal was opened for reading, or has a loss that no persistence id has accepted.</summary>
+    public bool IsWritable => _loaded is null;
+
+    /// <summary>One sentence for each file that was found corrupt.</summary>
+    public IReadOnlyList<string> Problems => Folder.Faults.Corruptions;
 
     public IReadOnlyCollection<string> Ids => _index.Ids;
 
-    public bool NeedsSweep => NextToFree() is not null;
+    public bool NeedsSweep => IsWritable && Compactor.HasWork;
 
-    /// <summary>Opens a journal for reading, and changes no file. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
+    /// <summary>Opens a journal for reading, and changes no file.</summary>
     public static SegmentJournal OpenReadOnly(SegmentFolder folder, Manifest manifest) =>
-        Load(new SegmentReader(folder), folder, manifest, folder.Manifest, capacity: 0);
+        new(folder, manifest, folder.Manifest, capacity: 0, warn: null);
 
-    /// <summary>Opens a journal. Throws <see cref="InvalidDataException"/> without changing any file if it is corrupt.</summary>
+    /// <summary>Opens a journal. Throws <see cref="InvalidDataException"/> without any change if its files do not match.</summary>
     /// <param name="folder">The folder.</param>
     /// <param name="manifest">The stored manifest, or an empty one for a new journal.</param>
     /// <param name="manifestPath">The file to which the manifest is written from now on.</param>
@@ -41,13 +63,11 @@ internal sealed class SegmentJournal : IJournalStore
     public static SegmentJournal Open(
         SegmentFolder folder, Manifest manifest, string manifestPath, int capacity, Action<string>? warn = null)
     {
-        var reader = new SegmentReader(folder);
-        var journal = Load(reader, folder, manifest, manifestPath, capacity);
+        var journal = new SegmentJournal(folder, manifest, manifestPath, capacity, warn);
         try
         {
-            if (reader.Discarded?.Keep(folder) is { } warning)
-                warn?.Invoke(warning);
-            journal._files.Recover(reader.UnconfirmedBatch.Span);
+            if (!journal._hasNewLoss)
+                journal.Recover();
             return journal;
         }
         catch
@@ -59,96 +79,119 @@ internal sealed class SegmentJournal : IJournalStore
 
     public void Begin() => _hasSweptSinceBegin = false;
 
-    public void Commit() => _files.Flush();
+    public void Commit() => Files.Flush();
 
     /// <summary>Records the final length in the manifest, so that corruption of even the last write is detected.</summary>
     public void PrepareForClose()
     {
-        _files.RemoveEmpty();
-        _files.DeleteSpares();
+        if (!IsWritable)
+            return;
+        Compactor.RemoveEmpty();
+        Files.Close();
     }
 
     public void Append(IReadOnlyList<(string Id, StoredEvent Event)> events)
     {
         JournalLimits.CheckAppend(this, events);
         var bytes = 0L;
-        foreach (var (id, added) in events)
-            bytes += SegmentRecord.LengthOf(added) + (Contains(id) ? 0 : SegmentRecord.LengthOf(id));
+        for (var i = 0; i < events.Count; i++)
+            bytes += SegmentRecord.LengthOf(events[i].Event) + (Contains(events[i].Id) ? 0 : SegmentRecord.LengthOf(events[i].Id));
         if (bytes > MaxWriteBytes)
             throw JournalLimits.Refused(
                 $"The events of {events[0].Id} cannot be written: they have {bytes} bytes, and the limit for one write is {MaxWriteBytes}. "
                 + "Persist fewer or smaller events at once.");
 
-        _files.Reserve(hasEvents: true);
-        foreach (var (id, added) in events)
+        Files.ReserveForEvents(bytes);
+        StreamIndex? stream = null;
+        for (var i = 0; i < events.Count; i++)
         {
-            var stream = _index.Find(id) ?? WriteState(_index.Add(id), id, deleted: 0);
-            stream.Add(_files.Add(added.SequenceNr, (int)SegmentRecord.LengthOf(added), out var record));
-            SegmentRecord.WriteEvent(record, stream.Number, added);
+            var (id, added) = events[i];
+            stream = stream?.Id == id ? stream : _index.Find(id) ?? _index.Add(id);
+            if (stream.State is null)
+                stream.WriteState(Files, deleted: 0);
+            WriteEvent(stream, added);
         }
+    }
+
+    public long StartAfresh(string id, StoredEvent? first)
+    {
+        Recover();
+        Files.ReserveForCleanup(hasEvents: false);
+        var stream = _index.Find(id) ?? _index.Add(id);
+        stream.AcceptedLosses = _index.Losses;
+        stream.WriteState(Files, stream.Highest);
+        if (first is not null)
+            WriteEvent(stream, first with { SequenceNr = stream.Highest + 1 });
+        return stream.Highest;
     }
 
     /// <summary>Adds a new persistence id whose events up to a sequence number are all deleted.</summary>
     public void AddDeleted(string id, long highest)
     {
-        _files.Reserve(hasEvents: false);
-        WriteState(_index.Add(id), id, highest);
+        Files.ReserveForCleanup(hasEvents: false);
+        _index.Add(id).WriteState(Files, highest);
     }
 
-    public long HighestOf(string id) => _index.Find(id)?.Highest ?? 0;
+    public long HighestOf(string id) => FindCertain(id)?.Highest ?? 0;
 
     public bool Contains(string id) => _index.Find(id) is not null;
 
     public List<StoredEvent> Read(string id, long from, long to, long maxCount)
     {
         var events = new List<StoredEvent>();
-        if (_index.Find(id) is not { } stream)
+        if (FindCertain(id) is not { } stream)
             return events;
 
         var wanted = stream.From(from);
         var (count, limit) = (0, Math.Min(wanted.Length, Math.Min(maxCount, JournalLimits.MaxReadCount)));
         for (var bytes = 0; count < limit && bytes < JournalLimits.MaxReadBytes && wanted[count].SequenceNr <= to; count++)
             bytes += wanted[count].Length;
-        for (wanted = wanted[..count]; !wanted.IsEmpty; wanted = wanted[count..])
-        {
-            count = 1;
-            while (count < wanted.Length && IsNear(wanted[count - 1], wanted[count]))
-                count++;
-            ReadTogether(id, stream, wanted[..count], events);
-        }
-
+        _events.Visit(
+            stream, wanted[..count],
+            (record, at) => events.Add(record.ReadEvent() ?? throw Refusals.CorruptEvent(at.Segment.Path, id, at.SequenceNr)));
         return events;
+    }
+
+    public StoredEvent? ReadLastIntact(string id)
+    {
+        if (_index.Find(id) is not { } stream)
+            return null;
+        StoredEvent? found = null;
+        for (var rest = stream.From(0); found is null && !rest.IsEmpty; rest = rest[..^1])
+            _events.Visit(stream, rest[^1..], (record, _) => found = record.ReadEvent());
+        return found;
     }
 
     public void Delete(string id, long to)
     {
-        if (_index.Find(id) is not { } stream || Math.Min(to, stream.Highest) <= stream.Deleted)
+        if (FindCertain(id) is not { } stream || Math.Min(to, stream.Highest) <= stream.Deleted)
             return;
-        _files.Reserve(hasEvents: false);
-        WriteState(stream, id, Math.Min(to, stream.Highest)).RemoveDeleted();
+        Files.ReserveForCleanup(hasEvents: false);
+        stream.WriteState(Files, Math.Min(to, stream.Highest));
     }
 
-    /// <summary>Removes the empty segments, or else compacts one segment. The id does not matter, because ids share segments.</summary>
+    /// <summary>Takes a step of compaction. The id does not matter, because ids share segments.</summary>
     public bool Sweep(string id)
     {
         // One step for each flush bounds the delay of writers. The caller that took the step calls again.
-        if (_hasSweptSinceBegin || NextToFree() is not { } segment)
+        if (_hasSweptSinceBegin || !IsWritable)
             return false;
-        _hasSweptSinceBegin = true;
-        if (segment.LiveBytes == 0)
-            _files.RemoveEmpty();
-        else
-            new SegmentReader(_folder).Visit(segment, CopyIfLive);
-        return true;
+        return _hasSweptSinceBegin = Compactor.Step();
     }
 
-    public void BeginScrub() => _files.MarkForScrub();
+    public void BeginScrub()
+    {
+        if (!IsWritable)
+            throw Refusals.EndUncertain(Folder.Path, "any persistence id");
+        Compactor.MarkForScrub();
+    }
 
     public bool ContinueScrub(string id)
     {
-        if (!_files.Sealed.Any(static segment => segment.MustBeDeleted))
+        if (!Files.Sealed.Any(static segment => segment.MustBeDeleted))
         {
-            _folder.Disk.FlushFolder(_folder.Path);
+            Files.DeleteUnlisted();
+            Folder.Disk.FlushFolder(Folder.Path);
             return false;
         }
 
@@ -158,87 +201,41 @@ internal sealed class SegmentJournal : IJournalStore
         return true;
     }
 
-    public void Dispose() => _files.Dispose();
-
-    private static SegmentJournal Load(SegmentReader reader, SegmentFolder folder, Manifest manifest, string manifestPath, int capacity)
+    public void Dispose()
     {
-        var index = new JournalIndex();
-        var segments = reader.Load(manifest, index.Load);
-        index.FinishLoading(folder.Path);
-        return new SegmentJournal(folder, index, new SegmentFiles(folder, manifestPath, manifest.Journal, segments, capacity));
+        _events.Dispose();
+        Files.Dispose();
     }
 
-    private static bool IsNear(RecordLocation one, RecordLocation next) =>
-        one.Segment == next.Segment && next.Offset - one.Offset - one.Length is >= 0 and <= MaxReadGap;
+    private StreamIndex? FindCertain(string id) =>
+        _index.Find(id) is var stream && _index.IsUncertain(stream) ? throw Refusals.EndUncertain(Folder.Path, id) : stream;
 
-    /// <summary>
-    /// Returns the sealed segment with the lowest share of live bytes, if freeing it is worth the copying. That is so if at most a
-    /// sixteenth of it is live, or if all garbage exceeds all live bytes by two segments. Less than half of it is then live, so copying
-    /// always gains space. The allowance avoids copying events that are about to be deleted. A scrub's segments come first.
-    /// </summary>
-    private Segment? NextToFree()
+    private void WriteEvent(StreamIndex stream, StoredEvent added)
     {
-        var (sparsest, total, live) = ((Segment?)null, 0L, 0L);
-        foreach (var segment in _files.Sealed)
-        {
-            if (segment.MustBeDeleted)
-                return segment;
-            (total, live) = (total + segment.Length, live + segment.LiveBytes);
-            if (sparsest is null || (long)segment.LiveBytes * sparsest.Length < (long)sparsest.LiveBytes * segment.Length)
-                sparsest = segment;
-        }
-
-        return sparsest is not null && (sparsest.LiveBytes <= sparsest.Length / 16 || total > 2 * (live + _files.Capacity))
-            ? sparsest
-            : null;
+        stream.Add(Files.Add(added.SequenceNr, (int)SegmentRecord.LengthOf(added), out var record));
+        SegmentRecord.WriteEvent(record, stream.Number, added);
     }
 
-    private void CopyIfLive(SegmentRecord record, RecordLocation location)
+    private void Recover()
     {
-        var stream = _index[record.Stream];
-        if (!stream.IsLive(location))
+        if (_loaded is null)
             return;
-        _files.Reserve(hasEvents: record.Kind == RecordKind.Event);
-        var copy = _files.Add(location.SequenceNr, location.Length, out var bytes);
-        record.Bytes.CopyTo(bytes);
-        if (record.Kind == RecordKind.Event)
-            stream.Move(copy);
-        else
-            stream.SetState(copy);
-    }
-
-    private StreamIndex WriteState(StreamIndex stream, string id, long deleted)
-    {
-        stream.SetState(_files.Add(deleted, SegmentRecord.LengthOf(id), out var record));
-        SegmentRecord.WriteStream(record, stream.Number, deleted, id);
-        return stream;
-    }
-
-    private void ReadTogether(string id, StreamIndex stream, ReadOnlySpan<RecordLocation> locations, List<StoredEvent> events)
-    {
-        var (segment, start) = (locations[0].Segment, locations[0].Offset);
-        var length = locations[^1].Offset + locations[^1].Length - start;
-
-        // The pool would keep the buffer of a huge event.
-        var rented = length <= 8 * JournalLimits.MaxReadBytes ? ArrayPool<byte>.Shared.Rent(length) : null;
-        var buffer = rented ?? new byte[length];
+        if (_loaded.Discarded?.Keep(Folder) is { } warning)
+            _warn?.Invoke(warning);
         try
         {
-            var isComplete = _files.TryRead(segment, start, buffer.AsSpan(0, length));
-            foreach (var location in locations)
-            {
-                var record = new SegmentRecord(buffer.AsSpan(location.Offset - start, location.Length));
-                if (!isComplete || record.Stream != stream.Number || record.SequenceNr != location.SequenceNr
-                    || record.ReadEvent() is not { } read)
-                    throw new RefusedException(
-                        Database.CorruptionError(segment.Path, $"event {location.SequenceNr} of {id} has a wrong checksum"));
-                events.Add(read);
-            }
+            Files.Recover(_loaded);
+
+            // The record that accepts a loss must not be refused, or compaction could remove the only other evidence of the loss.
+            if (_hasNewLoss)
+                Files.ReserveForCleanup(hasEvents: false);
         }
-        finally
+        catch (RefusedException full)
         {
-            if (rented is not null)
-                ArrayPool<byte>.Shared.Return(rented);
+            // A recovery cannot be resumed, so the journal must be opened again.
+            throw full.Reason;
         }
+
+        _loaded = null;
     }
 }

@@ -28,6 +28,8 @@ internal static class SegmentMigration
 
         var manifest = Manifest.Read(folder.PendingManifest, folder.Disk.Read(folder.PendingManifest));
         using var copy = SegmentJournal.OpenReadOnly(folder, manifest);
+        if (copy.Problems is [var problem, ..])
+            throw new IOException(problem);
         foreach (var id in source.Ids)
         {
             var expected = EventsOf(source, id, () => report(done, total)).Select(Digest);

@@ -11,6 +11,9 @@ namespace Akka.Persistence.Log.Segments;
 /// </summary>
 internal readonly ref struct SegmentRecord(ReadOnlySpan<byte> bytes)
 {
+    /// <summary>The length of an event record without fields, which stands for a corrupt event whose bytes were erased.</summary>
+    public const int PlaceholderBytes = FieldsAt;
+
     private const int LengthAt = 4;
     private const int KindAt = 8;
     private const int StreamAt = 9;
@@ -30,7 +33,21 @@ internal readonly ref struct SegmentRecord(ReadOnlySpan<byte> bytes)
     public long SequenceNr => BinaryPrimitives.ReadInt64LittleEndian(Bytes[SequenceNrAt..]);
 
     /// <summary>The persistence id of a stream record.</summary>
-    public string Id => Encoding.UTF8.GetString(Bytes[FieldsAt..]);
+    public string Id => Encoding.UTF8.GetString(Bytes[IdAt..]);
+
+    /// <summary>False if a stream record is too short for its kind.</summary>
+    public bool HasId => Bytes.Length >= IdAt;
+
+    /// <summary>The <see cref="StreamIndex.AcceptedLosses"/> of a stream record.</summary>
+    public int AcceptedLosses => Kind == RecordKind.StreamAfterLoss ? BinaryPrimitives.ReadInt32LittleEndian(Bytes[FieldsAt..]) : 0;
+
+    /// <summary>The length of the whole record, even if this is only its outline.</summary>
+    public int Length => BinaryPrimitives.ReadInt32LittleEndian(Bytes[LengthAt..]);
+
+    /// <summary>The bytes that the index needs: an event without its fields, or a whole stream record.</summary>
+    public ReadOnlySpan<byte> Outline => Bytes[..(Kind == RecordKind.Event ? FieldsAt : Length)];
+
+    private int IdAt => FieldsAt + (Kind == RecordKind.StreamAfterLoss ? sizeof(int) : 0);
 
     /// <summary>Returns the length of the first of some records, or 0 if that length is impossible.</summary>
     public static int LengthOfFirst(ReadOnlySpan<byte> records) =>
@@ -39,18 +56,24 @@ internal readonly ref struct SegmentRecord(ReadOnlySpan<byte> bytes)
             ? length
             : 0;
 
-    public static int LengthOf(string id) => FieldsAt + Encoding.UTF8.GetByteCount(id);
+    public static int LengthOf(string id, int losses = 0) => FieldsAt + (losses > 0 ? sizeof(int) : 0) + Encoding.UTF8.GetByteCount(id);
 
     public static long LengthOf(StoredEvent stored) =>
         TextsAt + TextLength(stored.Writer) + TextLength(stored.Adapter) + TextLength(stored.Payload.Manifest)
         + stored.Payload.Bytes.Length;
 
     /// <summary>Writes a stream record to a span of exactly its length.</summary>
-    public static void WriteStream(Span<byte> record, int stream, long deleted, string id)
+    public static void WriteStream(Span<byte> record, int stream, long deleted, string id, int losses = 0)
     {
-        Encoding.UTF8.GetBytes(id, record[FieldsAt..]);
-        WriteHeader(record, RecordKind.Stream, stream, deleted);
+        if (losses > 0)
+            BinaryPrimitives.WriteInt32LittleEndian(record[FieldsAt..], losses);
+        Encoding.UTF8.GetBytes(id, record[LengthOf("", losses)..]);
+        WriteHeader(record, losses > 0 ? RecordKind.StreamAfterLoss : RecordKind.Stream, stream, deleted);
     }
+
+    /// <summary>Writes a placeholder to a span of <see cref="PlaceholderBytes"/>.</summary>
+    public static void WritePlaceholder(Span<byte> record, int stream, long sequenceNr) =>
+        WriteHeader(record, RecordKind.Event, stream, sequenceNr);
 
     /// <summary>Writes an event record to a span of exactly its length.</summary>
     public static void WriteEvent(Span<byte> record, int stream, StoredEvent stored)
@@ -62,11 +85,14 @@ internal readonly ref struct SegmentRecord(ReadOnlySpan<byte> bytes)
         WriteHeader(record, RecordKind.Event, stream, stored.SequenceNr);
     }
 
-    /// <summary>Returns the event, or null if the bytes are not an intact event record.</summary>
+    /// <summary>True if the checksum is right, and this is the expected event or its placeholder.</summary>
+    public bool IsIntactEvent(int stream, long sequenceNr) => Kind == RecordKind.Event && Stream == stream && SequenceNr == sequenceNr
+        && BinaryPrimitives.ReadUInt32LittleEndian(Bytes) == Checksum.Of(Bytes[LengthAt..]);
+
+    /// <summary>Returns the event of a record that has been checked, or null if its fields are missing.</summary>
     public StoredEvent? ReadEvent()
     {
-        if (Bytes.Length < TextsAt || Kind != RecordKind.Event
-            || BinaryPrimitives.ReadUInt32LittleEndian(Bytes) != Checksum.Of(Bytes[LengthAt..]))
+        if (Bytes.Length < TextsAt)
             return null;
         var rest = Bytes[TextsAt..];
         return ReadText(ref rest) is { } writer && ReadText(ref rest) is { } adapter && ReadText(ref rest) is { } manifest

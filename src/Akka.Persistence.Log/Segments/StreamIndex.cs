@@ -16,6 +16,12 @@ internal sealed class StreamIndex(int number)
 
     public int Number => number;
 
+    /// <summary>The persistence id; empty until there is a stream record.</summary>
+    public string Id { get; set; } = "";
+
+    /// <summary>The value of <see cref="JournalIndex.Losses"/> when the id last started afresh.</summary>
+    public int AcceptedLosses { get; set; }
+
     /// <summary>The location of the latest stream record; null until there is one.</summary>
     public RecordLocation? State { get; private set; }
 
@@ -44,6 +50,14 @@ internal sealed class StreamIndex(int number)
         State?.Release();
         State = state;
         state.Retain();
+    }
+
+    /// <summary>Adds a new stream record to the current batch, and removes the events that it declares as deleted.</summary>
+    public void WriteState(SegmentFiles files, long deleted)
+    {
+        SetState(files.Add(deleted, SegmentRecord.LengthOf(Id, AcceptedLosses), out var record));
+        SegmentRecord.WriteStream(record, number, deleted, Id, AcceptedLosses);
+        RemoveDeleted();
     }
 
     /// <summary>Replaces the location of a live event with that of its copy.</summary>

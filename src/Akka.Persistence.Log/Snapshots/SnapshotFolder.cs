@@ -14,21 +14,29 @@ internal sealed class SnapshotFolder
 {
     private const string Extension = ".snapshot";
 
+    // What a verification counts for each file and folder besides its content, so that many small ones also end a step.
+    private const int BytesPerAccess = 4096;
+
     private readonly string _path;
     private readonly IDisk _disk;
     private readonly Action _open;
+    private readonly DiskFaults _faults;
     private readonly StorageThread<Action> _thread;
 
     // The folders whose visible entries are known to be durable.
     private readonly HashSet<string> _flushed = new(StringComparer.Ordinal);
 
+    // The persistence ids of the folders that this run has used. A corrupt file cannot tell its id.
+    private readonly Dictionary<string, string> _ids = new(StringComparer.Ordinal);
+
     /// <summary>Starts the folder's thread.</summary>
     /// <param name="path">The path of the folder.</param>
     /// <param name="disk">The file system.</param>
     /// <param name="open">Called before each request. Throws if the folder cannot be locked.</param>
-    public SnapshotFolder(string path, IDisk disk, Action open)
+    /// <param name="faults">Counts failed saves and corrupt files.</param>
+    public SnapshotFolder(string path, IDisk disk, Action open, DiskFaults? faults = null)
     {
-        (_path, _disk, _open) = (path, disk, open);
+        (_path, _disk, _open, _faults) = (path, disk, open, faults ?? new DiskFaults());
         _thread = new StorageThread<Action>(
             "akka-persistence-snapshots", static requests => requests.ForEach(static request => request()), static () => { });
     }
@@ -40,12 +48,25 @@ internal sealed class SnapshotFolder
     public Task<bool> Save(StoredSnapshot snapshot) => Enqueue(() =>
     {
         var folder = FolderOf(snapshot.Id);
-        _disk.CreateFolder(folder);
-        _disk.Write(Unfinished, snapshot.Head(), snapshot.Payload.Bytes);
-        _flushed.Remove(folder);
-        _disk.Move(Unfinished, FileOf(folder, snapshot.SequenceNr));
-        Flush(folder);
-        return true;
+        _ids[folder] = snapshot.Id;
+        try
+        {
+            _disk.CreateFolder(folder);
+            _disk.Write(Unfinished, snapshot.Head(), snapshot.Payload.Bytes);
+            _flushed.Remove(folder);
+            _disk.Move(Unfinished, FileOf(folder, snapshot.SequenceNr));
+            Flush(folder);
+            return true;
+        }
+        catch (IOException failure)
+        {
+            _faults.OnWriteFailed(failure);
+
+            // The partial file must not keep the disk full.
+            if (DiskErrors.IsFull(failure) && !_disk.IsEmpty(Unfinished))
+                _disk.Delete(Unfinished);
+            throw;
+        }
     });
 
     /// <summary>
@@ -70,6 +91,30 @@ internal sealed class SnapshotFolder
         Delete(folder, HasTimes(criteria) ? [.. Find(id, criteria).Select(static found => found.SequenceNr)] : NumbersIn(folder, criteria));
         return true;
     });
+
+    /// <summary>Returns a function that checks further whole files on the disk, until it has read the given number of bytes.</summary>
+    public Func<int, Task<VerifiedStep>> StartVerification()
+    {
+        IReadOnlyList<string>? folders = null;
+        var (listed, numbers) = (0, new Queue<long>());
+        return maxBytes => Enqueue(() =>
+        {
+            folders ??= _disk.Folders(_path);
+            var (bytes, findings) = (0L, new List<Finding>());
+            do
+            {
+                if (numbers.TryDequeue(out var number))
+                    bytes += Verify(folders[listed - 1], number, findings);
+                else if (listed < folders.Count)
+                    numbers = new Queue<long>(NumbersIn(folders[listed++], SnapshotSelectionCriteria.Latest));
+                else
+                    return new VerifiedStep(bytes, 1, findings);
+                bytes += BytesPerAccess;
+            }
+            while (bytes < maxBytes);
+            return new VerifiedStep(bytes, (listed - 1.0) / folders.Count, findings);
+        });
+    }
 
     /// <summary>Finishes the queued requests and stops. Returns false if that exceeds the timeout.</summary>
     public bool Stop(TimeSpan timeout) => _thread.Stop(timeout);
@@ -145,11 +190,48 @@ internal sealed class SnapshotFolder
             found => found.Time <= criteria.MaxTimeStamp.Ticks && found.Time >= (criteria.MinTimestamp ?? DateTime.MinValue).Ticks);
     }
 
+    /// <summary>Returns the number of bytes read.</summary>
+    private int Verify(string folder, long sequenceNr, List<Finding> findings)
+    {
+        var path = FileOf(folder, sequenceNr);
+
+        // It may have been deleted since the folder was listed.
+        if (_disk.IsEmpty(path) && _disk.Read(path) is null)
+            return 0;
+        var file = _disk.TryRead(path, dropsCache: true) ?? [];
+        if (IsCorrupt())
+        {
+            _faults.OnCorrupt(path, "it has a wrong checksum, or holds another snapshot");
+            findings.Add(new Finding(path, _ids.GetValueOrDefault(folder, ""), sequenceNr, sequenceNr, IsSnapshot: true));
+        }
+
+        return file.Length;
+
+        bool IsCorrupt()
+        {
+            try
+            {
+                var read = StoredSnapshot.Read(path, file);
+                if (FolderOf(read.Id) != folder)
+                    return true;
+                _ids[folder] = read.Id;
+                return read.SequenceNr != sequenceNr;
+            }
+            catch (Exception failure) when (failure is InvalidDataException or IOException)
+            {
+                // The other failure is a newer format.
+                return failure is InvalidDataException;
+            }
+        }
+    }
+
     private StoredSnapshot? Read(string id, string folder, long sequenceNr)
     {
         var path = FileOf(folder, sequenceNr);
         if (_disk.Read(path) is not { } file)
             return null;
+        _ids[folder] = id;
+
         // A previous run may have ended before the file's name was durable, and the caller may now delete the events before the snapshot.
         if (!_flushed.Contains(folder))
             Flush(folder);
@@ -174,6 +256,7 @@ internal sealed class SnapshotFolder
         if (_disk.Files(folder).Count > 0)
             return;
         _flushed.Remove(folder);
+        _ids.Remove(folder);
         _disk.DeleteFolder(folder);
     }
 

@@ -47,11 +47,18 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     {
         if (file.Length < BodyOffset || !file.AsSpan().StartsWith(Magic))
             throw CorruptionError(path, "it does not start with a snapshot header");
-        if (file[Magic.Length] > Format)
-            throw new IOException(
-                $"{path} has format {file[Magic.Length]}, which a newer version has written; this version reads format {Format}. "
-                + $"Reinstall the newer version.");
+        var (format, read) = (file[Magic.Length], ReadBody(file));
 
+        // The checksum does not cover the format number. One flipped bit cannot give the next format, and later ones must cover it.
+        if (format == Format + 1 || (format > Format && read is null))
+            throw new IOException(
+                $"{path} has format {format}, which a newer version has written; this version reads format {Format}. "
+                + $"Reinstall the newer version.");
+        return format == Format && read is not null ? read : throw CorruptionError(path, "its checksum is wrong");
+    }
+
+    private static StoredSnapshot? ReadBody(byte[] file)
+    {
         try
         {
             using var reader = new BinaryReader(new MemoryStream(file, BodyOffset, file.Length - BodyOffset), Encoding.UTF8);
@@ -59,7 +66,7 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
                 manifest) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadString(), reader.ReadString());
             var bytes = file[(BodyOffset + (int)reader.BaseStream.Position)..];
             if (BitConverter.ToUInt32(file, ChecksumOffset) == SumOf(
-                file.AsSpan(BodyOffset, file.Length - BodyOffset - bytes.Length), bytes) && file[Magic.Length] == Format)
+                file.AsSpan(BodyOffset, file.Length - BodyOffset - bytes.Length), bytes))
                 return new StoredSnapshot(id, number, time, new StoredPayload(serializer, manifest, bytes));
         }
         catch (Exception invalid) when (invalid is IOException or FormatException or ArgumentException)
@@ -67,12 +74,12 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
             // An invalid length. The checksum would be wrong too.
         }
 
-        throw CorruptionError(path, "its checksum is wrong");
+        return null;
     }
 
     private static InvalidDataException CorruptionError(string path, string what) =>
-        new($"The snapshot {path} is corrupt: {what}. If the node is a member of an Akka.Smr group, move the whole data folder away and "
-            + "add the member again. Otherwise restore a copy of the file, or delete it to fall back to an older snapshot if the "
+        new($"The snapshot {path} is corrupt: {what}. A replica of Akka.Smr is repaired from its group. For another "
+            + "persistent actor, restore a copy of the file, or delete it to fall back to an older snapshot if the "
             + "events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)

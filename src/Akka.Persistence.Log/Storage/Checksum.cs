@@ -32,9 +32,10 @@ internal struct Checksum()
         AddContent(bytes);
     }
 
+    /// <summary>Adds bytes without their length, so that a block can be added in parts.</summary>
     // A start checks every segment, long before tiered compilation would optimize this loop.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void AddContent(ReadOnlySpan<byte> bytes)
+    public void AddContent(ReadOnlySpan<byte> bytes)
     {
         var crc = _crc;
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);

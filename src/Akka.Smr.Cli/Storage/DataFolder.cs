@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Folders;
+using Akka.Persistence.Log.Segments;
 using Akka.Shared;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -131,6 +132,7 @@ internal sealed class DataFolder : IDisposable
         Lock();
         Format = FormatOf(Path);
         _journal = Format == JournalFormat.Segments ? new JournalFolder(Path, PhysicalDisk.Instance).ReadSegments() : OpenCopy();
+        _problems.AddRange((_journal as SegmentJournal)?.Problems ?? []);
         Replicas =
             [.. FindReplicas().OrderBy(static replica => replica.SortKey).ThenBy(static each => each.Member, StringComparer.Ordinal)];
     }

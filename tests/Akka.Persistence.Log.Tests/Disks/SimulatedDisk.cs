@@ -138,6 +138,13 @@ internal sealed class SimulatedDisk : IDisk
     public IReadOnlyList<string> Files(string folder) =>
         [.. _names.Keys.Where(path => Path.GetDirectoryName(path) == folder).Select(static path => Path.GetFileName(path))];
 
+    [MethodImpl(MethodImplOptions.Synchronized)]
+    public IReadOnlyList<string> Folders(string folder) =>
+        [.. _names.Keys.Select(static path => Path.GetDirectoryName(path)!).Where(sub => Path.GetDirectoryName(sub) == folder).Distinct()];
+
+    [MethodImpl(MethodImplOptions.Synchronized)]
+    public (long Free, long Total) SpaceOf(string folder) => (Space - UsedBytes, Space);
+
     public bool IsEmpty(string path) => Find(path) is not { Visible.Length: > 0 };
 
     public byte[]? Read(string path) => Find(path)?.Visible.ToArray();

@@ -11,6 +11,15 @@ internal sealed class SimulatedFile
 
     public byte[] Flushed { get; private set; } = [];
 
+    /// <summary>True if reads through a handle fail.</summary>
+    public bool IsUnreadable { get; set; }
+
+    /// <summary>The number of bytes that were read through handles.</summary>
+    public long BytesRead { get; set; }
+
+    /// <summary>Shows the flushed bytes, unless a write is still unflushed.</summary>
+    public void DropCache() => Visible = _dirty.Count == 0 ? [.. Flushed] : Visible;
+
     public void Write(ReadOnlySpan<byte> bytes, long at)
     {
         if (Visible.Length < at + bytes.Length)

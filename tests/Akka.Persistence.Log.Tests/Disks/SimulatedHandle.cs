@@ -12,15 +12,20 @@ internal sealed class SimulatedHandle(SimulatedDisk disk, SimulatedFile file, Fi
     public int Read(Span<byte> buffer, long offset)
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
+        if (file.IsUnreadable)
+            throw new SimulatedFaultException(Fault.Error);
         var rest = file.Visible.AsSpan((int)Math.Min(offset, Length));
         var count = Math.Min(rest.Length, buffer.Length);
         rest[..count].CopyTo(buffer);
+        file.BytesRead += count;
         return count;
     }
 
     public void Write(ReadOnlySpan<byte> bytes, long offset) => disk.Write(Writable(), bytes, offset);
 
     public void Flush() => disk.Flush(Writable());
+
+    public void DropCache(long length) => file.DropCache();
 
     public void Dispose()
     {

@@ -1,3 +1,4 @@
+using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Tests.Disks;
@@ -38,7 +39,7 @@ public sealed class LostTailTests
             var damaged = files.With(Segment, segment);
             var before = damaged.Fingerprint();
 
-            Assert.Throws<InvalidDataException>(() => Open(damaged));
+            Assert.Throws<RefusedException>(() => Open(damaged));
 
             Assert.Equal(before, damaged.Fingerprint());
             refusals++;

@@ -50,7 +50,9 @@ public sealed class MigrationTests
         Assert.Equal(_state, _crashed.Describe(Formats.Migrate));
 
         Assert.Equal(JournalFormat.Segments, FormatOf(_crashed));
-        Assert.Equal([JournalFolder.DatabaseName, Stores.Manifest], _crashed.Files(_crashed.Folder).Except(_crashed.Segments()).Order());
+        Assert.Equal(
+            [JournalFolder.DatabaseName, Stores.Manifest, "events.manifest-copy", "events.reserve"],
+            _crashed.Files(_crashed.Folder).Where(static name => Path.GetExtension(name) is not (".segment" or ".summary")).Order());
         Assert.Equal(FormatMarker.ToBytes(), _crashed.Contents().Of(JournalFolder.DatabaseName));
         Assert.Equal(_state, _crashed.AfterPowerCut(null).Describe(Formats.Migrate));
     }

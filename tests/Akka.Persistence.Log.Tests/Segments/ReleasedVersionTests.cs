@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.Loader;
+using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Storage;
@@ -10,10 +11,10 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;
 
-/// <summary>Runs the journal of version 1.0.0 on folders of this version, and migrates the folders that it has written.</summary>
+/// <summary>Runs the journals of released versions on folders of this version, and migrates the folders of version 1.0.0.</summary>
 public sealed class ReleasedVersionTests : IDisposable
 {
-    private static readonly Assembly Released = LoadReleased();
+    private static readonly Assembly Released = LoadReleased("program.tgz");
 
     private readonly TemporaryFolder _folder = new();
 
@@ -63,15 +64,49 @@ public sealed class ReleasedVersionTests : IDisposable
         }
     }
 
-    private static Log.Events.IJournalStore Open(string path, JournalOptions options) =>
+    [Fact]
+    public void Version_1_1_continues_a_closed_journal_and_the_loss_of_its_writes_is_detected()
+    {
+        using (var store = Open(_folder.Path, Formats.SmallSegments))
+        {
+            for (var i = 0; i < 5; i++)
+                store.Write("p", 1000);
+            store.PrepareForClose();
+        }
+
+        var released = LoadReleased("1.1/program.tgz").GetTypes().ToLookup(static type => type.Name);
+        var disk = released["PhysicalDisk"].Single().GetProperty("Instance")!.GetValue(null);
+        var options = released["JournalOptions"].Single().GetProperty("Default")!.GetValue(null);
+        var folder = Activator.CreateInstance(released["JournalFolder"].Single(), _folder.Path, disk, null)!;
+        using (var old = (IDisposable)Call(folder, "Open", options, null)!)
+        {
+            Call(old, "Delete", "p", 4L);
+            Call(old, "Commit");
+        }
+
+        using (var store = new JournalFolder(_folder.Path, PhysicalDisk.Instance).ReadSegments())
+        {
+            Assert.Equal(5, Assert.Single(store.Read("p", 1, 5, 5)).SequenceNr);
+            Assert.Empty(store.Problems);
+        }
+
+        File.Delete(Path.Combine(_folder.Path, Stores.SegmentName(2)));
+        using var damaged = Open(_folder.Path, Formats.SmallSegments);
+        Assert.Throws<RefusedException>(() => damaged.HighestOf("p"));
+
+        static object? Call(object target, string method, params object?[] arguments) =>
+            target.GetType().GetMethod(method)!.Invoke(target, arguments);
+    }
+
+    private static IJournalStore Open(string path, JournalOptions options) =>
         new JournalFolder(path, PhysicalDisk.Instance).Open(options);
 
     private static GZipStream OpenArchive(string name) =>
         new(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Released", name)), CompressionMode.Decompress);
 
-    private static Assembly LoadReleased()
+    private static Assembly LoadReleased(string name)
     {
-        using var archive = new TarReader(OpenArchive("program.tgz"));
+        using var archive = new TarReader(OpenArchive(name));
         while (archive.GetNextEntry(copyData: true) is { } entry)
         {
             if (entry.Name == "Akka.Persistence.Log.dll")

@@ -63,11 +63,11 @@ public sealed class ScrubTests
         WriteAndDelete(store);
         Scrub(store);
         store.Write("other", 10);
-        var segments = _disk.Segments();
+        var segments = _disk.Listed();
 
         Scrub(store);
 
-        Assert.Equal(segments, _disk.Segments());
+        Assert.Equal(segments, _disk.Listed());
     }
 
     [Theory]
@@ -101,6 +101,25 @@ public sealed class ScrubTests
         }
     }
 
+    [Fact]
+    public void Scrub_that_succeeds_leaves_no_bytes_whichever_background_step_is_late_or_has_failed()
+    {
+        for (var step = 1; ; step++)
+        {
+            var disk = new SimulatedDisk { Fault = Fault.Error };
+            using var store = disk.OpenWith([]);
+            WriteAndDelete(store);
+            store.Write("other", 5000);
+            disk.FaultAt = disk.Steps + step;
+            if (Record.Exception(() => Scrub(store)) is { } failure)
+                Assert.IsType<SimulatedFaultException>(failure);
+            else
+                Assert.False(HasSecret(disk) || HasSecret(disk.AfterPowerCut(null)), $"Step {step} has failed.");
+            if (disk.Steps < disk.FaultAt)
+                break;
+        }
+    }
+
     private static void WriteAndDelete(IJournalStore store)
     {
         for (var i = 0; i < 12; i++)
@@ -121,12 +140,7 @@ public sealed class ScrubTests
         store.Commit();
     }
 
-    private static void Scrub(IJournalStore store)
-    {
-        store.BeginScrub();
-        for (var steps = 0; store.ContinueScrub("jane"); steps++)
-            Assert.True(steps < 1000, "The scrub does not end.");
-    }
+    private static void Scrub(IJournalStore store) => store.Erase("jane");
 
     private static bool HasSecret(SimulatedDisk disk) => disk.Contents().Any(static file => file.Bytes.AsSpan().IndexOf("secret"u8) >= 0);
 }

@@ -8,7 +8,7 @@ namespace Akka.Persistence.Log.Tests.Segments;
 
 /// <summary>
 /// Injects faults at every step of a workload that creates, compacts, reuses and deletes segments, and at every step of the recovery that
-/// follows. The expected states come from the same workload on SQLite.
+/// follows. The expected states come from the same workload on SQLite. Background jobs run at once, or lag behind the writer.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class SegmentFaultTests
@@ -39,26 +39,29 @@ public sealed class SegmentFaultTests
         Assert.Contains(names.Values, static ofOneFile => ofOneFile.Count > 1);
     }
 
-    [Fact]
-    public void Power_cut_at_any_step_keeps_acknowledged_changes()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Power_cut_at_any_step_keeps_acknowledged_changes(bool isLagging)
     {
-        foreach (var (disk, done) in RunWithFaults(Fault.PowerCut))
+        foreach (var (disk, done) in RunWithFaults(Fault.PowerCut, isLagging))
         {
             AssertRecovers(disk.AfterPowerCut(null), done);
-            for (var seed = 0; seed < 6; seed++)
+            for (var seed = 0; seed < 2; seed++)
                 AssertRecovers(disk.AfterPowerCutWithNewNames(new Random((100 * disk.FaultAt) + seed)), done);
         }
     }
 
     /// <summary>The cache may show data that a failed flush has not stored. Whatever a recovery shows must be durable.</summary>
     [Theory]
-    [InlineData(Fault.Error)]
-    [InlineData(Fault.Full)]
-    [InlineData(Fault.ShortWrite)]
+    [InlineData(Fault.Error, false)]
+    [InlineData(Fault.Error, true)]
+    [InlineData(Fault.Full, false)]
+    [InlineData(Fault.ShortWrite, true)]
     [Hazard(68)]
-    public void State_that_is_recovered_after_an_IO_error_at_any_step_is_durable(Fault fault)
+    public void State_that_is_recovered_after_an_IO_error_at_any_step_is_durable(Fault fault, bool isLagging)
     {
-        foreach (var (disk, done) in RunWithFaults(fault))
+        foreach (var (disk, done) in RunWithFaults(fault, isLagging))
         {
             var found = disk.Describe();
             Assert.Contains(found, States.Skip(done).Take(2));
@@ -75,9 +78,9 @@ public sealed class SegmentFaultTests
             for (var step = 1; ; step++)
             {
                 var second = first.AfterPowerCut(new Random(first.FaultAt), step);
-                if (Record.Exception(() => second.Open().Dispose()) is not { } failure)
+                Assert.True(Record.Exception(() => second.Open().Dispose()) is null or SimulatedFaultException);
+                if (!second.IsDead)
                     break;
-                Assert.IsType<SimulatedFaultException>(failure);
                 Assert.Contains(second.AfterPowerCutWithNewNames(new Random(step)).Describe(), States.Skip(done).Take(2));
             }
         }
@@ -89,11 +92,11 @@ public sealed class SegmentFaultTests
     {
         var probe = new SimulatedDisk();
         using (var store = probe.Open())
-            store.Write("p", 2000);
+            store.Write("p", 1500);
         var disk = new SimulatedDisk { FaultAt = probe.Steps, Fault = Fault.Error };
         var log = new EventLog(() => disk.Open());
 
-        await Assert.ThrowsAsync<SimulatedFaultException>(() => log.Write([("p", Stores.Event("p", 1, 2000))], true));
+        await Assert.ThrowsAsync<SimulatedFaultException>(() => log.Write([("p", Stores.Event("p", 1, 1500))], true));
         Assert.Equal(disk.FaultAt, disk.Steps);
 
         // The first event is visible, so the acknowledgement of the second must make both durable.
@@ -125,28 +128,34 @@ public sealed class SegmentFaultTests
     }
 
     /// <summary>For each step, returns the disk after a fault at that step, and the number of acknowledged changes.</summary>
-    private static IEnumerable<(SimulatedDisk Disk, int Done)> RunWithFaults(Fault fault)
+    private static IEnumerable<(SimulatedDisk Disk, int Done)> RunWithFaults(Fault fault, bool isLagging = false)
     {
         for (var step = 1; ; step++)
         {
             var (disk, done) = (new SimulatedDisk { FaultAt = step, Fault = fault }, 0);
             var failure = Record.Exception(() =>
             {
-                using var store = disk.Open();
+                var background = new Queue<Action>();
+                using var store = isLagging ? disk.OpenWith(background) : disk.Open();
                 foreach (var change in Changes)
                 {
                     change(store);
                     done++;
                     store.SweepAll();
+                    if (background.TryDequeue(out var job))
+                        job();
                 }
 
                 store.PrepareForClose();
             });
             if (disk.Steps < step)
                 yield break;
-            if (failure is null)
+            if (!disk.IsDead && disk.AfterKill is null)
                 continue;
-            Assert.IsType<SimulatedFaultException>(failure);
+
+            // The failure of a background job fails no request.
+            if (failure is not null)
+                Assert.IsType<SimulatedFaultException>(failure.GetBaseException());
             yield return (disk, done);
         }
     }

@@ -54,7 +54,7 @@ public sealed class SegmentFormatTests
     public void Newer_version_or_record_kind_is_not_reported_as_corruption()
     {
         var records = Records();
-        records[8] = 3;
+        records[8] = 4;
         SimulatedDisk[] disks =
         [
             DiskWith(WithVersion2(StoredManifest, StoredManifest.Length), StoredSegment),

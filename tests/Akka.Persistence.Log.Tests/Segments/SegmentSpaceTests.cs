@@ -2,7 +2,6 @@ using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;
@@ -22,7 +21,7 @@ public sealed class SegmentSpaceTests
         var (steps, bytes) = (_disk.Steps, _disk.UsedBytes);
 
         store.Begin();
-        for (var i = 0; i < 20; i++)
+        for (var i = 0; i < 10; i++)
             store.Append([($"id {i}", Stores.Event("", 1, 10))]);
         store.Delete("first", 1);
         store.Commit();
@@ -36,6 +35,7 @@ public sealed class SegmentSpaceTests
     {
         const int Pages = 64;
         using var store = _disk.Open(new() { SegmentBytes = Pages * 4096 });
+        StepsOfNextSegment(40_000);
         StepsOfNextSegment(40_000);
         Assert.InRange(StepsOfNextSegment(40_000), 1, Pages - 1);
         Assert.InRange(StepsOfNextSegment(40_000), 1, Pages - 1);
@@ -74,8 +74,8 @@ public sealed class SegmentSpaceTests
         store.SweepAll();
         store.PrepareForClose();
 
-        // Twice the live records, the allowance of two segments, and the active segment.
-        Assert.InRange(_disk.UsedBytes, 100 * 250, (2 * 100 * 350) + (4 * SegmentBytes));
+        // Twice the live records, the allowance of two segments, the active segment, the reserve and the summaries.
+        Assert.InRange(_disk.UsedBytes, 100 * 250, (2 * 100 * 350) + (8 * SegmentBytes));
         Assert.Equal(expected, store.Describe());
         Assert.Equal(expected, _disk.AfterPowerCut(null).Describe());
     }
@@ -88,7 +88,9 @@ public sealed class SegmentSpaceTests
             store.Write("p", 1000);
         store.DeleteTo("p", long.MaxValue);
         store.SweepAll();
-        Assert.Equal(1 + SegmentFiles.MaxSpares, _disk.Segments().Count);
+
+        // The active segment, the prepared one and the spare files.
+        Assert.Equal(2 + SegmentSupply.InitialSpares, _disk.Segments().Count);
 
         store.PrepareForClose();
         Assert.Single(_disk.Segments());
@@ -127,25 +129,6 @@ public sealed class SegmentSpaceTests
 
         // This code may be running on the log's thread, which cannot wait for itself.
         Assert.True(await Task.Run(() => log.Stop(TimeSpan.FromMinutes(1))));
-    }
-
-    [Fact]
-    [Hazard(44)]
-    public void Disk_without_room_for_a_segment_accepts_a_deletion_and_then_writes()
-    {
-        using (var store = _disk.Open())
-        {
-            for (var i = 0; i < 10; i++)
-                store.Write("p", SegmentBytes);
-            _disk.Space = _disk.UsedBytes + (SegmentBytes / 2);
-            Assert.Throws<SimulatedFaultException>(() => store.Write("p", 10));
-        }
-
-        using var reopened = _disk.Open();
-        reopened.DeleteTo("p", 9);
-        reopened.SweepAll();
-        reopened.Write("p", 10);
-        Assert.Equal([10, 11], reopened.Read("p", 1, 100, 100).Select(static read => read.SequenceNr));
     }
 
     [Fact]

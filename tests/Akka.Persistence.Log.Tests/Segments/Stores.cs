@@ -1,5 +1,6 @@
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Folders;
+using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
@@ -17,6 +18,45 @@ internal static class Stores
     {
         SqliteFiles.Mount(disk);
         return new JournalFolder(disk.Folder, disk, SqliteFiles.Name).Open(options ?? Formats.SmallSegments);
+    }
+
+    /// <summary>Opens a segment journal whose background jobs wait in a queue until the test runs them.</summary>
+    public static IJournalStore OpenWith(this SimulatedDisk disk, Queue<Action> background) =>
+        new JournalFolder(disk.Folder, disk) { Schedule = background.Enqueue }.Open(Formats.SmallSegments);
+
+    public static void RunAll(this Queue<Action> background)
+    {
+        while (background.TryDequeue(out var job))
+            job();
+    }
+
+    public static SimulatedFile FileNamed(this SimulatedDisk disk, string name) => disk.Find($"{disk.Folder}/{name}")!;
+
+    /// <summary>Returns the segments that the manifest lists, without the spare files and the prepared one.</summary>
+    public static List<string> Listed(this SimulatedDisk disk) =>
+        [.. Log.Segments.Manifest.Read("", disk.FileNamed(Manifest).Visible).Segments.Select(static each => SegmentName((int)each.Number))];
+
+    public static void Erase(this IJournalStore store, string id)
+    {
+        store.BeginScrub();
+        for (var steps = 0; store.ContinueScrub(id); steps++)
+        {
+            if (steps > 1000)
+                throw new InvalidOperationException("The scrub does not end.");
+        }
+    }
+
+    /// <summary>Runs a whole pass of the verification, and returns its steps.</summary>
+    public static List<VerifiedStep> Verify(this IJournalStore store, int maxBytes = 1000)
+    {
+        var (verifier, journal, steps) = (new SegmentVerifier(), (SegmentJournal)store, new List<VerifiedStep>());
+        while (steps is not [.., { IsComplete: true }])
+        {
+            verifier.Begin(journal, maxBytes).GetAwaiter().GetResult();
+            steps.Add(verifier.Finish(journal));
+        }
+
+        return steps;
     }
 
     public static List<string> Segments(this SimulatedDisk disk) =>

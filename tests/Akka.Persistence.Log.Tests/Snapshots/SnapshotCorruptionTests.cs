@@ -20,8 +20,7 @@ public class SnapshotCorruptionTests
         {
             byte[] flipped = [.. file];
             flipped[at] ^= 0xff;
-            Assert.True(
-                Record.Exception(() => StoredSnapshot.Read("x", flipped)) is InvalidDataException or IOException, $"byte {at} is flipped");
+            Assert.True(Record.Exception(() => StoredSnapshot.Read("x", flipped)) is InvalidDataException, $"byte {at} is flipped");
             Assert.True(Record.Exception(() => StoredSnapshot.Read("x", file[..at])) is InvalidDataException, $"it is cut at byte {at}");
         }
     }
