@@ -102,8 +102,14 @@ internal sealed class LogJournal : AsyncWriteJournal
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (message is ReplayMessages replay && Log.MayHaveLosses)
+        {
+            CheckEnd(replay, Self, Sender);
+            return true;
+        }
+
         if (message is not WriteMessages write)
-            return base.AroundReceive(receive, message);
+            return base.AroundReceive(receive, (message as CheckedReplay)?.Request ?? message);
 
         // An await continues on the thread pool if its task completes while it subscribes. So the write starts after all awaits have
         // subscribed.
@@ -145,6 +151,19 @@ internal sealed class LogJournal : AsyncWriteJournal
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         Log.Delete(StoredPayload.Storable(persistenceId), toSequenceNr);
 
+    /// <summary>Refuses an id whose end is uncertain. In the base class, that failure would open the circuit breaker of all ids.</summary>
+    private void CheckEnd(ReplayMessages replay, IActorRef self, IActorRef sender) => Log.HighestOf(replay.PersistenceId).ContinueWith(
+        highest =>
+        {
+            if (highest.Exception?.InnerException is { } failure && failure.Data.Contains(Refusals.EndUncertainKey))
+                replay.PersistentActor.Tell(new ReplayMessagesFailure(failure), self);
+            else
+                self.Tell(new CheckedReplay(replay), sender);
+        },
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
     private StoredEvent Store(IPersistentRepresentation message, long now)
     {
         if (!_hasWarnedOfTags && message.Payload is Tagged { Tags.Count: > 0 })
@@ -185,4 +204,6 @@ internal sealed class LogJournal : AsyncWriteJournal
         lock (_replyLock)
             WriteResultSender.Send(write, rejections, failure, self);
     }
+
+    private sealed record CheckedReplay(ReplayMessages Request) : INoSerializationVerificationNeeded;
 }

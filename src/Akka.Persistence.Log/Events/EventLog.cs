@@ -13,6 +13,7 @@ internal sealed class EventLog
     private readonly DiskFaults? _faults;
     private IJournalStore? _file;
     private bool _wasOpened;
+    private volatile bool _mayHaveLosses = true;
 
     /// <summary>Starts the log's thread. The file is opened by the first request.</summary>
     public EventLog(Func<IJournalStore> open, DiskFaults? faults = null)
@@ -20,6 +21,9 @@ internal sealed class EventLog
         (_open, _faults) = (open, faults);
         _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, OnThreadExit);
     }
+
+    /// <summary>True until the journal has been opened, and then <see cref="IJournalStore.HasLosses"/>.</summary>
+    public bool MayHaveLosses => _mayHaveLosses;
 
     /// <summary>
     /// Writes events atomically. Fails with <see cref="InvalidOperationException"/> if they cannot follow the existing events. After any
@@ -191,6 +195,7 @@ internal sealed class EventLog
         if (_file is not null)
             return _file;
         _file = _open();
+        _mayHaveLosses = _file.HasLosses;
 
         // Only at the start: a sweep that fails on a full disk would otherwise close the file again after each reopening.
         if (!_wasOpened && _file.NeedsSweep)

@@ -12,6 +12,9 @@ internal interface IJournalStore : IDisposable
     /// <summary>True if <see cref="Sweep"/> has work to do for any id, such as work that an earlier run has left.</summary>
     bool NeedsSweep { get; }
 
+    /// <summary>True if unknown records were lost, so that every id is refused until <see cref="StartAfresh"/>.</summary>
+    bool HasLosses => false;
+
     /// <summary>Starts a group of changes that share a flush. Each change is atomic.</summary>
     void Begin();
 

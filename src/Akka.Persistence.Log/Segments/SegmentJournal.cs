@@ -48,6 +48,8 @@ internal sealed class SegmentJournal : IJournalStore
 
     public IReadOnlyCollection<string> Ids => _index.Ids;
 
+    public bool HasLosses => _index.Losses > 0;
+
     public bool NeedsSweep => IsWritable && Compactor.HasWork;
 
     /// <summary>Opens a journal for reading, and changes no file.</summary>

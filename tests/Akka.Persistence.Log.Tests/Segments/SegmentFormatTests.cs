@@ -44,6 +44,20 @@ public sealed class SegmentFormatTests
     }
 
     [Fact]
+    public void Stored_summary_with_a_loss_and_a_record_of_kind_3_replaces_its_segment()
+    {
+        var summary = Convert.FromHexString(
+            "414B4B414C4F47493E8238D20100000000112233445566778899AABBCCDDEEFF414B4B414C4F47530CB3B8B1010000000011223344556677"
+            + "8899AABBCCDDEEFF07000000000000000102030405060708500000000000000000000000000000009E0000000200000058000000B87D1ECC"
+            + "1B0000000301000000050000000000000002000000C3A9730000006B0AE94C2B00000002010000000600000000000000");
+        using var store = DiskWith(StoredManifest, []).Contents().With("events-0000000007.summary", summary).Open();
+
+        Assert.Equal(6, store.HighestOf("é"));
+        Assert.Throws<RefusedException>(() => store.Read("é", 1, 10, 10));
+        Assert.Throws<RefusedException>(() => store.HighestOf("other"));
+    }
+
+    [Fact]
     public void Written_bytes_are_those_of_version_1()
     {
         Assert.Equal(StoredSegment, SegmentOf(Records()));

@@ -53,7 +53,13 @@ public sealed class EmbeddedFolderCallTests : IDisposable
         {
             Assert.True(await folder.ReadLastIntact("p") is (1, byte[] and [1]));
             Assert.Equal(2, await folder.StartAfresh("p", [2]));
-            Assert.True(JournalLoss.IsEndUncertain(await ReplayFailure(plugins, "q")));
+
+            // More failures than the circuit breaker tolerates.
+            for (var i = 0; i < 20; i++)
+                Assert.True(JournalLoss.IsEndUncertain(await ReplayFailure(plugins, "q")));
+            var recovered = await plugins.JournalFor(Journal).Ask<RecoverySuccess>(
+                static asker => new ReplayMessages(1, 0, 0, "p", asker), WaitTimeout, CancellationToken.None);
+            Assert.Equal(2, recovered.HighestSequenceNr);
         });
     }
 

@@ -1,3 +1,5 @@
+using Akka.Pattern;
+
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Reads the details that Akka.Persistence.Log puts in the <see cref="Exception.Data"/> of its failures.</summary>
@@ -16,6 +18,7 @@ internal static class JournalLoss
     /// <summary>True if a write was refused, without any effect, because the disk is full.</summary>
     public static bool IsDiskFull(Exception failure) => Find(failure, DiskFullKey) is true;
 
+    // An open circuit breaker wraps the failure of an earlier request, which may have been for another persistence id.
     private static object? Find(Exception? failure, string key) =>
-        failure is null ? null : failure.Data[key] ?? Find(failure.InnerException, key);
+        failure is null or OpenCircuitException ? null : failure.Data[key] ?? Find(failure.InnerException, key);
 }
