@@ -32,6 +32,7 @@ internal sealed class PlainData
     public PlainData(TypeModel model)
     {
         (_model, _isPlain, IsOwn) = (model, IsPlain(model), KnownTypes.IsOwn(model.Type));
+        IsList = _isPlain && model is { Kind: TypeKind.Collection, Collection.IsSet: false } && model.Type.IsAssignableTo(typeof(IList));
         var closed = new Dictionary<TypeModel, bool>();
         _hasOpenItems = _isPlain && model.Kind == TypeKind.Collection && !IsClosed(model.Collection.Item, closed);
         _openMembers = _isPlain ? [.. model.Content.Where(member => !IsClosed(member.Model, closed))] : [];
@@ -39,6 +40,9 @@ internal sealed class PlainData
 
     /// <summary>The cached result of <see cref="KnownTypes.IsOwn"/>.</summary>
     public bool IsOwn { get; }
+
+    /// <summary>True for an array or list of .NET, whose only content is its items.</summary>
+    public bool IsList { get; }
 
     /// <summary>True for a scalar, and for a plain type whose members need no inspection.</summary>
     public bool IsAlwaysCovered => _isPlain && _model.Kind != TypeKind.Collection && _openMembers.Length == 0;

@@ -13,7 +13,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// </summary>
 internal static class StateComparison
 {
-    private const int MaxEvidentDepth = 3;
     private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
 
     private const string ComparerRemedy =
@@ -26,8 +25,7 @@ internal static class StateComparison
     /// <summary>Returns the first difference, or null. A difference in public members takes precedence.</summary>
     public static StateLoss? Find(object? original, object? readBack, ComparisonRule rule = ComparisonRule.State)
     {
-        if (original is not null && readBack is not null
-            && AreEvidentlyEqual(original, readBack, TypeModel.Of(original.GetType()), depth: 0))
+        if (original is not null && readBack is not null && EvidentEquality.Holds(original, readBack))
             return null;
         var root = new Step(null, null, 0, (original ?? readBack)?.GetType(), IsPrivate: false);
         var unfilled = new Walk(null, rule, fillsCaches: false);
@@ -37,31 +35,6 @@ internal static class StateComparison
         return loss is { IsPrivate: true } && rule != ComparisonRule.WithoutCaches
             ? new Walk(null, rule, fillsCaches: true).Run(original, readBack, root) ?? unfilled.LostHistory
             : loss;
-    }
-
-    // Saves allocating a path for the most frequent case.
-    private static bool AreSame(object? original, object? readBack, TypeModel declared) => ReferenceEquals(original, readBack)
-        || (declared.Kind == TypeKind.Scalar && original is not (null or DateTimeOffset) && original.Equals(readBack));
-
-    /// <summary>
-    /// Returns true for equal shallow objects of scalars and lists of scalars, as most events are, without the tables of a
-    /// <see cref="Walk"/>. False means that a walk must decide.
-    /// </summary>
-    private static bool AreEvidentlyEqual(object original, object readBack, TypeModel model, int depth)
-    {
-        var hasOnlyMembersLeft = readBack.GetType() == model.Type && depth < MaxEvidentDepth && (model.Kind == TypeKind.Composite
-            || (model.Kind == TypeKind.Collection && model.Collection.HasSameScalars(original, readBack)));
-        if (!hasOnlyMembersLeft)
-            return false;
-        foreach (var member in model.Content)
-        {
-            var (before, after) = (member.Get(original), member.Get(readBack));
-            if (!AreSame(before, after, member.Model)
-                && (before is null || after is null || !AreEvidentlyEqual(before, after, member.Model.For(before), depth + 1)))
-                return false;
-        }
-
-        return true;
     }
 
     /// <summary>Calls the public getters of an object, and returns the object.</summary>
@@ -231,7 +204,8 @@ internal static class StateComparison
             foreach (var member in model.Content)
             {
                 var (before, after) = (member.Get(original), member.Get(readBack));
-                if (AreSame(before, after, member.Model) || (!member.IsPublic && IsCache(member.Private, original, readBack)))
+                if (EvidentEquality.AreSame(before, after, member.Model)
+                    || (!member.IsPublic && IsCache(member.Private, original, readBack)))
                     continue;
                 var step = path.To(member, model.Type);
                 if (!member.IsPublic && HasCurrentRules && member.Private.IsRunning && IsReset(before, after, member.Model))
@@ -271,7 +245,7 @@ internal static class StateComparison
                 Align(before, after, path.ToItem(-1));
             for (var i = 0; i < before.Count && !IsDecided; i++)
             {
-                if (!AreSame(before[i], after[i], left.Item))
+                if (!EvidentEquality.AreSame(before[i], after[i], left.Item))
                     Compare(before[i], after[i], left.Item, path.ToItem(isOrdered ? i : -1));
             }
         }

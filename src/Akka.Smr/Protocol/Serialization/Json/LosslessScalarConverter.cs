@@ -55,12 +55,15 @@ internal sealed class LosslessScalarConverter : JsonConverter
 
     public override bool CanConvert(Type objectType) => For(objectType) == this;
 
-    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer)
-    {
-        if (value is DateTime time && writer is PayloadWriter { Use: PayloadUse.Request })
-            value = LocalTime.WithoutLocalZone(time);
-        writer.WriteValue(_write(value!));
-    }
+    /// <summary>Returns the stored text of a value.</summary>
+    public string TextOf(object value, PayloadUse use) =>
+        _write(value is DateTime time && use == PayloadUse.Request ? LocalTime.WithoutLocalZone(time) : value);
+
+    /// <summary>Parses a stored text. Returns null if <see cref="LossyConversions"/> would report it.</summary>
+    public object? ReadIfLossless(string text) => _read(text) is var value && !LossyConversions.IsLossy(text, value) ? value : null;
+
+    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
+        writer.WriteValue(TextOf(value!, (writer as PayloadWriter)?.Use ?? PayloadUse.State));
 
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
         reader.TokenType switch

@@ -62,17 +62,18 @@ internal static class LossyConversions
     /// <summary>Reports a value that was parsed from a text, if it has lost digits, its time or its date.</summary>
     public static void CheckText(string stored, object value)
     {
-        var isLossy = value switch
-        {
-            float or Half or double => LosesDigits(stored, ((IFormattable)value).ToString("R", CultureInfo.InvariantCulture)),
-            DateOnly => stored.Contains('T', StringComparison.Ordinal)
-                && !stored.TrimEnd('Z').EndsWith("T00:00:00", StringComparison.Ordinal),
-            TimeOnly => stored.Contains('T', StringComparison.Ordinal),
-            _ => false,
-        };
-        if (isLossy)
+        if (IsLossy(stored, value))
             ReportValue(stored, value);
     }
+
+    /// <summary>True if <see cref="CheckText"/> reports the value.</summary>
+    public static bool IsLossy(string stored, object value) => value switch
+    {
+        float or Half or double => LosesDigits(stored, ((IFormattable)value).ToString("R", CultureInfo.InvariantCulture)),
+        DateOnly => stored.Contains('T', StringComparison.Ordinal) && !stored.TrimEnd('Z').EndsWith("T00:00:00", StringComparison.Ordinal),
+        TimeOnly => stored.Contains('T', StringComparison.Ordinal),
+        _ => false,
+    };
 
     private static bool LosesDigits(string stored, string read) =>
         stored != read && AsDecimal(stored) is { } exact && exact != AsDecimal(read);

@@ -6,6 +6,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using Newtonsoft.Json;
+using Newtonsoft.Json.Converters;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
@@ -90,6 +91,9 @@ internal sealed class UserJson
         _comparedTrees = JsonSerializer.Create(Complete(isGraph: false, isCompared: true));
         _completeGraphs = Complete(isGraph: true);
         _comparedGraphs = Complete(isGraph: true, isCompared: true);
+        Plain = _boundNames is null && converters.All(static one => one is DiscriminatedUnionConverter)
+            ? new PlainJson(new PlainShapes(_comparedTrees.ContractResolver))
+            : null;
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
         var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
@@ -118,6 +122,9 @@ internal sealed class UserJson
     /// <summary>The serializer whose contracts list the stored members of a request.</summary>
     public JsonSerializer MemberModel => _completeTrees;
 
+    /// <summary>The fast path; null if the user has configured a binder or a converter.</summary>
+    public PlainJson? Plain { get; }
+
     /// <summary>Reports the members that a deserialization skips.</summary>
     public UnknownMembers UnknownMembers { get; }
 
@@ -135,7 +142,12 @@ internal sealed class UserJson
     /// value, throws an exception with its path in the object.
     /// </summary>
     public byte[] Write(
-        object value, PayloadUse use, byte formatByte, int reservedBytes = 0, PayloadFormatVersion format = PayloadFormatVersion.Fourth)
+        object value, PayloadUse use, byte formatByte, int reservedBytes = 0, PayloadFormatVersion format = PayloadFormatVersion.Fourth) =>
+        (format == PayloadFormatVersion.Fourth && use != PayloadUse.State ? Plain?.TryWrite(value, use, formatByte, reservedBytes) : null)
+        ?? WriteWithJsonNet(value, use, formatByte, reservedBytes, format);
+
+    /// <summary>Writes an object without the fast path.</summary>
+    public byte[] WriteWithJsonNet(object value, PayloadUse use, byte formatByte, int reservedBytes, PayloadFormatVersion format)
     {
         var isCompared = CanonicalOrder.IsEnabled && use != PayloadUse.State;
         var (trees, graphs) = format != PayloadFormatVersion.Fourth ? (isCompared ? _sortedTrees : _trees, _graphs)
@@ -192,7 +204,16 @@ internal sealed class UserJson
         _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
 
     /// <summary>Deserializes an object, regardless of the purpose for which it was written.</summary>
-    public object? Read(ReadOnlySpan<byte> json) => UnknownMembers.Read(json, this, static (self, bytes) => self.Parse(bytes));
+    public object? Read(ReadOnlySpan<byte> json) => Plain?.TryRead(json) ?? ReadWithJsonNet(json);
+
+    /// <summary>Deserializes an object without the fast path.</summary>
+    public object? ReadWithJsonNet(ReadOnlySpan<byte> json)
+    {
+        var value = UnknownMembers.Read(json, this, static (self, bytes) => self.Parse(bytes));
+        if (value is not null)
+            Plain?.Learn(json, value.GetType());
+        return value;
+    }
 
     /// <summary>True if the rules of the fourth format apply to reading this JSON.</summary>
     public static bool IsReadAsComplete(ReadOnlySpan<byte> json) => json is [CompleteMark, ..] && !EarlierFormatScope.AppliesToReading;
