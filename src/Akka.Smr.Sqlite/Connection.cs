@@ -15,9 +15,17 @@ internal sealed class Connection : ITableWriter, IDisposable
     // A checkpoint waits this long for a view that keeps it from emptying the write-ahead log.
     private const int BusyMilliseconds = 250;
 
+    // The statements for 1, 2, 4 and more rows. One that could abort would need a statement journal.
+    private static readonly string[] Inserts =
+    [
+        .. Enumerable.Range(0, 6)
+            .Select(static power => $"INSERT OR IGNORE INTO rows VALUES {string.Join(", ", Enumerable.Repeat("(?, ?)", 1 << power))}"),
+    ];
+
     private readonly string _path;
     private readonly sqlite3 _database;
     private readonly Dictionary<string, sqlite3_stmt> _statements = new(ReferenceEqualityComparer.Instance);
+    private long? _cacheBytes;
 
     static Connection() => Batteries_V2.Init();
 
@@ -33,7 +41,8 @@ internal sealed class Connection : ITableWriter, IDisposable
             raw.sqlite3_busy_timeout(_database, BusyMilliseconds);
             if (vfs is not null)
                 Execute("PRAGMA locking_mode = EXCLUSIVE");
-            Execute(FormattableString.Invariant($"PRAGMA cache_size = -{cacheBytes >> 10}; PRAGMA cell_size_check = ON"));
+            LimitCache(cacheBytes);
+            Execute("PRAGMA cell_size_check = ON");
         }
         catch
         {
@@ -49,6 +58,13 @@ internal sealed class Connection : ITableWriter, IDisposable
 
     /// <summary>False if a view has kept the last <see cref="EmptyLog"/> from completing.</summary>
     public bool IsLogEmpty { get; private set; }
+
+    public void LimitCache(long bytes)
+    {
+        if (bytes != _cacheBytes)
+            Execute(FormattableString.Invariant($"PRAGMA cache_size = -{bytes >> 10}"));
+        _cacheBytes = bytes;
+    }
 
     /// <summary>Runs statements once.</summary>
     public void Execute(string statements) => Check(raw.sqlite3_exec(_database, statements));
@@ -91,6 +107,16 @@ internal sealed class Connection : ITableWriter, IDisposable
         var isLarge = value.Length > MaxInlineBytes;
         Run("INSERT OR REPLACE INTO rows VALUES (?1, ?2)", key, isLarge ? [] : value);
         Run(isLarge ? "INSERT OR REPLACE INTO large VALUES (?1, ?2)" : "DELETE FROM large WHERE k = ?1", key, value);
+    }
+
+    public void Add(ReadOnlySpan<(byte[] Key, byte[] Value)> entries)
+    {
+        while (!entries.IsEmpty)
+        {
+            var power = Math.Min(int.Log2(entries.Length), Inserts.Length - 1);
+            Insert(Prepare(Inserts[power]), entries[..(1 << power)]);
+            entries = entries[(1 << power)..];
+        }
     }
 
     public void RemoveRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive)
@@ -167,7 +193,29 @@ internal sealed class Connection : ITableWriter, IDisposable
         }
     }
 
-    private sqlite3_stmt Bind(string text, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second = default)
+    private void Insert(sqlite3_stmt statement, ReadOnlySpan<(byte[] Key, byte[] Value)> entries)
+    {
+        try
+        {
+            var position = 0;
+            foreach (var (key, value) in entries)
+            {
+                var isLarge = value.Length > MaxInlineBytes;
+                Bind(statement, ++position, key);
+                Bind(statement, ++position, isLarge ? [] : value);
+                if (isLarge)
+                    Run("INSERT OR REPLACE INTO large VALUES (?1, ?2)", key, value);
+            }
+
+            Step(statement);
+        }
+        finally
+        {
+            Reset(statement);
+        }
+    }
+
+    private sqlite3_stmt Prepare(string text)
     {
         if (!_statements.TryGetValue(text, out var statement))
         {
@@ -175,15 +223,20 @@ internal sealed class Connection : ITableWriter, IDisposable
             _statements.Add(text, statement);
         }
 
-        var count = raw.sqlite3_bind_parameter_count(statement);
-        for (var i = 1; i <= count; i++)
-        {
-            var bytes = i == 1 ? first : second;
-            Check(bytes.IsEmpty ? raw.sqlite3_bind_zeroblob(statement, i, 0) : raw.sqlite3_bind_blob(statement, i, bytes));
-        }
-
         return statement;
     }
+
+    private sqlite3_stmt Bind(string text, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second = default)
+    {
+        var statement = Prepare(text);
+        var count = raw.sqlite3_bind_parameter_count(statement);
+        for (var i = 1; i <= count; i++)
+            Bind(statement, i, i == 1 ? first : second);
+        return statement;
+    }
+
+    private void Bind(sqlite3_stmt statement, int position, ReadOnlySpan<byte> bytes) =>
+        Check(bytes.IsEmpty ? raw.sqlite3_bind_zeroblob(statement, position, 0) : raw.sqlite3_bind_blob(statement, position, bytes));
 
     private bool Step(sqlite3_stmt statement)
     {

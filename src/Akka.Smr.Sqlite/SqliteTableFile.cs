@@ -11,12 +11,14 @@ internal sealed class SqliteTableFile : ITableFile
     private readonly Func<Connection> _connect;
     private readonly Connection _connection;
     private readonly List<View> _views = [];
+    private Func<long> _cacheBytes;
 
     /// <param name="path">The path of the file, which is created if it is missing.</param>
     /// <param name="cacheBytes">The size of each connection's page cache.</param>
     /// <param name="vfs">The name of a simulated file system, which has no shared memory and so allows no views; null for none.</param>
     public SqliteTableFile(string path, long cacheBytes, string? vfs = null)
     {
+        _cacheBytes = () => cacheBytes;
         _connect = () => new Connection(path, cacheBytes, vfs, mayCreate: false);
         _connection = new Connection(path, cacheBytes, vfs, mayCreate: true);
         try
@@ -53,6 +55,7 @@ internal sealed class SqliteTableFile : ITableFile
 
     public void Write(Action<ITableWriter> write)
     {
+        _connection.LimitCache(_cacheBytes());
         _connection.Run("BEGIN IMMEDIATE");
         try
         {
@@ -67,6 +70,8 @@ internal sealed class SqliteTableFile : ITableFile
 
         _connection.EmptyLog();
     }
+
+    public void LimitCache(Func<long> bytes) => _cacheBytes = bytes;
 
     public ITableView OpenView()
     {
@@ -106,7 +111,11 @@ internal sealed class SqliteTableFile : ITableFile
                 if (_isClosed)
                     throw new IOException("The table file is closed.");
                 if (!_isReading)
+                {
+                    connection.LimitCache(file._cacheBytes());
                     connection.Run("BEGIN");
+                }
+
                 _isReading = true;
                 connection.Visit(start, descending, visit);
             }

@@ -18,34 +18,19 @@ internal static class Checkpoints
     {
         var previous = TableSummary.Of(file);
         var list = previous is null || keptLists == 0 ? null : new ChangeListWriter(file, previous.Index, at.Index.Value);
-        var sum = previous?.Sum ?? default;
+        var rows = new RowWriter(file, previous?.Sum ?? default);
         foreach (var change in changes)
         {
-            sum = Apply(file, change, sum);
+            rows.Apply(change);
             list?.Add(change);
         }
 
+        var sum = rows.Finish();
         if (list is null)
             file.Remove(KeySpace.Changes, KeyRange.All);
         var summary = new TableSummary(at, sum, list?.Finish(keptLists) ?? at.Index.Value);
         Seal(file, summary, root);
         return summary;
-    }
-
-    /// <summary>Applies a change to the rows, and returns their new sum.</summary>
-    public static RowSum Apply(ITableWriter file, in TableChange change, RowSum sum)
-    {
-        if (change.Range is not { } range)
-        {
-            sum = sum.Without(file.Find(KeySpace.Rows, change.Row.Key)).With(change.Row);
-            file.Apply(KeySpace.Rows, change.Row);
-            return sum;
-        }
-
-        foreach (var row in file.Scan(KeySpace.Rows, range))
-            sum = sum.Without(row);
-        file.Remove(KeySpace.Rows, range);
-        return sum;
     }
 
     /// <summary>Stores the summary and the root, which make the rows a checkpoint.</summary>

@@ -18,6 +18,13 @@ internal interface ITableWriter : ITableReader
 {
     void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
+    /// <summary>Like <see cref="Put"/>, for keys that the file does not have.</summary>
+    void Add(ReadOnlySpan<(byte[] Key, byte[] Value)> entries)
+    {
+        foreach (var (key, value) in entries)
+            Put(key, value);
+    }
+
     void RemoveRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive);
 }
 
@@ -40,6 +47,11 @@ internal interface ITableFile : ITableReader, IDisposable
     void Write(Action<ITableWriter> write);
 
     ITableView OpenView();
+
+    /// <summary>Makes the page caches follow a size, which the file and its views request before each transaction.</summary>
+    void LimitCache(Func<long> bytes)
+    {
+    }
 }
 
 /// <summary>The table files of a node. A file must be closed before it is replaced, renamed or deleted.</summary>

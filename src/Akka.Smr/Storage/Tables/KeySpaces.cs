@@ -74,7 +74,8 @@ internal static class KeySpaces
         return rows;
     }
 
-    private static void Verify(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored)
+    /// <summary>Verifies an entry of the file, whose key includes the key space.</summary>
+    public static void Verify(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored)
     {
         if (key.IsEmpty)
             throw new InvalidDataException("A row has no key.");

@@ -57,23 +57,16 @@ internal sealed class TableCopy : IDisposable
         var (sum, summary) = (_sum, page.Summary is { } source ? source with { ListedAfter = source.Index } : null);
         _file.Write(file =>
         {
+            var rows = new RowWriter(file, sum);
             foreach (var change in page.Changes)
             {
-                if (!IsFull)
-                {
-                    Record(file, change);
-                }
-                else if (Position.Covers(change.Row.Key))
-                {
-                    sum = Checkpoints.Apply(file, change, sum);
-                }
+                if (IsFull)
+                    rows.Apply(change);
                 else
-                {
-                    file.Apply(KeySpace.Rows, change.Row);
-                    sum = sum.With(change.Row);
-                }
+                    Record(file, change);
             }
 
+            sum = rows.Finish();
             file.Put(KeySpace.Meta, ProgressKey, TableBytes.Encode(to =>
             {
                 to.Write(Base);

@@ -1,15 +1,22 @@
+using System.Runtime.InteropServices;
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Storage.Tables;
 
 /// <summary>
 /// Changes in memory that hide the rows below them. A layer's removed ranges apply first, and then its rows. A layer that is no longer
-/// changed may be read by several threads.
+/// changed may be read by several threads, but only one of them may call <see cref="Scan"/>.
 /// </summary>
 internal sealed class TableLayer
 {
-    // The memory of a tree node and two arrays.
+    // The approximate memory of two arrays and their entries in the collections.
     private const int OverheadBytes = 112;
 
-    private readonly SortedSet<TableRow> _rows = new(ByKey.Instance);
+    // Clearing a dictionary takes time in proportion to its capacity.
+    private const int MaxReusedCapacity = 256;
+
+    private readonly Dictionary<byte[], byte[]> _rows = new(BytesComparer.Instance);
+    private readonly OrderedKeys _keys = new();
 
     // Sorted, and neither overlapping nor adjacent.
     private readonly List<KeyRange> _ranges = [];
@@ -19,36 +26,46 @@ internal sealed class TableLayer
 
     public bool IsEmpty => _rows.Count == 0 && _ranges.Count == 0;
 
-    /// <summary>The rows and removals, in key order.</summary>
-    public IEnumerable<TableRow> Rows => _rows;
+    /// <summary>The rows and removals, in key order. Each enumeration sorts a copy.</summary>
+    public IEnumerable<TableRow> Rows
+    {
+        get
+        {
+            var (keys, stored) = (_rows.Keys.ToArray(), _rows.Values.ToArray());
+            Array.Sort(keys, stored, BytesComparer.Instance);
+            for (var i = 0; i < keys.Length; i++)
+                yield return new TableRow(keys[i], stored[i]);
+        }
+    }
 
     public IReadOnlyList<KeyRange> Ranges => _ranges;
 
     /// <summary>Returns the row or the removal of a key; null if this layer does not affect the key.</summary>
     public TableRow? Find(byte[] key) =>
-        _rows.TryGetValue(TableRow.Removal(key), out var row) ? row : IsInRemovedRange(key) ? TableRow.Removal(key) : null;
+        _rows.TryGetValue(key, out var stored) ? new TableRow(key, stored) : IsInRemovedRange(key) ? TableRow.Removal(key) : null;
 
     public bool IsInRemovedRange(byte[] key) =>
         FirstEndingAfter(key) is var at && at < _ranges.Count && KeyRange.Compare(_ranges[at].From, key) <= 0;
 
     public void Apply(TableRow row)
     {
-        if (!_rows.Add(row))
-        {
-            _rows.TryGetValue(row, out var old);
-            Drop(old);
-            _rows.Add(row);
-        }
-
-        Bytes += SizeOf(row);
+        ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(_rows, row.Key, out _);
+        if (stored is null)
+            _keys.Add(row.Key);
+        Bytes += stored is null ? SizeOf(row) : row.Stored.Length - stored.Length;
+        stored = row.Stored;
     }
 
     public void Remove(KeyRange range)
     {
         if (range.IsEmpty)
             return;
-        foreach (var row in Within(range, descending: false).ToList())
-            Drop(row);
+        foreach (var key in _keys.Remove(range))
+        {
+            _rows.Remove(key, out var stored);
+            Bytes -= SizeOf(new TableRow(key, stored!));
+        }
+
         var at = FirstEndingAfter(range.From);
         if (at > 0 && KeyRange.Compare(_ranges[at - 1].To, range.From) == 0)
             at--;
@@ -69,13 +86,16 @@ internal sealed class TableLayer
     {
         foreach (var range in later._ranges)
             Remove(range);
-        foreach (var row in later._rows)
-            Apply(row);
+        foreach (var (key, stored) in later._rows)
+            Apply(new TableRow(key, stored));
     }
 
     public void Clear()
     {
         _rows.Clear();
+        if (_rows.Capacity > MaxReusedCapacity)
+            _rows.TrimExcess();
+        _keys.Clear();
         _ranges.Clear();
         Bytes = 0;
     }
@@ -105,19 +125,8 @@ internal sealed class TableLayer
 
     private static long SizeOf(KeyRange range) => OverheadBytes + range.From.Length + range.To.Length;
 
-    private void Drop(TableRow row)
-    {
-        _rows.Remove(row);
-        Bytes -= SizeOf(row);
-    }
-
-    private IEnumerable<TableRow> Within(KeyRange range, bool descending)
-    {
-        if (_rows.Count == 0 || range.IsEmpty)
-            return [];
-        var view = _rows.GetViewBetween(TableRow.Removal(range.From), TableRow.Removal(range.To));
-        return (descending ? view.Reverse() : view).Where(row => KeyRange.Compare(row.Key, range.To) < 0);
-    }
+    private IEnumerable<TableRow> Within(KeyRange range, bool descending) =>
+        _keys.Within(range, descending).Select(key => new TableRow(key, _rows[key]));
 
     /// <summary>Returns the parts of a range that this layer has not removed, in the order of a scan.</summary>
     private IEnumerable<KeyRange> Gaps(KeyRange range, bool descending)
@@ -147,12 +156,5 @@ internal sealed class TableLayer
         }
 
         return low;
-    }
-
-    private sealed class ByKey : IComparer<TableRow>
-    {
-        public static ByKey Instance { get; } = new();
-
-        public int Compare(TableRow x, TableRow y) => KeyRange.Compare(x.Key, y.Key);
     }
 }
