@@ -48,7 +48,8 @@ public static class SmrAggregatesExtensions
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(aggregate);
-        return RegionExtension.Of(smr.System).Start(settings, ShardActors.Of(aggregate, effects, settings), extractor);
+        var actors = ShardActors.Of(aggregate, effects, RegionNodeResolver.WithAwakeLimit(smr.System, settings));
+        return RegionExtension.Of(smr.System).Start(settings, actors, extractor);
     }
 
     /// <summary>

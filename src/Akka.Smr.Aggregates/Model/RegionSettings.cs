@@ -83,7 +83,7 @@ public sealed record RegionSettings
     /// <summary>
     /// The maximum number of active aggregates, which are kept as objects, per shard and node. Zero means 32,000 divided by the number of
     /// shards when the replica starts, but at least 1,000. On disk it means 1,000, because a checkpoint
-    /// serializes the changed ones at once.
+    /// serializes the changed ones at once, or fewer in a process with less than 2 GiB.
     /// </summary>
     public int AwakeAggregates { get; init; }
 

@@ -22,8 +22,16 @@ internal static class RegionNodeResolver
             StorageName = requested.Group.StorageName.Length > 0 ? requested.Group.StorageName : requested.Name,
         };
         group = RegionSections.Complete(system, group, requested.ZoneRole, out var zone);
+        if (requested.State == AggregateStorage.Disk)
+            group = RegionSections.ForDisk(system, group);
         return requested with { Group = group with { Members = [] }, Members = group.Members, Zone = zone };
     }
+
+    /// <summary>Fits the default number of active aggregates on disk to the memory of the process.</summary>
+    public static RegionSettings WithAwakeLimit(ActorSystem system, RegionSettings settings) =>
+        settings is { State: AggregateStorage.Disk, AwakeAggregates: 0 }
+            ? settings with { AwakeAggregates = (int)RegionSections.ScaledToMemory(system, settings.AwakeAggregatesAmong(shards: 1)) }
+            : settings;
 
     /// <summary>Returns true if the region requires no role or this node has the role.</summary>
     public static bool MayHaveAggregates(ExtendedActorSystem system, RegionSettings settings) =>

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Extensibility;
 
@@ -50,6 +51,13 @@ internal static class RegionSections
         zone = groups.Zone.Length > 0 ? groups.Zone : NodeZone.Of(system, zoneRole == NodeZone.DefaultRolePrefix ? null : zoneRole);
         return NodeSettingsResolver.Complete(system, groups with { Zone = zone }, hostsReplica: true);
     }
+
+    /// <inheritdoc cref="MemoryDefaults.ForShardsOnDisk" />
+    public static GroupSettings ForDisk(ActorSystem system, GroupSettings groups) =>
+        TableMemory.Of(system).Defaults?.ForShardsOnDisk(groups) ?? groups;
+
+    /// <inheritdoc cref="MemoryDefaults.Scaled" />
+    public static long ScaledToMemory(ActorSystem system, long limit) => TableMemory.Of(system).Scaled(limit);
 
     /// <summary>Throws a <see cref="ConfigurationException"/> that names every invalid key of a region's groups.</summary>
     public static void CheckGroups(string name, GroupSettings groups) =>

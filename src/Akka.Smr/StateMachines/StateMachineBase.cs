@@ -234,7 +234,7 @@ public abstract class StateMachineBase : ActorBase
     /// <summary>Sealed.</summary>
     public sealed override void AroundPostStop()
     {
-        _host?.StopPipeline();
+        _host?.Stop();
         base.AroundPostStop();
     }
 

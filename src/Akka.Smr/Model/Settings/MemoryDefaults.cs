@@ -7,9 +7,15 @@ namespace Akka.Smr.Model.Settings;
 /// <param name="AvailableBytes">The memory available to .NET in this process.</param>
 internal readonly record struct MemoryDefaults(long AvailableBytes)
 {
+    // The limits in the reference configuration of regions.
+    private const long ShardLogBytes = 64L << 20;
+    private const long MaxShardPartBytes = 16L << 20;
+    private const long ShardTrailingBytes = 4L << 20;
+
     private const long MaxLogBytes = 256L << 20;
     private const long MaxPartBytes = MaxLogBytes / 4;
     private const long MinBytes = 1L << 20;
+    private const long AmpleBytes = 2L << 30;
 
     /// <summary>The defaults for this process.</summary>
     public static MemoryDefaults Current { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
@@ -19,6 +25,30 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
 
     /// <summary>The limit for parts of the log and for pending requests: a quarter of the log size limit.</summary>
     public long PartBytes => Math.Clamp(AvailableBytes / 32, MinBytes, MaxPartBytes);
+
+    /// <summary>Like <see cref="PartBytes"/>, for a shard on disk.</summary>
+    public long ShardPartBytes => Math.Min(MaxShardPartBytes, PartBytes);
+
+    /// <summary>Reduces the log limits of shards in a small process. They depend on each other, so all must have their defaults.</summary>
+    public GroupSettings ForShardsOnDisk(GroupSettings groups)
+    {
+        var hasDefaults = groups is { Tables.ExplicitOverlayBytes: null, MaxPendingBytes: MaxShardPartBytes, PastEntries: 0 }
+            && groups.Raft is { MaxLogBytes: ShardLogBytes, TrailingBytes: ShardTrailingBytes }
+            && groups.Raft is { MaxUncommittedBytes: MaxShardPartBytes, SnapshotAfterBytes: MaxShardPartBytes };
+        if (!hasDefaults || 2L * groups.MaxCommandBytes > ShardPartBytes)
+            return groups;
+        var raft = groups.Raft with
+        {
+            MaxLogBytes = Math.Min(ShardLogBytes, LogBytes),
+            MaxUncommittedBytes = ShardPartBytes,
+            SnapshotAfterBytes = ShardPartBytes,
+            TrailingBytes = Scaled(ShardTrailingBytes),
+        };
+        return groups with { MaxPendingBytes = ShardPartBytes, Raft = raft };
+    }
+
+    /// <summary>Reduces a limit that each of many shards has, in proportion to the memory below 2 GiB.</summary>
+    public long Scaled(long limit) => Math.Max(1, limit * Math.Min(AvailableBytes, AmpleBytes) / AmpleBytes);
 
     /// <summary>Returns a warning if a group's limits are too large for the available memory; otherwise null.</summary>
     public string? WarningFor(GroupSettings settings)

@@ -21,6 +21,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
     : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
+    private readonly TableMemory _memory = TableMemory.Of(incarnation.Host.Context.System);
     private IActorRef? _actor;
     private TableCheckpoint? _checkpoint;
 
@@ -33,6 +34,9 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
     private LogIndex _applied;
     private LogIndex _stateAt;
     private bool? _hasTables;
+
+    // The smallest size of the log since LimitLog last requested a snapshot.
+    private long _lowestLogBytes;
 
     /// <summary>The actor that owns the files. It is created on first use, so a group without tables needs no folder.</summary>
     public IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOf(
@@ -57,6 +61,8 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
 
     private ReplicaTimer RetryTimer => field ??= new(incarnation, StoreAgain);
 
+    private ReplicaTimer SnapshotTimer => field ??= new(incarnation, RequestSnapshot);
+
     public override void Register(ComponentRoutes routes)
     {
         routes.On<ReadTablePage>(
@@ -69,7 +75,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
         routes.From<TablesCopied>(IsFrom, OnCopied);
         routes.From<TablesUnusable>(IsFrom, OnUnusable);
         routes.From<TablesFailed>(IsFrom, failed => Fail(failed.Detail, failed.IsCorrupt));
-        routes.From<CheckpointWanted>(IsFrom, _ => incarnation.Step(Input.SnapshotWanted()));
+        routes.From<CheckpointWanted>(IsFrom, _ => RequestSnapshot());
         routes.From<GetTableSources>(IsFrom, _ => Actor.Tell(new TableSources(Sources()), _host.Me));
     }
 
@@ -88,6 +94,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
         }
 
         ReleaseCheckpoint();
+        LimitLog();
         if (_offered?.Id.Index <= applied.UpTo && !incarnation.Core.IsDiverged)
         {
             _offered = null;
@@ -145,6 +152,21 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
     }
 
     private bool IsFrom(IActorRef sender) => sender.Equals(_actor);
+
+    /// <summary>Requests a snapshot when the log has grown by this replica's share of the memory. That costs only a checkpoint.</summary>
+    private void LimitLog()
+    {
+        if (!AreInUse)
+            return;
+        var bytes = incarnation.Core.LogBytes;
+        _lowestLogBytes = Math.Min(_lowestLogBytes, bytes);
+        if (_memory.LogBytes(_host.Settings) is not { } limit || bytes - _lowestLogBytes < limit)
+            return;
+        _lowestLogBytes = bytes;
+        SnapshotTimer.Post();
+    }
+
+    private void RequestSnapshot() => incarnation.Step(Input.SnapshotWanted());
 
     private void StoreAgain()
     {

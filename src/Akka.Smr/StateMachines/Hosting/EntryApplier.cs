@@ -107,6 +107,7 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
         }
 
         reporter.Report(batch);
+        tables.TakeShare();
         if (!tables.IsWriting && tables.IsOverlayFull)
             tables.BeginCheckpoint();
         _pipeline?.Run();

@@ -62,8 +62,12 @@ internal sealed class MachineHost
     /// <inheritdoc cref="ProgressReporter.ReportVersion" />
     public void ReportVersion() => _reporter.ReportVersion();
 
-    /// <inheritdoc cref="EntryApplier.StopPipeline" />
-    public void StopPipeline() => _applier.StopPipeline();
+    /// <summary>Ends the work in progress, because the actor has stopped.</summary>
+    public void Stop()
+    {
+        _tables.ReturnShare();
+        _applier.StopPipeline();
+    }
 
     /// <summary>Handles a message from the replica or its snapshot store. Returns false for any other message.</summary>
     public bool Receive(object message)
@@ -202,7 +206,7 @@ internal sealed class MachineHost
     private void Fail(Exception cause)
     {
         _context.Mode = new MachineMode.Failed();
-        StopPipeline();
+        _applier.StopPipeline();
         _saver.AbandonTaking("The state machine has failed.");
         _waiting.Clear();
         _applier.DropInterrupted();
@@ -215,7 +219,7 @@ internal sealed class MachineHost
         _context.Mode = new MachineMode.Diverged();
         _applier.DropInterrupted();
         _context.Versions.Rows?.Release();
-        StopPipeline();
+        _applier.StopPipeline();
         _context.Report(new MachineFailed(mismatch.Index ?? _context.Entries.Position.At.Index.Next, mismatch));
         _saver.AbandonTaking(DivergedReason);
         while (_waiting.TryDequeue(out var message))

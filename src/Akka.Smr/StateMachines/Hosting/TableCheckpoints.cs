@@ -21,6 +21,8 @@ internal sealed class TableCheckpoints(MachineContext context)
     private readonly StateMachineVersions _versions = context.Versions;
     private readonly EntryRunner _entries = context.Entries;
     private readonly GroupSettings _settings = context.Settings;
+    private readonly TableMemory _memory = TableMemory.Of(context.Actor.System);
+    private bool _hasShare;
 
     // The last entry of the checkpoint in the file, and of the one that is being written.
     private EntryId? _written;
@@ -45,7 +47,8 @@ internal sealed class TableCheckpoints(MachineContext context)
     public bool AreInUse => _written is not null || _writing is not null
         || (_versions.CurrentOrNull?.Definition is { Rows: not null } definition && definition.UsesRows?.Invoke() != false);
 
-    public bool IsOverlayFull => _versions.Rows?.OverlayBytes >= _settings.Tables.OverlayBytes + (2 * _failedAtBytes) && AreInUse;
+    public bool IsOverlayFull =>
+        _versions.Rows is { } rows && rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes) && AreInUse;
 
     private bool IsWritingConfirmed =>
         _entries.Results.PendingAcceptance is null && _entries.Results.ConfirmedUpTo(_entries.Position.At.Index) >= _writing?.Index;
@@ -59,6 +62,22 @@ internal sealed class TableCheckpoints(MachineContext context)
         && (entry.Index < written.Index || entry.Id == written
             ? true
             : throw new InvalidDataException($"The tables end at entry {written}, but the log has {entry.Id} there."));
+
+    /// <summary>Takes a share of the <see cref="TableMemory"/>, once the state is on disk.</summary>
+    public void TakeShare()
+    {
+        if (_hasShare || !AreInUse)
+            return;
+        _hasShare = true;
+        _memory.AddReplica();
+    }
+
+    public void ReturnShare()
+    {
+        if (_hasShare)
+            _memory.RemoveReplica();
+        _hasShare = false;
+    }
 
     public void TakeMarker(TakeSnapshot request)
     {

@@ -79,7 +79,7 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             return null;
         try
         {
-            _file = storage.Open(_name, settings.Tables.CacheBytes);
+            _file = OpenFile(_name);
             Summary = TableSummary.Of(_file);
             if (isComplete && !copy!.IsFull)
                 Merge(copy);
@@ -98,7 +98,7 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
         if (checkpoint.IsFirst)
         {
             DeleteFile();
-            _file = storage.Open(_name, settings.Tables.CacheBytes);
+            _file = OpenFile(_name);
         }
 
         var changes = checkpoint.Changes.Ranges.Select(TableChange.Of)
@@ -148,16 +148,25 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
     private static string PrefixOf(GroupSettings settings, StorageId owner) =>
         string.Create(CultureInfo.InvariantCulture, $"{settings.Name}-{owner.Value:x16}-");
 
+    private ITableFile OpenFile(string name)
+    {
+        var file = storage.Open(name, CacheBytes());
+        file.LimitCache(CacheBytes);
+        return file;
+
+        long CacheBytes() => TableMemory.OfProcess.CacheBytes(settings);
+    }
+
     private TableCopy OpenCopy(bool mustBeFull = false)
     {
         try
         {
-            return _copy = new TableCopy(storage.Open(CopyName, settings.Tables.CacheBytes), mustBeFull ? null : Summary);
+            return _copy = new TableCopy(OpenFile(CopyName), mustBeFull ? null : Summary);
         }
         catch (InvalidDataException)
         {
             storage.Delete(CopyName);
-            return _copy = new TableCopy(storage.Open(CopyName, settings.Tables.CacheBytes), null);
+            return _copy = new TableCopy(OpenFile(CopyName), null);
         }
     }
 
