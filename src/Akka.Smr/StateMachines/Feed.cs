@@ -166,6 +166,9 @@ internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> C
     /// <summary>True if that snapshot replaces a diverged state, whose stored chunks may hold other events.</summary>
     public bool ReplacesDivergedState { get; init; }
 
+    /// <summary>True if one stored record may have several chunks. The replica sets it.</summary>
+    public bool AllowsBundles { get; init; }
+
     /// <summary>The group's <see cref="ForkHistory.OriginOf"/>, which the replica adds.</summary>
     public ulong Origin { get; init; }
 }

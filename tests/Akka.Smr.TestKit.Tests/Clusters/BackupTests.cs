@@ -52,12 +52,12 @@ public sealed class BackupTests : IDisposable
         var piece = paper.Step(BackupStep.Read, paper.Step(BackupStep.Read).Value).Value!;
         paper.Print(100);
         paper.TakeSnapshot("n1");
-        var (snapshots, chunks) = (Stored("-snap-"), Stored("-events"));
+        var (snapshots, chunks) = (Stored("-snap-"), Recovery.StoredChunks.On(world["n1"]).Count);
 
         world.RunFor(TimeSpan.FromSeconds(21));
 
         Assert.InRange(Stored("-snap-"), 1, snapshots - 1);
-        Assert.InRange(Stored("-events"), 1, chunks - 3);
+        Assert.InRange(Recovery.StoredChunks.On(world["n1"]).Count, 1, chunks - 3);
         Assert.Contains("backup.pin-timeout", paper.Step(BackupStep.Read, piece).Detail, StringComparison.Ordinal);
 
         int Stored(string kind) =>

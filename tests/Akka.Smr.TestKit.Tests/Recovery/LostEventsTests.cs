@@ -14,7 +14,7 @@ public sealed class LostEventsTests
     {
         List<string> lines = [];
         group.World.Trace.Logged = (_, line) => lines.Add(line);
-        group.Write("n1", 1, 20, Padding);
+        WriteUnbundled(group, 20);
         LoseChunks(group, "n1", from: 2, upTo: 16);
         LoseChunks(group, "n2", from: 2, upTo: 14);
         group.Crash("n3", "n4");
@@ -39,7 +39,7 @@ public sealed class LostEventsTests
     [Fact]
     public void Events_are_not_discarded_while_a_member_is_down() => Run(2, 3, group =>
     {
-        group.Write("n1", 1, 3, Padding);
+        WriteUnbundled(group, 3);
         LoseChunks(group, "n1", from: 1, upTo: 2);
         LoseChunks(group, "n2", from: 1, upTo: 2);
         group.Crash("n3");
@@ -52,6 +52,16 @@ public sealed class LostEventsTests
         group.AwaitStatus("n1", static status => status.MissingEvents == 0);
         Assert.Equal([1, 2, 3, 4], group.Events("n1", 4));
     });
+
+    /// <summary>Writes so slowly that each chunk gets its own record.</summary>
+    private static void WriteUnbundled(RecoveryWorld group, int count)
+    {
+        for (var number = 1; number <= count; number++)
+        {
+            group.Write("n1", number, 1, Padding);
+            group.World.RunFor(TimeSpan.FromSeconds(1.5));
+        }
+    }
 
     private static void LoseChunks(RecoveryWorld group, string node, int from, int upTo)
     {

@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Storage.Feeds;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
@@ -73,12 +72,7 @@ public sealed class RejoinedFeedTests
         Assert.Distinct(ChunksOn(sites, "e1"));
     });
 
-    private static List<long> ChunksOn(SiteWorld sites, string node)
-    {
-        var rows = sites.World[node].Disk.Snapshots.Rows;
-        var id = rows.Keys.Single(static key => key.EndsWith("-events", StringComparison.Ordinal));
-        return [.. rows.Of(id).Select(static row => ChunkStore.ChunkOf(row.Key))];
-    }
+    private static List<long> ChunksOn(SiteWorld sites, string node) => StoredChunks.On(sites.World[node]);
 
     private static void LoseEventsAndRejoin(SiteWorld sites)
     {

@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Tests.Snapshots;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
@@ -193,6 +195,83 @@ public sealed class FeedActorTests : SnapshotTest
         AwaitCondition(() => Script.RowsOf(Chunks).Count == trimmed.Closed.Count);
         Assert.Equal(Enumerable.Range((3 * EventsInChunk) + 1, 100 - (3 * EventsInChunk)), ReadAll(feed, ReadEvents.FromOldest));
     }
+
+    [Fact]
+    public void Bundled_chunks_follow_single_ones_and_are_read_after_a_restart_and_a_replay()
+    {
+        var (feed, single) = (Open(), Publish(FeedState.Empty, 40));
+        var bundled = Publish(single.State, 10 * EventsInChunk) with { AllowsBundles = true };
+        Store(feed, single);
+        Store(feed, bundled);
+        Assert.Equal(4, Saves());
+
+        Store(Open(), bundled);
+        Store(feed = Open(), bundled with { Closed = [], IsRestored = true });
+
+        Assert.Equal(Enumerable.Range(1, 200), ReadAll(feed, 0));
+        Assert.Equal(4, Saves());
+    }
+
+    [Fact]
+    public void Trim_inside_a_bundle_removes_exactly_the_trimmed_chunks_whichever_step_fails_first()
+    {
+        for (var step = 1; step <= 4; step++)
+        {
+            var update = Publish(FeedState.Empty, 100) with { AllowsBundles = true };
+            var trim = update with { State = update.State.Trim(3 * EventsInChunk), Closed = [] };
+            var feed = Open(member: step);
+            Store(feed, update);
+            FailChange(step);
+            Store(feed, trim);
+            FailChange(0);
+
+            Store(feed = Open(member: step), trim with { IsRestored = true });
+
+            Assert.Equal(Enumerable.Range(49, 52), ReadAll(feed, ReadEvents.FromOldest));
+            Assert.Equal(trim.State.Closed.Select(static chunk => chunk.Digest), StoredDigests(member: step));
+        }
+    }
+
+    [Fact]
+    public void Changed_chunks_replace_their_copies_in_a_bundle_whichever_step_fails_first()
+    {
+        var changed = Publish(Publish(FeedState.Empty, 40).State, 20, fill: 7);
+        var rest = Publish(changed.State, 40);
+        for (var step = 1; step <= 5; step++)
+        {
+            var feed = Open(member: step);
+            Store(feed, Publish(FeedState.Empty, 100) with { AllowsBundles = true });
+            FailChange(step);
+
+            feed.Tell(rest with { Closed = [.. changed.Closed, .. rest.Closed], AllowsBundles = true });
+            do
+                feed.Tell(new StoreChunks(Meta(1)));
+            while (Replica.FishForMessage(static message => message is ChunksStored) is ChunksStored { Failure: not null });
+
+            Assert.Equal(rest.State.Closed.Select(static chunk => chunk.Digest), StoredDigests(member: step));
+            Store(feed = Open(member: step), rest with { Closed = [], IsRestored = true });
+            Assert.Equal(Enumerable.Range(1, 100), ReadAll(feed, 0));
+        }
+    }
+
+    /// <summary>Fails one change. Akka deletes a failed save, which the stores of bundles never apply to a later attempt.</summary>
+    private void FailChange(int step)
+    {
+        StoreCall? failed = null;
+        Script.Rule = call =>
+        {
+            if (call.Operation == StoreOperation.Load)
+                return StoreFault.None;
+            failed = --step == 0 ? call : failed;
+            return step == 0 ? StoreFault.Fails
+                : step == -1 && failed?.Operation == StoreOperation.Save ? StoreFault.Loses : StoreFault.None;
+        };
+    }
+
+    private IEnumerable<ulong> StoredDigests(int member) => Script.RowsOf($"-a{member}{Chunks}")
+        .Select(static row => (SnapshotPiece)StorageEnvelope.Read(row.Snapshot))
+        .SelectMany(static piece => ChunkBundle.Read(piece) ?? [piece.Bytes])
+        .Select(static events => default(FeedChunk).Describing(events.Span).Digest);
 
     /// <summary>Creates a peer replica that serves the given feed.</summary>
     private TestProbe Peer(IActorRef feed)

@@ -10,6 +10,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Feeds;
 
@@ -20,12 +21,18 @@ namespace Akka.Smr.Replicas.Feeds;
 internal sealed class FeedActor : TimerActor
 {
     private const int MaxWaitingReaders = 4096;
-    private const int MaxCachedChunks = 8;
+
+    // The limit for the cache and for a bundle. The chunks that wait for their bundle are usually the cached ones.
+    private const int MaxChunks = 8;
+
+    // The log has the events of a chunk until it is stored, and a snapshot does not wait for this delay.
+    private static readonly TimeSpan FlushDelay = TimeSpan.FromSeconds(1);
 
     // Caps the wait that a reader requests, because the scheduler does not accept arbitrarily long delays.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     private readonly MessageCompressor _compressor = MessageCompressor.Of(Context.System);
+    private readonly int _maxChunks = (int)TableMemory.Of(Context.System).Scaled(MaxChunks);
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IActorRef _replica = Context.Parent;
@@ -91,6 +98,7 @@ internal sealed class FeedActor : TimerActor
             case PinChunks pin:
                 _pinnedFrom = pin.From;
                 DeleteTrimmed();
+                _chunks.Flush();
                 break;
             case PurgeFiles purge when _pinnedFrom < FirstChunk:
                 purge.Continue("A running backup reads its trimmed events.");
@@ -110,6 +118,9 @@ internal sealed class FeedActor : TimerActor
             case FetchAgain:
                 _fetcher.OnTimer();
                 break;
+            case Signal.Flush:
+                _chunks.Flush();
+                break;
             case Signal.RetryStore:
                 _chunks.Resume();
                 break;
@@ -123,6 +134,7 @@ internal sealed class FeedActor : TimerActor
     {
         var isTrimmed = update.State.First != _state.First;
         (_state, _origin) = (update.State, update.Origin);
+        _chunks.ChunksPerRecord = update.AllowsBundles ? _maxChunks : 1;
         DeleteTrimmed();
         if (update.ReplacesDivergedState)
         {
@@ -136,8 +148,11 @@ internal sealed class FeedActor : TimerActor
         {
             _unsaved[filled.Chunk.Number] = filled.Events;
             Cache(filled);
-            _chunks.Put(filled, () => _unsaved.Remove(filled.Chunk.Number));
+            _chunks.Append(filled, () => _unsaved.Remove(filled.Chunk.Number));
         }
+
+        if (_chunks.NeedsFlush && !Timers.IsTimerActive(Signal.Flush))
+            Timers.StartSingleTimer(Signal.Flush, FlushDelay);
 
         // Stop fetching chunks that were trimmed.
         if (isTrimmed)
@@ -255,7 +270,7 @@ internal sealed class FeedActor : TimerActor
     private void Cache(in FilledChunk filled)
     {
         _recent.Enqueue(filled);
-        if (_recent.Count > MaxCachedChunks)
+        if (_recent.Count > _maxChunks)
             _recent.Dequeue();
     }
 
@@ -349,6 +364,7 @@ internal sealed class FeedActor : TimerActor
 
     private enum Signal
     {
+        Flush,
         RetryStore,
     }
 }

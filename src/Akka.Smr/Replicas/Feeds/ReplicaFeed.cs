@@ -11,6 +11,7 @@ using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Feeds;
 
 namespace Akka.Smr.Replicas.Feeds;
 
@@ -34,6 +35,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
     private LogIndex _appliedUpTo;
     private int _uncounted;
     private long _lastMissing;
+    private bool? _takesBundles;
 
     // The state machine reports the end of a restore before the restored feed, so its report takes effect with the next applied entries.
     private bool _reportedAwaitsBackup;
@@ -91,6 +93,10 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         {
             if (update.IsRestored && _host.Health.Divergence is not null)
                 update = update with { ReplacesDivergedState = true };
+
+            // After a strict entry, no earlier version can open this storage.
+            if (applied.HasStrictEntries && (_takesBundles ??= ChunkBundle.FitsStoreOf(_host.Context.System, _host.Settings)))
+                update = update with { AllowsBundles = true };
             _unconfirmed.Enqueue((_reportedUpTo, _lastUpdateAt = applied.UpTo, update));
         }
 

@@ -24,13 +24,25 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     private readonly string _listId = ListOf(persistenceId);
     private readonly SortedSet<long> _missing = [];
-    private readonly Queue<Action<Action<string?>>> _jobs = [];
+    private readonly SerialJobs _jobs = new(failed);
+    private readonly ChunkRecords _records = new(store, persistenceId);
     private long _highest;
     private long _deletedBelow;
     private long _lists;
-    private bool _isBusy;
-    private bool _isPaused;
-    private bool _isLooping;
+    private bool _isDeletionDue;
+    private List<(FilledChunk Filled, Action Done)> _held = [];
+
+    // True if corrupt data has hidden the highest stored chunk. Bundles could then overlap.
+    private bool _mayHaveHigher;
+
+    // The chunks that a bundle has just stored, until their own jobs have run.
+    private HashSet<long> _bundled = [];
+
+    /// <summary>The number of chunks that <see cref="Append"/> collects for one record. Versions before 1.2.0 need one.</summary>
+    public int ChunksPerRecord { get; set; } = 1;
+
+    /// <summary>True if writes or a deletion wait for <see cref="Flush"/>.</summary>
+    public bool NeedsFlush => _held.Count > 0 || _isDeletionDue;
 
     /// <summary>The chunks that the feed refers to and that are not stored locally.</summary>
     public IReadOnlyCollection<long> Missing => _missing;
@@ -49,7 +61,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     /// <summary>Determines which chunks are stored. Later operations wait for this.</summary>
     public void Open() =>
-        Enqueue(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
+        Enqueue(done => _records.LoadHighest(long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
     {
         // Corrupt data gives no information, so all chunks count as missing and are fetched from other members.
         if ((highest.IsCorrupt ? null : highest.Failure) is { } unread)
@@ -65,6 +77,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
 
         _highest = list.IsCorrupt ? 0 : ChunkOf(highest.Number);
+        _mayHaveHigher = list.IsCorrupt || highest.IsCorrupt;
         _lists = Math.Max(list.Number, store.Hundredths);
         if (list.Found is SnapshotPiece piece)
             ReadList(piece.Bytes.Span);
@@ -135,13 +148,15 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Put(FilledChunk filled, Action done) => Enqueue(end =>
     {
         var number = filled.Chunk.Number;
-        var attempt = (number << AttemptBits) | (store.Hundredths & AttemptMask);
-        if (number < _deletedBelow)
+        var attempt = AttemptFor(number);
+        if (_bundled.Remove(number))
+            OnSaved(null);
+        else if (number < _deletedBelow)
             End(null);
         else if (number > _highest)
             Save(attempt);
         else
-            store.LoadHighest(persistenceId, LastNumberOf(number), OnLoaded);
+            _records.LoadHighest(LastNumberOf(number), OnLoaded);
 
         // The stored copy differs after a fork, or if an operator has accepted changed results.
         void OnLoaded(StoreOutcome stored)
@@ -157,17 +172,17 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
 
         // A purge would not find the old copy below the new one.
-        void Replace(long old) => store.Delete(persistenceId, old, outcome =>
+        void Replace(long old) => _records.Delete(old, outcome =>
         {
             attempt = Math.Clamp(old + 1, attempt, LastNumberOf(number));
             if (outcome.Failure is null)
-                store.LoadHighest(persistenceId, old - 1, OnLoaded);
+                _records.LoadHighest(old - 1, OnLoaded);
             else
                 End(outcome.Failure);
         });
 
         void Save(long sequenceNumber) =>
-            store.Save(persistenceId, sequenceNumber, new SnapshotPiece(filled.Events), outcome => OnSaved(outcome.Failure));
+            _records.Save(sequenceNumber, [filled.Events], outcome => OnSaved(outcome.Failure));
 
         void OnSaved(string? failure)
         {
@@ -191,6 +206,31 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
     });
 
+    /// <summary>Writes a chunk that was just closed, once a record is full or another operation follows.</summary>
+    public void Append(FilledChunk filled, Action done)
+    {
+        _held.Add((filled, done));
+        if (_held.Count >= ChunksPerRecord)
+            Flush();
+    }
+
+    /// <summary>Starts the deletion and the writes that are waiting.</summary>
+    public void Flush()
+    {
+        if (!NeedsFlush)
+            return;
+        var (held, deletes) = (_held, _isDeletionDue);
+        (_held, _isDeletionDue) = ([], false);
+
+        // If this fails, the next deletion covers these chunks too.
+        if (deletes)
+            Enqueue(done => _records.DeleteBelow(_deletedBelow, _ => done(null)));
+        if (held.Count > 1)
+            Enqueue(done => WriteBundle(held.ConvertAll(static one => one.Filled), done));
+        foreach (var (filled, done) in held)
+            Put(filled, done);
+    }
+
     /// <summary>Calls back when all earlier writes have completed.</summary>
     public void Await(Action done) => Enqueue(end =>
     {
@@ -200,7 +240,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     /// <summary>Reads the events of a chunk. The result is empty if they are missing or corrupt.</summary>
     public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) =>
-        store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
+        _records.LoadHighest(LastNumberOf(chunk.Number), outcome =>
     {
         var isStored = IsCopyOf(chunk, outcome);
         if (!isStored && (outcome.Failure is null || outcome.IsCorrupt) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
@@ -215,9 +255,11 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             return;
         _deletedBelow = number;
         _missing.RemoveWhere(missing => missing < number);
+        _isDeletionDue = true;
 
-        // If this fails, the next deletion covers these chunks too.
-        Enqueue(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
+        // A deletion may rewrite a bundle, so several are combined.
+        if (ChunksPerRecord == 1)
+            Flush();
     }
 
     /// <summary>
@@ -226,12 +268,12 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void DeleteAgain(FeedState feed, Action<string?> done) => Enqueue(end =>
     {
         var lastDeleted = long.MaxValue;
-        store.DeleteUpTo(persistenceId, LastNumberOf(Math.Max(_deletedBelow - 1, 0)), OnDeleted);
+        _records.DeleteBelow(_deletedBelow, OnDeleted);
 
         void OnDeleted(StoreOutcome outcome)
         {
             if (outcome.Failure is null && !feed.Gaps.IsEmpty && _highest >= feed.Open.Number)
-                store.LoadHighest(persistenceId, lastDeleted - 1, OnLoaded);
+                _records.LoadHighest(lastDeleted - 1, OnLoaded);
             else
                 End(outcome.Failure);
         }
@@ -241,7 +283,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             if (highest.Failure is null)
                 _highest = ChunkOf(highest.Number);
             if (ChunkOf(highest.Number) >= feed.Open.Number)
-                store.Delete(persistenceId, lastDeleted = highest.Number, OnDeleted);
+                _records.Delete(lastDeleted = highest.Number, OnDeleted);
             else
                 End(highest.Failure);
         }
@@ -255,11 +297,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Retries the failed operation after a pause.</summary>
-    public void Resume()
-    {
-        _isPaused = false;
-        Next();
-    }
+    public void Resume() => _jobs.Resume();
 
     /// <summary>Checks events against the length and digest of a chunk.</summary>
     public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) => chunk.Describing(events) == chunk;
@@ -268,7 +306,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
 
     private void MarkIfDifferent(FeedChunk chunk, Action<string?> done) =>
-        store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
+        _records.LoadHighest(LastNumberOf(chunk.Number), outcome =>
         {
             var failure = outcome.IsCorrupt ? null : outcome.Failure;
             if (failure is null && !IsCopyOf(chunk, outcome) && chunk.Number >= _deletedBelow)
@@ -304,38 +342,28 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     private void Enqueue(Action<Action<string?>> job)
     {
+        Flush();
         _jobs.Enqueue(job);
-        Next();
     }
 
-    /// <summary>Runs the jobs one at a time. Many complete synchronously, so this uses a loop to avoid deep recursion.</summary>
-    private void Next()
+    /// <summary>Writes chunks as one record if they are consecutive and new. Otherwise each is compared with its stored copy.</summary>
+    private void WriteBundle(List<FilledChunk> chunks, Action<string?> done)
     {
-        if (_isLooping)
+        var (first, last) = (chunks[0].Chunk.Number, chunks[^1].Chunk.Number);
+        if (_mayHaveHigher || first <= _highest || first < _deletedBelow
+            || chunks.Index().Any(one => one.Item.Chunk.Number != first + one.Index))
+        {
+            done(null);
             return;
-        _isLooping = true;
-        while (!_isBusy && !_isPaused && _jobs.TryPeek(out var job))
-        {
-            _isBusy = true;
-            job(End);
         }
 
-        _isLooping = false;
-
-        void End(string? failure)
+        _records.Save(AttemptFor(first), chunks.ConvertAll(static filled => filled.Events), outcome =>
         {
-            _isBusy = false;
-            if (failure is null)
-            {
-                _jobs.Dequeue();
-            }
-            else
-            {
-                _isPaused = true;
-                failed(failure);
-            }
-
-            Next();
-        }
+            if (outcome.Failure is null)
+                (_highest, _bundled) = (last, [.. chunks.Select(static filled => filled.Chunk.Number)]);
+            done(outcome.Failure);
+        });
     }
+
+    private long AttemptFor(long chunk) => (chunk << AttemptBits) | (store.Hundredths & AttemptMask);
 }
