@@ -208,7 +208,10 @@ internal static class RetryDecision
             ? Results.Unknown(
                 UnknownReason.TimedOut,
                 $"The command was sent more than once, and one attempt got no reply, so its outcome is unknown. "
-                + $"The last reply was: {detail}")
+                + $"The last reply was: {detail}") with
+            {
+                IsLastAttemptUnhandled = reason is SmrRejection.NotYetHandled or SmrRejection.NotHandled,
+            }
             : Results.Rejected(reason, detail, batch.LeaderName, batch.RetryAfter);
 
     /// <summary>

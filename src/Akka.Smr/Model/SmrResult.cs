@@ -49,6 +49,9 @@ public readonly record struct SmrResult<T>
     /// <summary>True for <see cref="UnknownReason.UnreadableReply"/> if the group no longer has the reply.</summary>
     internal bool IsReplyEvicted { get; init; }
 
+    /// <summary>True if the outcome is unknown because an attempt got no reply, and the group cannot handle the last attempt.</summary>
+    internal bool IsLastAttemptUnhandled { get; init; }
+
     /// <summary>Returns the members that apply to the outcome. The others have defaults that would mislead.</summary>
     public override string ToString()
     {

@@ -242,6 +242,18 @@ public sealed class ProxyComponentTests
         Assert.Equal(SmrOutcome.Unknown, RetryDecision.TimedOut(request, hasLeader: true, leader: null, TimeSpan.Zero).Outcome);
     }
 
+    [Fact]
+    public void Unsupported_command_with_an_unanswered_attempt_is_unknown_and_marked()
+    {
+        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), MessageKind.Command, caller: null) { Kind = RequestKind.OwnSession };
+        var reply = new Reply(1, ReplyKind.Invalid, default, RefusalReason.None, default) { IsUnsupportedByMember = true };
+        request.MarkPossiblyLogged();
+
+        RetryDecision.Decide(request, reply, new ReplyBatch([reply], null, null, TimeSpan.Zero), (_, _) => new Add(1), out var result);
+
+        Assert.Equal((SmrOutcome.Unknown, true), (result.Outcome, result.IsLastAttemptUnhandled));
+    }
+
     private static HandledType Declared<T>(bool isQuery) => new(HandledType.NameOf(typeof(T)), isQuery);
 
     [Theory]

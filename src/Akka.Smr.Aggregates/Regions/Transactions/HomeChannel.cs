@@ -17,10 +17,13 @@ namespace Akka.Smr.Aggregates.Regions.Transactions;
 /// </remarks>
 internal sealed class HomeChannel(ITransactionHost host, TransactionRequest request, AggregateAddress home)
 {
+    private const int MaxRepeatedClaims = 3;
+
     private readonly long _shape = request.Shape();
     private readonly Queue<AggregateAddress> _unclaimed = new();
     private RequestKey? _key = request.KeyAt(home);
     private long _number = 1;
+    private int _repeatedClaims;
 
     /// <summary>True if the outcome is stored under a key, and not in a client session.</summary>
     public bool UsesKey => _key is not null;
@@ -92,6 +95,11 @@ internal sealed class HomeChannel(ITransactionHost host, TransactionRequest requ
             else if (TryFallBack(result))
             {
                 proceed();
+            }
+            else if (result.IsLastAttemptUnhandled && _repeatedClaims++ < MaxRepeatedClaims)
+            {
+                // A claim is idempotent. A new request gets a definite answer, as the caller's own retry would.
+                Claim(proceed, end);
             }
             else if (result is { Outcome: SmrOutcome.Failed or SmrOutcome.Unknown, Unknown: not UnknownReason.UnreadableReply })
             {
