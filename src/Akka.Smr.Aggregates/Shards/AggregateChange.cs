@@ -120,15 +120,13 @@ internal sealed class AggregateChange(string id)
         writer.Int64(12, (int)Import);
         writer.Bytes(13, StartState.Span);
         writer.UInt64(14, Hashes.Summary);
-        writer.UInt64(300, Hashes.SummaryWithoutDefaults ?? 0);
         writer.Fixed64(410, Join(Hashes.Full));
         writer.Int64(100, Sequence > 0 ? Fork : 0);
         writer.Int64(420, Unpublished);
-        writer.UInt64(530, Hashes.FullSummaryShape);
-        writer.Fixed64(531, Join(Hashes.FullSummaries));
         writer.Int64(532, SnapshotId);
         foreach (var timer in UnstartedTimers ?? Enumerable.Empty<string>())
             writer.String(534, timer);
+        writer.Bytes(540, Hashes.Outline.Span);
         return writer.ToArray();
     }
 
@@ -189,20 +187,14 @@ internal sealed class AggregateChange(string id)
             case 14:
                 Hashes = Hashes with { Summary = (uint)reader.UInt64() };
                 break;
-            case 300:
-                Hashes = Hashes with { SummaryWithoutDefaults = (uint)reader.UInt64() };
-                break;
             case 100:
                 Fork = reader.Count();
                 break;
             case 420:
                 Unpublished = reader.Count();
                 break;
-            case 530:
-                Hashes = Hashes with { FullSummaryShape = (uint)reader.UInt64() };
-                break;
-            case 531:
-                Hashes = Hashes with { FullSummaries = Split(reader.Fixed64()) };
+            case 540:
+                Hashes = Hashes with { Outline = reader.Bytes() };
                 break;
             case 532:
                 SnapshotId = reader.Count();

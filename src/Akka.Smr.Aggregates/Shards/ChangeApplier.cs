@@ -63,7 +63,7 @@ internal sealed class ChangeApplier(
             var state = decided.Sequence == 0
                 ? states.StateOf(before)
                 : states.RunEventHandlers(states.StartOfEvents(decided, before), events);
-            if (verifies && decided.Hashes.Sample != default)
+            if (verifies)
                 Verify(decided, events, state);
             return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
         }

@@ -142,7 +142,7 @@ internal sealed class ShardDecider(
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
             for (var i = 0; i < events.Length; i++)
                 writer.Publish(++change.Sequence, (bodies[i], events[i]), apply.UtcNow, isLast: decision.IsEnd && i == events.Length - 1);
-            change.Hashes = states.Hasher.Of(state);
+            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
         }
 
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
@@ -188,7 +188,7 @@ internal sealed class ShardDecider(
                 writer.Publish(sequence, read, at, isLast: false);
             (change.Sequence, change.SnapshotId) = (batch.Sequence, batch.SnapshotId);
             change.UnstartedTimers = import.IsComplete ? null : turn.Metadata.Timers;
-            change.Hashes = states.Hasher.Of(state);
+            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);
         }

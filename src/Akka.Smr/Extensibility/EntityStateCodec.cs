@@ -77,7 +77,7 @@ internal sealed class EntityStateCodec(Akka.Serialization.Serialization serializ
         if (StateHasher.AreEqual(one, other))
             return false;
         var hasher = new StateHasher(type, serialization, _losses);
-        return hasher.Of(one) != hasher.Of(other);
+        return hasher.Of(one).Full != hasher.Of(other).Full;
     }
 
     /// <summary>Describes what the initial state of a class loses in serialization; null if nothing.</summary>

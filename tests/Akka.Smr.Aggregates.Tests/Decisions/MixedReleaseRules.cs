@@ -52,6 +52,7 @@ public sealed class MixedReleaseRules : IDisposable
         {
             var shard = new LoggedShard(_system, Props.Create<Street>(factor), 1);
             shard.Apply(EntryKind.DecisionsOn, []);
+            shard.Apply(EntryKind.AllUpgraded, []);
             return shard;
         }
     }

@@ -186,7 +186,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 TimerAnswers = Bytes("true"),
                 Import = AggregateChange.ImportStage.Complete,
                 StartState = Bytes("init"),
-                Hashes = new((1, 0), 7, 8, (0, 9), 12, (0, 13)),
+                Hashes = new((1, 0), 7, (0, 9), new byte[] { 1 }),
                 SnapshotId = 14,
                 UnstartedTimers = ["u"],
                 Fork = 10,
@@ -197,8 +197,8 @@ internal sealed class CodecSamples(ActorSystem system)
             'id': 'a', 'fired_timer': 'f', 'answers_effect': true, 'sequence': 3, 'created_at_index': 4, 'events': ['body'],
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
-            'summary_without_defaults': 8, 'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'full_summary_shape': 12,
-            'full_summaries': 13, 'snapshot_id': 14, 'unstarted_timers': ['u']
+            'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'outline': 'AQ==',
+            'snapshot_id': 14, 'unstarted_timers': ['u']
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };

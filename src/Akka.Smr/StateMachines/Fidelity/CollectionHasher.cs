@@ -8,17 +8,29 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// Hashes the items of a collection for a <see cref="FullFingerprint"/>. It divides a large collection into parts that its next version
 /// will share: the subtrees of an immutable collection, or runs of items in any other.
 /// </summary>
-internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
+internal sealed class CollectionHasher(FullFingerprint values, HashCache cache, ColumnCells cells)
 {
     private const int MinDividedItems = 64;
     private const int MeanRunLength = 128;
 
-    public ItemsHash Hash(object collection, TypeModel model, TypeModel item, int depth)
+    public ContentHash Hash(object collection, TypeModel model, Column column, int depth)
     {
-        if (model.Collection.ItemType == typeof(byte) && BytesOf(collection) is { IsEmpty: false } bytes)
+        var (start, hash) = (cells.Count, HashItems(collection, model, column.Items, depth));
+        cells.Seal(start);
+        return hash.Sum;
+    }
+
+    // Only the declared type promises an order, because a serializer may replace the collection with any other that fits it.
+    private static bool IsOrdered(Column item) => item.Parent!.Kind == ColumnKind.Ordered;
+
+    private ItemsHash HashItems(object collection, TypeModel model, Column item, int depth)
+    {
+        if (model.Collection.ItemType == typeof(byte) && item.Outer is null && BytesOf(collection) is { IsEmpty: false } bytes)
         {
             cache.Position += bytes.Length / FullFingerprint.UnitsPerValue;
-            return ItemsHash.Of(bytes);
+            var all = ItemsHash.Of(bytes, IsOrdered(item));
+            cells.Add(new ColumnCells.Cell(item, all.Sum.Exact, ColumnMarks.NonZero));
+            return all;
         }
 
         if (model.Collection.Count(collection) is >= MinDividedItems and var count)
@@ -30,9 +42,13 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
                 return HashRuns(list, item, depth);
         }
 
-        var hash = ItemsHash.Empty;
+        var (hash, firstCell) = (ItemsHash.Empty, cells.Count);
         foreach (var one in model.Collection.Items(collection))
-            hash = hash.Concat(ItemsHash.Of(values.Hash(one, item)));
+        {
+            hash = Append(hash, one, item);
+            cells.MergeIfMany(firstCell);
+        }
+
         return hash;
     }
 
@@ -49,37 +65,49 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
     // The items choose where runs start, and not their indexes, so an insertion or a removal changes only one run.
     private static bool StartsRun(object? item) => item is not null && RuntimeHelpers.GetHashCode(item) % MeanRunLength == 0;
 
-    private ItemsHash HashTree(object? node, ImmutableTree tree, TypeModel item, int depth)
+    private ItemsHash Append(in ItemsHash before, object? value, Column item) =>
+        Concat(before, cells.Count, ItemsHash.Of(values.Hash(value, item), IsOrdered(item)));
+
+    /// <summary>Appends items whose cells start at an index. Each column is a polynomial like that of the whole items.</summary>
+    private ItemsHash Concat(in ItemsHash before, int firstCell, in ItemsHash next)
+    {
+        if (before.Power != 1)
+            cells.Multiply(firstCell, before.Power);
+        return before.Concat(next);
+    }
+
+    private ItemsHash HashTree(object? node, ImmutableTree tree, Column item, int depth)
     {
         if (node is null || tree.Left.Get(node) is not { } left)
             return ItemsHash.Empty;
         if (cache.Find(node, item, depth) is { } known)
             return known.Hash;
         var scope = cache.Begin(depth);
-        var hash = HashTree(left, tree, item, depth).Concat(ItemsHash.Of(values.Hash(tree.Item(node), item)));
+        var hash = Append(HashTree(left, tree, item, depth), tree.Item(node), item);
         if (tree.Collisions is { } collisions)
-            hash = hash.Concat(HashTree(collisions.Root(node), collisions, item, depth));
-        hash = hash.Concat(HashTree(tree.Right.Get(node), tree, item, depth));
+            hash = Concat(hash, cells.Count, HashTree(collisions.Root(node), collisions, item, depth));
+        hash = Concat(hash, cells.Count, HashTree(tree.Right.Get(node), tree, item, depth));
         cache.End(scope, node, item, hash);
         return hash;
     }
 
-    private ItemsHash HashRuns(ItemBuffer list, TypeModel item, int depth)
+    private ItemsHash HashRuns(ItemBuffer list, Column item, int depth)
     {
         var hash = ItemsHash.Empty;
         for (var (next, count) = (0, list.Count); next < count;)
         {
-            var (start, isRun) = (next, StartsRun(list.IdentityAt(next)));
+            var (start, firstCell, isRun) = (next, cells.Count, StartsRun(list.IdentityAt(next)));
             if (isRun && cache.FindRun(list, start, item, depth) is { } known)
             {
-                (hash, next) = (hash.Concat(known.Hash), next + known.Run!.Length);
+                (hash, next) = (Concat(hash, firstCell, known.Hash), next + known.Run!.Length);
                 continue;
             }
 
             var (scope, run) = (cache.Begin(depth), ItemsHash.Empty);
             do
             {
-                run = run.Concat(ItemsHash.Of(values.Hash(list[next++], item)));
+                run = Append(run, list[next++], item);
+                cells.MergeIfMany(firstCell);
             }
             while (next < count && !StartsRun(list.IdentityAt(next)));
 
@@ -88,7 +116,8 @@ internal sealed class CollectionHasher(FullFingerprint values, HashCache cache)
                 cache.EndRun(scope, list, start, next, item, run);
             else
                 cache.End(scope, part: null, item, run);
-            hash = hash.Concat(run);
+            hash = Concat(hash, firstCell, run);
+            cells.Merge(firstCell);
         }
 
         return hash;

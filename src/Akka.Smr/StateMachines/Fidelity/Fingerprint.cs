@@ -27,17 +27,12 @@ internal static class Fingerprint
     /// The type as which the state is declared. It matters only for a state that is itself a collection, which is otherwise treated as
     /// unordered. All replicas must pass the same type.
     /// </param>
-    public static (uint Shape, uint Value) Of(object? state, Type? declared = null) => Of(state, declared, out _);
-
-    /// <summary>Also tells whether the result or the summary leaves out content that a <see cref="FullFingerprint"/> covers.</summary>
-    public static (uint Shape, uint Value) Of(object? state, Type? declared, out bool isSample)
+    public static (uint Shape, uint Value) Of(object? state, Type? declared = null)
     {
-        isSample = false;
         try
         {
             var walk = new Walk(tracksShape: true);
             var value = walk.Hash(state, declared is null ? Undeclared : TypeModel.Of(declared), Budget, 0);
-            isSample = walk.IsSample;
             return (Fold(walk.Shape + 1), Fold(value));
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
@@ -102,7 +97,7 @@ internal static class Fingerprint
         : BitConverter.DoubleToUInt64Bits(number);
 
     // The whole part and the first 18 decimal places, neither of which depends on the scale.
-    public static ulong OfDecimal(decimal number)
+    private static ulong OfDecimal(decimal number)
     {
         var whole = decimal.Truncate(number);
         return (ulong)(Int128)whole + Mix((ulong)(long)((number - whole) * 1_000_000_000_000_000_000m));
@@ -127,26 +122,18 @@ internal static class Fingerprint
         /// <summary>The sum of the shapes of the visited types and of all types that they declare.</summary>
         public ulong Shape { get; private set; }
 
-        public bool IsSample { get; private set; }
-
         public ulong Hash(object? value, TypeModel declared, int budget, int depth)
         {
             if (value is null || declared.Kind is TypeKind.Handle or TypeKind.Service)
-            {
-                IsSample |= value is not null;
                 return 0;
-            }
-
             var model = declared.For(value);
             if (model.Kind == TypeKind.Scalar)
             {
                 if (value is Enum)
                     Include(model);
-                IsSample |= value is string { Length: > MaxCharacters } || ScalarContent.ExceedsSample(value);
                 return OfScalar(value);
             }
 
-            IsSample |= budget == 0 || depth >= FingerprintSummary.MaxDepth || model.Kind != TypeKind.Composite || model != declared;
             if (budget == 0 || depth == MaxDepth)
                 return 0;
             if (model.Kind == TypeKind.Collection)
@@ -154,16 +141,8 @@ internal static class Fingerprint
 
             Include(model);
             var (plan, hash) = (model.FingerprintPlan, 0UL);
-            IsSample |= tracksShape && (plan.StoredFields is not [] || (plan.Members is [] && !plan.HasShape));
             foreach (var member in plan.Members)
-            {
-                var next = Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1);
-
-                // Null and zero have the same hash. The model of a nullable value type is that of its underlying type.
-                IsSample |= next == 0 && (member.Model.Kind == TypeKind.Composite || member.Model.Type != member.Type);
-                hash = Append(hash, next);
-            }
-
+                hash = Append(hash, Hash(member.Get(value), member.Model, budget / Math.Max(plan.Branches, 1), depth + 1));
             return hash;
         }
 

@@ -39,6 +39,9 @@ internal sealed class FingerprintPlan
     /// <summary>The public members that a collection class has besides its items, for a <see cref="FullFingerprint"/>.</summary>
     public StateMember[] BesideItems => field ??= [.. _model.Content.Where(static member => member.IsPublic && !IsHashCode(member))];
 
+    /// <summary>True for a library's type whose content only its serializer knows.</summary>
+    public bool IsOpaque => !HasShape && Members is [] && StoredFields is [];
+
     /// <summary>The number of covered members that are declared as objects or collections. They divide the budget.</summary>
     public int Branches { get; }
 

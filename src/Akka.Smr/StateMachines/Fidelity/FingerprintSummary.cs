@@ -11,7 +11,7 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// </summary>
 internal static class FingerprintSummary
 {
-    public const int MaxDepth = 3;
+    private const int MaxDepth = 3;
 
     // For each type, the hashes that its members have when stored data lacks them; null if the type declares a dropped member.
     private static readonly ConcurrentDictionary<TypeModel, ulong[]?> Blanks = new();
@@ -74,11 +74,11 @@ internal static class FingerprintSummary
     }
 
     /// <summary>Creates an instance as a deserializer does for data without members; null if that is not possible.</summary>
-    public static object? CreateBlank(Type type, bool hasDefaults, BindingFlags access = BindingFlags.Public)
+    private static object? CreateBlank(Type type, bool hasDefaults)
     {
         try
         {
-            return type.GetConstructors(BindingFlags.Instance | access).MinBy(static one => one.GetParameters().Length) is { } simplest
+            return type.GetConstructors().MinBy(static one => one.GetParameters().Length) is { } simplest
                 ? simplest.Invoke(Array.ConvertAll(simplest.GetParameters(), one => hasDefaults ? DeclaredDefaults.Of(one) : null))
                 : null;
         }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Newtonsoft.Json;
@@ -6,9 +5,9 @@ using Newtonsoft.Json;
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Hashes what a <see cref="Fingerprint"/> only samples or leaves out: all items, all text, library values and stored private fields. It
-/// does not visit the immutable parts that it has hashed in an earlier state. The result is stored in the log: the algorithm, which
-/// docs/internals/formats.md describes, must never change. An instance is not thread-safe.
+/// Hashes a whole state in one walk, both exactly and by <see cref="Column"/>. It does not visit the immutable parts that it has hashed in
+/// an earlier state. The results are stored in the log: the algorithm, which docs/internals/formats.md describes, must never change. An
+/// instance is not thread-safe.
 /// </summary>
 internal sealed class FullFingerprint
 {
@@ -18,12 +17,13 @@ internal sealed class FullFingerprint
     private const int MaxUncachedCharacters = 2048;
     private const int MaxPathsInCycle = 16;
 
-    private static readonly TypeModel Undeclared = TypeModel.Of(typeof(object));
-    private static readonly ContentHash Null = new(Fingerprint.OfText("null"), 0, 0);
+    private static readonly ContentHash Null = new(Fingerprint.OfText("null"), 0);
 
     private readonly JsonSerializer? _json;
     private readonly bool _isLossless;
-    private readonly HashedTypes _types = new();
+    private readonly HashedTypes _types;
+    private readonly ColumnCells _cells = new();
+    private readonly Dictionary<Type, Column> _roots = [];
     private readonly HashCache _cache;
     private readonly CollectionHasher _collections;
     private readonly List<object> _ancestors = [];
@@ -32,48 +32,55 @@ internal sealed class FullFingerprint
     private Dictionary<object, int>? _paths;
 
     // Dense cycles have exponentially many paths. A second walk then follows cycles to the maximum depth, once for each object and depth.
-    private Dictionary<object, Dictionary<(TypeModel, int), ContentHash>>? _unrolled;
+    private Dictionary<object, Dictionary<(Column, int), (ContentHash Hash, ColumnCells.Cell[] Cells)>>? _unrolled;
     private bool _hasTooManyPaths;
+    private Column? _root;
+    private uint _method;
 
     /// <summary>Initializes a hasher for the states of one state machine.</summary>
     /// <param name="json">The serializer of the states; null if it is not the JSON serializer.</param>
     /// <param name="isLossless">False if some replicas may have lost comparers or other private content in a snapshot.</param>
     public FullFingerprint(JsonSerializer? json, bool isLossless)
     {
-        (_json, _isLossless, _cache) = (json, isLossless, new HashCache(_types));
-        _collections = new CollectionHasher(this, _cache);
+        (_json, _isLossless, _types) = (json, isLossless, new HashedTypes(json));
+        _cache = new HashCache(_types, _cells);
+        _collections = new CollectionHasher(this, _cache, _cells);
     }
 
     /// <summary>A measure of the work that the last state took, in values.</summary>
     public long Work => _cache.Position - _cache.WalkStart;
 
-    // Blank instances are hashed separately, because they are not part of the state, and need no summary.
-    private FullFingerprint BlankHasher => field ??= new FullFingerprint(_json, _isLossless) { IsForBlanks = true };
+    public bool IsJson => _json is not null;
 
-    private bool IsForBlanks { get; init; }
+    private FullFingerprint Separate => field ??= new FullFingerprint(_json, _isLossless) { IsSeparate = true };
+
+    private bool IsSeparate { get; init; }
 
     /// <summary>
-    /// Returns the hashes of a state. Two exact hashes are comparable if the shapes are equal, and two summaries if the summary shapes are.
-    /// All are 0 if one of the application's collections throws when it is read.
+    /// Returns the hashes of a state. Two exact hashes are comparable if the shapes are equal. All are 0 if one of the application's
+    /// collections throws when it is read.
     /// </summary>
-    public (ulong Shape, ulong SummaryShape, ContentHash Content) Of(object? state, Type declared)
+    public (ulong Shape, ContentHash Content) Of(object? state, Type declared)
     {
         try
         {
+            _root = _root?.Declared.Type == declared ? _root : RootOf(declared);
             _cache.BeginWalk();
-            var content = Hash(state, TypeModel.Of(declared));
+            _cells.Clear();
+            var content = Hash(state, _root);
             if (_hasTooManyPaths)
             {
                 (_hasTooManyPaths, _unrolled) = (false, new(ReferenceEqualityComparer.Instance));
-                content = Hash(state, TypeModel.Of(declared));
+                _cells.Clear();
+                content = Hash(state, _root);
             }
 
-            var (shape, summaryShape) = _types.ShapesAfter(_cache.WalkStart);
-            var method = 2UL + (_isLossless ? 1UL : 0) + (_unrolled is null ? 0 : 2UL);
-            return (shape + method, summaryShape + method, content);
+            _method = 6U + (_isLossless ? 1U : 0) + (_unrolled is null ? 0 : 2U);
+            return (_types.ShapeAfter(_cache.WalkStart) + _root.Tree.RootShape + _method, content);
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
+            _root = null;
             return default;
         }
         finally
@@ -83,51 +90,112 @@ internal sealed class FullFingerprint
         }
     }
 
-    /// <summary>Hashes a value inside the state that is being hashed.</summary>
-    public ContentHash Hash(object? value, TypeModel declared)
+    /// <summary>Returns the <see cref="StateOutline"/> of the last state; empty if it has no hashes or too many columns.</summary>
+    public byte[] Outline() => _root is { Tree.IsTooLarge: false } ? StateOutline.Encode(_root, _method, _cells) : [];
+
+    /// <summary>Returns true if the last state differs from one of other types.</summary>
+    public bool Differs(ReadOnlySpan<byte> outline) => Outline() is [_, ..] own
+        && new OutlineComparison(_types.IsDeclared).Differs(StateOutline.Decode(outline), StateOutline.Decode(own));
+
+    /// <summary>Hashes a value that is not part of the state that is being hashed.</summary>
+    public ContentHash HashSeparately(object? value, Type declared) => Separate.Of(value, declared).Content;
+
+    /// <summary>Hashes a value inside the state that is being hashed. The last cell that it adds is that of the value's column.</summary>
+    public ContentHash Hash(object? value, Column column)
     {
         _cache.Position++;
         if (value is null)
-            return _isLossless && KeepsNull(declared) ? Null : default;
-        if (value is string { Length: <= MaxUncachedCharacters } text)
-            return HashText(text);
-        var model = declared.For(value);
-        if (model.Kind == TypeKind.Scalar && value is not string)
-            return value is Enum named ? ScalarContent.OfEnum(named, Meet(model)) : ScalarContent.Of(value);
+        {
+            var none = _isLossless && column.KeepsNull ? Null : default;
+            return Add(column, column.Kind >= ColumnKind.Enum ? none.Exact : 0, none);
+        }
 
+        if (column.Outer is { } outer)
+        {
+            var (start, inner) = (_cells.Count, Hash(value, outer));
+            _cells.Multiply(start, Fingerprint.Mix(column.Name + 1));
+            _cells.Seal(start);
+            _cells.Add(column, 0, ColumnMarks.NonZero);
+            return inner;
+        }
+
+        if (value is string { Length: <= MaxUncachedCharacters } text)
+            return AddScalar(column, HashText(text));
+        var model = column.Declared.For(value);
+        if (model.Kind == TypeKind.Scalar)
+        {
+            return value is Enum named
+                ? AddEnum(column, named, Meet(model, column))
+                : AddScalar(column, value is string ? FindOrHash(value, model, column) : ScalarContent.Of(value));
+        }
+
+        var hash = FindOrHash(value, model, column);
+        var own = column.Kind == ColumnKind.Unordered ? hash.Named : column.Kind != ColumnKind.Ordered && Exists(hash) ? 1UL : 0;
+        return Add(column, own, hash);
+    }
+
+    private bool Exists(in ContentHash hash) => _isLossless && hash.Named != 0;
+
+    private ContentHash Add(Column column, ulong own, in ContentHash hash)
+    {
+        _cells.Add(column, own, hash.Named == 0 ? ColumnMarks.None : ColumnMarks.NonZero);
+        return hash;
+    }
+
+    private ContentHash AddScalar(Column column, in ContentHash hash) => column.Kind == ColumnKind.Other
+        ? Add(column, _isLossless ? 1UL : 0, Add(column.Detail(shape: 0), hash.Exact, hash))
+        : Add(column, hash.Exact, hash);
+
+    private ContentHash AddSubtype(Column subtype, in ContentHash hash)
+    {
+        var isRenamable = subtype.IsConverted || _types.AllowsUndeclaredRenames;
+        _cells.Add(subtype, 1, ColumnMarks.NonZero | (isRenamable ? ColumnMarks.Renamable : ColumnMarks.None));
+        return hash;
+    }
+
+    // An enum that is declared as object may be read back as a number.
+    private ContentHash AddEnum(Column column, Enum value, HashedType type)
+    {
+        var number = Fingerprint.OfScalar(value);
+        var (name, isStable) = type.NameOf(value, number);
+        isStable &= column is { Kind: ColumnKind.Enum, IsConverted: false };
+        _cells.Add(column.Numbers, number);
+        _cells.Add(column, name, ColumnMarks.NonZero | (isStable ? ColumnMarks.None : ColumnMarks.Renamable));
+        return new ContentHash(number, name);
+    }
+
+    private ContentHash FindOrHash(object value, TypeModel model, Column column)
+    {
         if (_hasTooManyPaths || _ancestors.Count == HashCache.MaxDepth || (_unrolled is null && IsAncestor(value)))
         {
             _cache.MarkCut();
             return default;
         }
 
-        if (_cache.Find(value, declared, _ancestors.Count) is { } known)
+        if (_cache.Find(value, column, _ancestors.Count) is { } known)
             return known.Hash.Sum;
-        return _unrolled is null ? HashPart(value, model, declared) : HashUnrolled(value, model, declared);
+        return _unrolled is null ? HashPart(value, model, column) : HashUnrolled(value, model, column);
     }
 
-    // A null may be read back as an empty text or collection.
-    private static bool KeepsNull(TypeModel declared) =>
-        declared.Kind == TypeKind.Scalar ? declared.Type.IsValueType : declared.FingerprintPlan.HasShape;
-
-    private ContentHash HashUnrolled(object value, TypeModel model, TypeModel declared)
+    private ContentHash HashUnrolled(object value, TypeModel model, Column column)
     {
-        var byDepth = CollectionsMarshal.GetValueRefOrAddDefault(_unrolled!, value, out _) ??= [];
-        if (!byDepth.TryGetValue((declared, _ancestors.Count), out var hash))
-            return byDepth[(declared, _ancestors.Count)] = HashPart(value, model, declared);
+        var (byDepth, start) = (CollectionsMarshal.GetValueRefOrAddDefault(_unrolled!, value, out _) ??= [], _cells.Count);
+        if (!byDepth.TryGetValue((column, _ancestors.Count), out var known))
+            return (byDepth[(column, _ancestors.Count)] = (HashPart(value, model, column), _cells.Merge(start).ToArray())).Hash;
         _cache.MarkCut();
-        return hash;
+        _cells.Add(known.Cells);
+        return known.Hash;
     }
 
-    private ContentHash HashPart(object value, TypeModel model, TypeModel declared)
+    private ContentHash HashPart(object value, TypeModel model, Column column)
     {
         // A struct is read into a new box, so it changes only with its owner.
-        var (scope, hasIdentity) = (_cache.Begin(_ancestors.Count), !declared.Type.IsValueType);
+        var (scope, hasIdentity) = (_cache.Begin(_ancestors.Count), !column.Declared.Type.IsValueType);
         if (model.CopyPlan is { IsImmutable: false, IsImmutableCollection: false } plan
             && (model.Kind != TypeKind.Composite ? hasIdentity || plan.Fields is not [] : hasIdentity && plan.HasWritableFields))
             _cache.MarkMutable();
         var mutableAt = _cache.MutableAt;
-        var hash = HashContent(value, model, declared);
+        var hash = HashContent(value, model, column);
 
         // The stored form of an immutable value consists of temporary, mutable objects.
         if (model.CopyPlan.IsImmutable)
@@ -138,34 +206,27 @@ internal sealed class FullFingerprint
             _hasTooManyPaths |= ++CollectionsMarshal.GetValueRefOrAddDefault(_paths, value, out _) > MaxPathsInCycle;
         }
 
-        _cache.End(scope, hasIdentity ? value : null, declared, ItemsHash.Empty with { Sum = hash });
+        _cache.End(scope, hasIdentity ? value : null, column, ItemsHash.Empty with { Sum = hash });
         return hash;
     }
 
-    private ContentHash HashContent(object value, TypeModel model, TypeModel declared)
+    private ContentHash HashContent(object value, TypeModel model, Column column)
     {
         if (value is string text)
             return HashText(text);
         if (model.Kind is TypeKind.LibraryValue or TypeKind.Handle or TypeKind.Service && DocumentContent.AppliesTo(value))
         {
             var (content, declaration) = DocumentContent.Of(value);
-            return Hash(content, declaration);
+            return HashAsOneValue(content, declaration, column.Detail(shape: 0));
         }
 
-        // A system that cannot reach an address reads its refs as dead letters, so its states are not comparable with those of others.
-        if (value is DeadLetterActorRef)
-            Meet(TypeModel.Of(typeof(DeadLetterActorRef))).StoredFormShape = Fingerprint.OfText(nameof(DeadLetterActorRef));
-
-        // Other replicas may still know a renamed type by its former name.
-        if (value is Type named && named.IsDefined(typeof(FormerNameAttribute), inherit: false))
-            Meet(TypeModel.Of(named));
-        if (model.Kind is TypeKind.Handle or TypeKind.Service || declared.Kind == TypeKind.Service)
-            return HashText(LibraryContent.OfHandle(value));
+        if (value is Exception)
+            return HashException(model, column);
+        if (model.Kind is TypeKind.Handle or TypeKind.Service || column.Declared.Kind == TypeKind.Service)
+            return HashHandle(value, column);
 
         _ancestors.Add(value);
-        var hash = model.Kind == TypeKind.Collection
-            ? HashItems(value, model, declared.Kind == TypeKind.Collection ? declared.Collection : null, model == declared)
-            : HashMembers(value, Meet(model), isSubtype: model != declared);
+        var hash = model.Kind == TypeKind.Collection ? HashItems(value, model, column) : HashObject(value, Meet(model, column), column);
         _ancestors.RemoveAt(_ancestors.Count - 1);
         return hash;
     }
@@ -176,92 +237,113 @@ internal sealed class FullFingerprint
         return ScalarContent.OfText(text);
     }
 
-    // Only the declared type promises an order, because a serializer may replace the collection with any other that fits it.
-    private ContentHash HashItems(object collection, TypeModel model, CollectionModel? declared, bool isDeclaredType)
+    // Only the class survives serialization, and a converter need not keep even that.
+    private ContentHash HashException(TypeModel model, Column column)
     {
-        var items = _collections.Hash(collection, model, declared?.Item ?? Undeclared, _ancestors.Count);
-        var exact = declared is { Order: not ItemOrder.None } ? items.Ordered : items.Sum.Exact;
+        var subtype = column.Subtype(_types.Of(model), _types);
+        if (!_isLossless || subtype.IsConverted)
+        {
+            _cells.Add(new ColumnCells.Cell(column, 0, ColumnMarks.Renamable));
+            return default;
+        }
+
+        Meet(model, column).StoredFormShape = subtype.TypeName;
+        return model == column.Declared ? ContentHash.Of(1) : AddSubtype(subtype, ContentHash.Of(subtype.Name));
+    }
+
+    private ContentHash HashHandle(object handle, Column column)
+    {
+        var hash = HashText(LibraryContent.OfHandle(handle));
+        Add(column.Detail(shape: 0), hash.Exact, hash);
+
+        // A system that cannot reach an address reads its refs as dead letters. Other replicas may know a type by its former name.
+        if (handle is DeadLetterActorRef || (handle is Type named && named.IsDefined(typeof(FormerNameAttribute), inherit: false)))
+        {
+            var type = Meet(TypeModel.Of(handle as Type ?? typeof(DeadLetterActorRef)), column);
+            if (handle is not Type)
+                type.StoredFormShape = Fingerprint.OfText(nameof(DeadLetterActorRef));
+            _cells.MarkLast(ColumnMarks.Renamable);
+        }
+
+        return hash;
+    }
+
+    private ContentHash HashItems(object collection, TypeModel model, Column column)
+    {
+        var hash = _collections.Hash(collection, model, column, _ancestors.Count);
 
         // An empty collection may have been read back from a null.
-        if (_isLossless && model.Collection.IsSet && items != ItemsHash.Empty)
-            exact += Fingerprint.OfText(LibraryContent.OfComparer(model.Collection.CustomComparer(collection)));
-        if (_isLossless && isDeclaredType && model.FingerprintPlan.BesideItems is [_, ..] members)
+        if (_isLossless && model.Collection.IsSet && hash != default)
         {
-            if (Meet(model) is { StoredFormShape: 0 } type)
-                type.StoredFormShape = HashedType.ShapeOf(members);
-            foreach (var member in members)
-                exact = Fingerprint.Append(exact, Hash(member.Get(collection), member.Model).Exact);
+            var comparer = Fingerprint.OfText(LibraryContent.OfComparer(model.Collection.CustomComparer(collection)));
+            hash += Add(column.Detail(shape: 0), comparer, new ContentHash(comparer, 0));
         }
 
-        return items.Sum with { Exact = exact };
+        if (!_isLossless || model != column.Declared || model.FingerprintPlan.BesideItems is [])
+            return hash;
+        if (Meet(model, column) is { StoredFormShape: 0 } type)
+            type.StoredFormShape = HashedType.ShapeOf(model.FingerprintPlan.BesideItems);
+        return HashMembers(collection, column, hash);
     }
 
-    private ContentHash HashMembers(object owner, HashedType type, bool isSubtype)
+    private ContentHash HashObject(object value, HashedType type, Column column)
     {
-        if (type.Members is [] && !type.Model.FingerprintPlan.HasShape)
-            return HashStoredForm(owner, type);
-        var blanks = type.Blanks ??= BlanksOf(type);
-        var (exact, summary, withoutDefaults) = ContentHash.Of(isSubtype ? type.Name : 0);
-        for (var i = 0; i < type.Members.Length; i++)
-        {
-            var member = type.Members[i];
-            var hash = Hash(member.Get(owner), member.Model);
-            exact = Fingerprint.Append(exact, hash.Exact);
-            var (unset, byDefault) = blanks[i];
-            if (hash.Exact == unset.Exact)
-                continue;
-            summary += Summarize(hash.Summary, unset.Summary);
-            withoutDefaults += hash.Exact == byDefault.Exact ? 0 : Summarize(hash.WithoutDefaults, unset.WithoutDefaults);
-        }
-
-        return new ContentHash(exact, summary, withoutDefaults);
-
-        // A zero counts if the member's initializer gives another value.
-        static ulong Summarize(ulong value, ulong unset) => Fingerprint.Mix(value == 0 && unset != 0 ? Fingerprint.Mix(1) : value);
+        if (type.IsOpaque)
+            return HashStoredForm(value, type, column);
+        if (type.Model == column.Declared)
+            return HashMembers(value, column, new ContentHash(0, _isLossless ? 1UL : 0));
+        var subtype = column.Subtype(type, _types);
+        return AddSubtype(subtype, HashMembers(value, subtype, new ContentHash(type.Name, subtype.Name)));
     }
 
-    private ContentHash HashStoredForm(object value, HashedType type)
+    private ContentHash HashMembers(object owner, Column column, ContentHash start)
+    {
+        var ((exact, named), members, columns) = (start, column.Type!.Members, column.Members);
+        for (var i = 0; i < members.Length; i++)
+        {
+            var (firstCell, hash) = (_cells.Count, Hash(members[i].Access.Get(owner), columns[i]));
+            if (!IsSeparate && !column.IsConverted && members[i].IsFilled(owner, hash, this))
+                _cells.MarkLast(ColumnMarks.Filled);
+            if (column.Kind == ColumnKind.Pair && i > 0)
+            {
+                _cells.Multiply(firstCell, named);
+                _cells.Add(column, hash.Named);
+            }
+
+            exact = Fingerprint.Append(exact, hash.Exact);
+            named += Fingerprint.Mix(Fingerprint.Mix(hash.Named) * ((2UL * members[i].Name) + 1));
+        }
+
+        return new ContentHash(exact, named);
+    }
+
+    private ContentHash HashStoredForm(object value, HashedType type, Column column)
     {
         if (_json is null || (type.Model.Kind != TypeKind.LibraryValue && !_isLossless))
             return default;
         if (type.StoredFormShape == 0)
             type.StoredFormShape = Fingerprint.OfText(LibraryContent.Describe(type.Model.Type, _json));
-        return Hash(LibraryContent.StoredForm(value, type.Model, _json), Undeclared);
+        var stored = LibraryContent.StoredForm(value, type.Model, _json);
+        var hash = HashAsOneValue(stored, Column.Undeclared, column.Detail(type.StoredFormShape));
+
+        // It may contain the application's types.
+        _cells.MarkLast(type.Model.Type.IsGenericType ? ColumnMarks.Renamable : ColumnMarks.None);
+        return hash;
     }
 
-    private (ContentHash Unset, ContentHash Default)[] BlanksOf(HashedType type)
+    private ContentHash HashAsOneValue(object? content, TypeModel declared, Column detail)
     {
-        if (IsForBlanks || !type.Model.FingerprintPlan.HasShape)
-            return new (ContentHash, ContentHash)[type.Members.Length];
-        var access = type.Model.Type.GetConstructors() is [] ? BindingFlags.NonPublic : BindingFlags.Public;
-        var (unset, defaults) = (Create(hasDefaults: false), Create(hasDefaults: true));
-
-        // If the constructor rejects unset arguments, the default of an added member cannot be told from a value that a handler has set.
-        if (defaults is null && (access == BindingFlags.Public || !type.Model.Type.IsValueType))
-            type.StoredFormShape = type.Shape;
-        unset ??= defaults;
-        return Array.ConvertAll(type.Members, member => (HashIn(unset, member), HashIn(defaults, member)));
-
-        ContentHash HashIn(object? blank, StateMember member) =>
-            blank is null ? default : BlankHasher.Of(member.Get(blank), member.Type).Content;
-
-        object? Create(bool hasDefaults)
-        {
-            try
-            {
-                return FingerprintSummary.CreateBlank(type.Model.Type, hasDefaults, access);
-            }
-            catch (Exception thrown) when (thrown is NotSupportedException or ArgumentException)
-            {
-                // Reflection cannot pass a span.
-                return null;
-            }
-        }
+        var (start, hash) = (_cells.Count, Hash(content, RootOf(declared.Type)).Exact);
+        _cells.Count = start;
+        return Add(detail, hash, ContentHash.Of(hash));
     }
 
-    private HashedType Meet(TypeModel model)
+    private Column RootOf(Type declared) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_roots, declared, out _) ??= new Column(TypeModel.Of(declared), isConverted: !IsJson);
+
+    private HashedType Meet(TypeModel model, Column column)
     {
-        var type = _types.Of(model);
+        var type = model == column.Declared ? column.Type ??= _types.Of(model) : _types.Of(model);
         type.MetAt = _cache.Position;
         return type;
     }

@@ -17,6 +17,10 @@ internal static class LibraryContent
     {
         IActorRef actor => OfHandle(actor.Path),
         ActorPath path => path.ToStringWithoutAddress().Split('#')[0],
+
+        // The root as an anchor is read back as dead letters.
+        ActorSelection { Anchor: var anchor } selection =>
+            $"{(anchor is null or DeadLetterActorRef ? "" : OfHandle(anchor)!.TrimEnd('/'))}{selection.PathString}".TrimEnd('/'),
         Address address => address.ToString(),
         Type type => KnownTypes.NameOf(type),
         Encoding encoding => encoding.WebName,

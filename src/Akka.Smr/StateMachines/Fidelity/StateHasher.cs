@@ -12,89 +12,90 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     private const int MinRememberedWork = 1024;
 
     // The last results for large states, which spare hashing the original of a copy.
-    private readonly ConditionalWeakTable<object, object> _known = [];
-    private readonly Dictionary<(bool IsJson, bool IsLossless), FullFingerprint> _full = [];
+    private readonly ConditionalWeakTable<object, StrongBox<(uint, uint)>> _known = [];
+    private readonly Dictionary<(bool IsJson, bool IsLossless), FullFingerprint> _hashers = [];
+    private (Type? State, bool IsLossless, FullFingerprint? Hasher) _last;
 
     /// <summary>
     /// Returns no hashes for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
     /// </summary>
-    public StateHashes Of(object? state)
+    /// <param name="state">The state.</param>
+    /// <param name="hasEarlierReplicas">True to include the hashes that version 1.1.0 compares.</param>
+    public StateHashes Of(object? state, bool hasEarlierReplicas = false)
     {
         if (state is not null && losses.ToleratesPublicLoss(serialization, state))
             return default;
-        var (sample, summary) = (Fingerprint.Of(state, declared, out var isPartial), FingerprintSummary.Of(state));
-        var withoutDefaults = summary == 0 ? 0 : FingerprintSummary.Of(state, omitsDefaults: true);
-        return (isPartial || summary == 0 ? InFull(state) : default) with
-        {
-            Sample = sample,
-            Summary = summary,
-            SummaryWithoutDefaults = withoutDefaults == summary ? null : withoutDefaults,
-        };
+        var hashes = new StateHashes { Full = InFull(state, out var hasher), Outline = hasher.Outline() };
+        return hasEarlierReplicas || !hasher.IsJson || hashes.Outline.IsEmpty
+            ? hashes with { Sample = Fingerprint.Of(state, declared), Summary = FingerprintSummary.Of(state) }
+            : hashes;
     }
 
     /// <summary>Returns true if a state differs from the one whose hashes were logged.</summary>
     /// <param name="logged">The leader's hashes.</param>
     /// <param name="state">This replica's state.</param>
-    /// <param name="hasOtherTypes">True if the two states have different members, so that only their summaries were compared.</param>
+    /// <param name="hasOtherTypes">True if the two states have different types, so that some members may not have been compared.</param>
     public bool Differs(in StateHashes logged, object? state, out bool hasOtherTypes)
     {
-        var sample = Fingerprint.Of(state, declared);
-        hasOtherTypes = sample.Shape != logged.Sample.Shape;
-        if (hasOtherTypes ? SummaryDiffers(logged, state) : sample.Value != logged.Sample.Value)
-            return true;
         if (logged.Full == default)
-            return false;
-        var own = InFull(state);
-        if (own.Full.Shape == logged.Full.Shape)
-            return own.Full.Value != logged.Full.Value;
-        var differs = own.FullSummaryShape == logged.FullSummaryShape && own.FullSummaries.Plain != logged.FullSummaries.Plain
-            && own.FullSummaries.WithoutDefaults != logged.FullSummaries.WithoutDefaults;
-        hasOtherTypes |= differs;
-        return differs;
+            return SampleDiffers(logged, state, out hasOtherTypes);
+        var own = InFull(state, out var hasher);
+        hasOtherTypes = own.Shape != logged.Full.Shape;
+        if (!hasOtherTypes)
+            return own.Value != logged.Full.Value;
+        if (logged.Outline.IsEmpty)
+            return SampleDiffers(logged, state, out _);
+
+        // A custom serializer may rename any member. The summary finds a difference in such a member, because it ignores names.
+        return hasher.Differs(logged.Outline.Span) || (!hasher.IsJson && SampleDiffers(logged, state, out _));
     }
 
     /// <summary>Returns true if a copy of a state was changed.</summary>
-    public bool IsChanged(object? copy, object? original) => !ReferenceEquals(copy, original)
-        && (Fingerprint.Of(copy, declared, out var isPartial) != Fingerprint.Of(original, declared)
-            || (isPartial && !HasHashes(original!, InFull(copy))));
+    public bool IsChanged(object? copy, object? original) => !ReferenceEquals(copy, original) && InFull(copy, out var hasher) is var hash
+        && !(hasher.Work >= MinRememberedWork && original is not null && _known.TryGetValue(original, out var known) && known.Value == hash)
+        && InFull(original, out _) != hash;
 
     /// <summary>Returns true if two states have the same content, including the private one.</summary>
     public static bool AreEqual(object? one, object? other) => StateComparison.Find(one, other) is null;
 
-    private static bool SummaryDiffers(in StateHashes logged, object? state) =>
-        logged.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != logged.Summary
-        && FingerprintSummary.Of(state, omitsDefaults: true) != (logged.SummaryWithoutDefaults ?? logged.Summary);
-
-    private bool HasHashes(object state, StateHashes full) =>
-        (_known.TryGetValue(state, out var known) && (StateHashes)known == full) || InFull(state) == full;
-
-    private StateHashes InFull(object? state)
+    private bool SampleDiffers(in StateHashes logged, object? state, out bool hasOtherTypes)
     {
-        var isJson = state is not null && serialization.FindSerializerFor(state) is NewtonSoftJsonSerializer;
+        var sample = logged.Sample == default ? default : Fingerprint.Of(state, declared);
+        hasOtherTypes = sample.Shape != logged.Sample.Shape;
+        return !hasOtherTypes
+            ? sample.Value != logged.Sample.Value
+            : logged.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != logged.Summary
+                && FingerprintSummary.Of(state, omitsDefaults: true) != logged.Summary;
+    }
+
+    private (uint Shape, uint Value) InFull(object? state, out FullFingerprint hasher)
+    {
+        hasher = HasherFor(state);
+        var (shape, content) = hasher.Of(state, declared);
+        var hash = (Fingerprint.Fold(shape), Fingerprint.Fold(content.Exact));
+        if (hasher.Work >= MinRememberedWork)
+            _known.AddOrUpdate(state!, new(hash));
+        return hash;
+    }
+
+    private FullFingerprint HasherFor(object? state)
+    {
         var isLossless = losses.IsChecked;
-        if (!_full.TryGetValue((isJson, isLossless), out var full))
-            _full.Add((isJson, isLossless), full = new FullFingerprint(isJson ? UserJson.Of(serialization).MemberModel : null, isLossless));
-        var (shape, summaryShape, content) = full.Of(state, declared);
-        var hashes = new StateHashes
-        {
-            Full = (Fingerprint.Fold(shape), Fingerprint.Fold(content.Exact)),
-            FullSummaryShape = Fingerprint.Fold(summaryShape),
-            FullSummaries = (Fingerprint.Fold(content.Summary), Fingerprint.Fold(content.WithoutDefaults)),
-        };
-        if (full.Work >= MinRememberedWork)
-            _known.AddOrUpdate(state!, hashes);
-        return hashes;
+        if (_last.Hasher is { } last && _last.State == state?.GetType() && _last.IsLossless == isLossless)
+            return last;
+        var isJson = state is not null && serialization.FindSerializerFor(state) is NewtonSoftJsonSerializer;
+        if (!_hashers.TryGetValue((isJson, isLossless), out var hasher))
+            _hashers.Add((isJson, isLossless), hasher = new(isJson ? UserJson.Of(serialization).MemberModel : null, isLossless));
+        _last = (state?.GetType(), isLossless, hasher);
+        return hasher;
     }
 }
 
-/// <summary>The logged hashes of a state. The full ones are zero if the others cover the whole state.</summary>
-/// <param name="Sample">The <see cref="Fingerprint"/>.</param>
-/// <param name="Summary">The <see cref="FingerprintSummary"/>.</param>
-/// <param name="SummaryWithoutDefaults">The summary without the members that have their declared defaults; null if it is the same.</param>
-/// <param name="Full">The shape and the exact hash of the <see cref="FullFingerprint"/>.</param>
-/// <param name="FullSummaryShape">Must be equal for the full summaries to be comparable.</param>
-/// <param name="FullSummaries">The summaries of the whole state, one of which must match.</param>
+/// <summary>The logged hashes of a state.</summary>
+/// <param name="Sample">The <see cref="Fingerprint"/>; zero if no replica needs it.</param>
+/// <param name="Summary">The <see cref="FingerprintSummary"/>, which goes with the sample.</param>
+/// <param name="Full">The shape and the exact hash of the <see cref="FullFingerprint"/>; zero in a decision of version 1.1.0.</param>
+/// <param name="Outline">The <see cref="StateOutline"/>, which goes with the full fingerprint.</param>
 [ExtensionApi]
 internal readonly record struct StateHashes(
-    (uint Shape, uint Value) Sample, uint Summary, uint? SummaryWithoutDefaults, (uint Shape, uint Value) Full, uint FullSummaryShape,
-    (uint Plain, uint WithoutDefaults) FullSummaries);
+    (uint Shape, uint Value) Sample, uint Summary, (uint Shape, uint Value) Full, ReadOnlyMemory<byte> Outline);

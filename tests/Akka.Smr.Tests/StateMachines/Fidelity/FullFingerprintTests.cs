@@ -40,10 +40,10 @@ public sealed class FullFingerprintTests : ChangedTypesTest
     [Fact]
     public void Difference_outside_the_sample_changes_the_value() => Assert.All(States, state =>
     {
-        Assert.Equal(Fingerprint.Of(state(1), typeof(Stock), out var isSample), Fingerprint.Of(state(2)));
-        Assert.True(isSample);
+        Assert.Equal(Fingerprint.Of(state(1), typeof(Stock)), Fingerprint.Of(state(2)));
         Assert.Equal(Of(state(1)).Shape, Of(state(2)).Shape);
         Assert.NotEqual(Of(state(1)).Value, Of(state(2)).Value);
+        Assert.True(OutlinesDiffer(state(1), state(2)));
     });
 
     [Fact]
@@ -54,6 +54,10 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         Stock[] states = [cyclic, .. States.Select(static state => state(1))];
 
         Assert.All(states, state => Assert.Equal(Of(state), Of(Load<Stock>(Save(state, 4)))));
+        Assert.All(states, state => Assert.False(OutlinesDiffer(state, Load<Stock>(Save(state, 4)))));
+        Assert.All(
+            PayloadSamples.Collections,
+            value => Assert.False(OutlinesDiffer(new() { Other = value }, new() { Other = Read(Write(value, 4)) })));
         Assert.All(
             PayloadSamples.Collections, value => Assert.Equal(Of(new() { Other = value }), Of(new() { Other = Read(Write(value, 4)) })));
     }
@@ -82,7 +86,7 @@ public sealed class FullFingerprintTests : ChangedTypesTest
 
     [Fact]
     public void Stored_result_never_changes() => Assert.Equal(
-        (2725840193u, 2818666024u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
+        (1287589517u, 2683969246u), Of(new Stock { Items = [1, 2], ByName = new() { ["a"] = 3 }, Other = Hidden.Marked(4) }));
 
     [Fact]
     public void Actor_ref_is_hashed_by_its_path_whether_or_not_the_actor_exists()
@@ -113,7 +117,7 @@ public sealed class FullFingerprintTests : ChangedTypesTest
             var (hasher, after) = (NewHasher(), change(before));
             Assert.NotEqual(hasher.Of(before, declared), hasher.Of(after, declared));
             Assert.InRange(hasher.Work, 1, 5000);
-            Assert.Equal(NewHasher().Of(new Queue<object>(after.Cast<object>()), declared), hasher.Of(after, declared));
+            AssertSameAsUncached(hasher, after, new Queue<object>(after.Cast<object>()), declared);
         }
     }
 
@@ -132,7 +136,7 @@ public sealed class FullFingerprintTests : ChangedTypesTest
             list.RemoveAt(random.Next(list.Count));
             list.Insert(random.Next(list.Count), i == 5 ? DayOfWeek.Friday : new Line(i));
 
-            Assert.Equal(NewHasher().Of(state, state.GetType()), hasher.Of(state, state.GetType()));
+            AssertSameAsUncached(hasher, state, state, state.GetType());
         }
     }
 
@@ -144,6 +148,7 @@ public sealed class FullFingerprintTests : ChangedTypesTest
             Assert.Equal(Of(graph(1)), Of(graph(1)));
             Assert.Equal(Of(graph(1)).Shape, Of(graph(2)).Shape);
             Assert.NotEqual(Of(graph(1)).Value, Of(graph(2)).Value);
+            Assert.True(OutlinesDiffer(graph(1), graph(2)));
         });
 
         static Stock Doubled(int value) =>
@@ -184,6 +189,16 @@ public sealed class FullFingerprintTests : ChangedTypesTest
         });
 
     private static FullFingerprint NewHasher() => new(json: null, isLossless: true);
+
+    private static void AssertSameAsUncached(FullFingerprint hasher, object state, object equivalent, Type declared)
+    {
+        var uncached = NewHasher();
+        Assert.Equal(uncached.Of(equivalent, declared), hasher.Of(state, declared));
+        Assert.False(hasher.Differs(uncached.Outline()));
+    }
+
+    private bool OutlinesDiffer(Stock one, Stock other) =>
+        HasherOf<Stock>().Differs(HasherOf<Stock>().Of(one) with { Full = (1, 1) }, other, out _);
 
     private StateHasher HasherOf<T>() => new(typeof(T), Sys.Serialization, new LossPolicy());
 

@@ -93,7 +93,8 @@ public sealed class StateHasherTests : ChangedTypesTest
     {
         Assert.False(ItemsDiffer(19.99f, 19.99));
         Assert.False(ItemsDiffer(19.99, 19.99m));
-        Assert.True(ItemsDiffer(19.99, 19.98m));
+        Assert.False(ItemsDiffer(0.1 + 0.2, 0.1m + 0.2m));
+        Assert.True(ItemsDiffer((19.99, 1), (19.99m, 2)));
     }
 
     private bool AreToldApart<T>(T one, T other)

@@ -39,6 +39,8 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
     private readonly FormerNameBinder _binder = new(binder);
     private readonly ConcurrentDictionary<Type, string> _names = new();
 
+    public bool HasUserBinder { get; } = binder is not null;
+
     /// <summary>Returns the short name of a type if it has one, and otherwise its full name.</summary>
     public string NameOf(Type type) => ShortNames.TryGetValue(type, out var name) ? name : FullNameOf(type);
 

@@ -1,0 +1,90 @@
+using System.Reflection;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>Describes how a member is stored, and tells whether a replica whose type lacks the member would lose a value.</summary>
+internal sealed class HashedMember
+{
+    private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private readonly JsonObjectContract? _contract;
+    private readonly JsonProperty? _property;
+
+    // Earlier payload formats ignore the default of a parameter.
+    private readonly bool _isZeroUnset;
+    private ContentHash? _missing;
+    private bool _isDerived;
+    private bool _wasFilled;
+
+    /// <summary>Initializes the description. The contract is null unless the JSON serializer stores the owner member by member.</summary>
+    public HashedMember(StateMember access, Type owner, JsonObjectContract? contract)
+    {
+        var parameters = KnownTypes.Ancestry(owner).SelectMany(static level => level.GetConstructors(Instance))
+            .SelectMany(static constructor => constructor.GetParameters())
+            .Where(parameter => access.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)).ToList();
+        var former = (access.Declaration is Type ? null : access.Declaration.GetCustomAttribute<FormerNameAttribute>())
+            ?? parameters.SelectMany(static parameter => parameter.GetCustomAttributes<FormerNameAttribute>()).FirstOrDefault();
+        (Access, _contract, _isZeroUnset) = (access, contract, parameters.Count > 0);
+        _property = former is null
+            ? contract?.Properties.FirstOrDefault(property => property.UnderlyingName == access.Name)
+            : contract?.Properties.GetClosestMatchProperty(former.Name);
+        Name = Column.NameOf(_property?.PropertyName ?? former?.Name ?? access.Name);
+        _isDerived = _property is not { Ignored: false, DefaultValue: null } || contract!.OnDeserializedCallbacks.Count > 0
+            || contract.OnDeserializingCallbacks.Count > 0 || Array.Exists(owner.GetProperties(Instance), IsAssignedBySetterOf);
+    }
+
+    public StateMember Access { get; }
+
+    public uint Name { get; }
+
+    public bool IsIgnored => _property is { Ignored: true };
+
+    public bool IsConverted =>
+        _property?.ItemConverter is not null || Access.Declaration.IsDefined(typeof(JsonConverterAttribute), inherit: false);
+
+    /// <summary>
+    /// Returns true if the member would have another value in an owner that is read without it. The answer comes from at most two calls of
+    /// the owner's constructor in all: a member for which both give its different values is derived from other members.
+    /// </summary>
+    public bool IsFilled(object owner, in ContentHash value, FullFingerprint hasher)
+    {
+        if (_isDerived || value.Named == _missing?.Named || (_isZeroUnset && (value.Named == 0 || value.Exact == 0)))
+            return false;
+        if (_wasFilled)
+            return true;
+        var missing = hasher.HashSeparately(ValueIfMissing(owner), Access.Type);
+        _wasFilled = missing.Named != value.Named;
+        (_isDerived, _missing) = (!_wasFilled && _missing is not null, missing);
+        return _wasFilled;
+    }
+
+    private bool IsAssignedBySetterOf(PropertyInfo other) =>
+        other.Name != Access.Name && other.SetMethod is { } setter && MethodCode.Of(setter) is { } code && code.Exists(step =>
+            step.Member is MethodInfo { IsStatic: false } called
+                ? called.DeclaringType!.IsAssignableFrom(other.DeclaringType)
+                : step.Member is FieldInfo && step.Member.Name == Access.Name);
+
+    // The other arguments are the owner's, because the constructor may validate them. It may also change them, so they are copied.
+    private object? ValueIfMissing(object owner)
+    {
+        try
+        {
+            if (_contract is { OverrideCreator: null, DefaultCreator: { } create }
+                && !(_contract.DefaultCreatorNonPublic && _contract.CreatorParameters.Count > 0))
+                return Access.Get(create());
+            var (copy, parameters) = (StateCopy.Of(owner)!, _contract!.CreatorParameters);
+            var arguments = parameters.Select(parameter => _contract.Properties.GetClosestMatchProperty(parameter.PropertyName!))
+                .Select(source => source == _property ? null : source?.ValueProvider!.GetValue(copy)).ToArray();
+            var created = _contract.OverrideCreator?.Invoke(arguments)
+                ?? owner.GetType().GetConstructor(Instance, [.. parameters.Select(static one => one.PropertyType!)])?.Invoke(arguments);
+            return created is null ? null : Access.Get(created);
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            // Data without the member cannot be read.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,253 @@
+using System.Globalization;
+using System.Runtime.Serialization;
+using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Tests.Serialization;
+using Newtonsoft.Json;
+using Xunit;
+
+namespace Akka.Smr.Tests.StateMachines.Fidelity;
+
+/// <summary>Tests the comparison of two states whose types differ. Each pair is compared with either side as the leader.</summary>
+public sealed class StateOutlineTests : ChangedTypesTest
+{
+    [Flags]
+    private enum Rights
+    {
+        Read = 1,
+        Write = 2,
+    }
+
+    [Flags]
+    private enum MoreRights
+    {
+        List = 1,
+        Read = 2,
+        [FormerName("Write")]
+        Change = 4,
+        Delete = 8,
+    }
+
+    private interface IPayment;
+
+    [Fact]
+    public void Common_members_are_compared_after_any_change_of_their_type()
+    {
+        Check(static (count, price) => new WithEnum(count, price, 9));
+        Check(static (count, price) => new Renamed(count, price, 9));
+        Check(static (count, price) => new Dropped(count, price));
+        Check(static (count, price) => new Cached(count, price));
+        Check(static (count, price) => new Validating(count, price, 9));
+        Check(static (count, price) => new Retyped(count, price, "9"));
+        Check(static (count, price) => new Initialized(count, price) { Code = 9 });
+        Check(static (count, price) => new Computed(count, price, 9));
+
+        void Check<T>(Func<int, int, T> line)
+        {
+            Line[] old = [new(1, 2, 9), new(3, 4, 9), new(5, 6, 9)];
+            (T[] Lines, bool Differs)[] cases =
+            [
+                ([line(1, 2), line(3, 4), line(5, 6)], false),
+                ([line(1, 2), line(3, 7), line(5, 6)], true),
+                ([line(2, 1), line(4, 3), line(6, 5)], true),
+                ([line(1, 4), line(3, 2), line(5, 6)], true),
+            ];
+            Assert.All(cases, one =>
+            {
+                Assert.Equal(one.Differs, Differ(old[1], one.Lines[1]));
+                Assert.Equal(one.Differs, Differ(old, one.Lines.ToList()));
+                Assert.Equal(one.Differs, Differ(old.Index().ToDictionary(), one.Lines.Index().Reverse().ToDictionary()));
+            });
+            Assert.False(Differ(old.ToHashSet(), cases[0].Lines.ToHashSet()));
+            Assert.True(Differ(old.ToHashSet(), cases[2].Lines.ToHashSet()));
+            Assert.True(Differ(old, Array.Empty<T>()));
+            Assert.True(Differ(old[0], default(T)));
+        }
+    }
+
+    [Fact]
+    public void Values_must_stay_in_their_item_of_a_set() => Assert.True(
+        Differ<HashSet<Line>, HashSet<Renamed>>([new(1, 2, 9), new(3, 4, 9)], [new(1, 4, 9), new(3, 2, 9)]));
+
+    [Fact]
+    public void Values_of_a_dictionary_are_compared_although_its_keys_have_another_type()
+    {
+        Assert.False(Differ(new Dictionary<int, int> { [1] = 2 }, new Dictionary<string, int> { ["1"] = 2 }));
+        Assert.True(Differ(new Dictionary<int, int> { [1] = 2 }, new Dictionary<string, int> { ["1"] = 3 }));
+    }
+
+    [Fact]
+    public void State_with_too_many_paths_has_no_outline_but_is_still_compared()
+    {
+        Check(static value => Four(Four(Four(Four(Four(Four(Four(value))))))));
+
+        static Tuple<T, T, T, T> Four<T>(T one) => new(one, one, one, one);
+
+        void Check<T>(Func<int, T> state)
+        {
+            Assert.Equal("", OutlineOf(state(1)));
+            Assert.False(Differ(state(1), state(1)));
+            Assert.True(Differ(state(1), state(2)));
+        }
+    }
+
+    [Fact]
+    public void Member_that_the_other_replica_does_not_know_must_be_unset()
+    {
+        Assert.True(Differ(new Line(1, 2, 9), new WithEnum(1, 2, 9, DayOfWeek.Friday)));
+        Assert.True(Differ(new Line(1, 2, 9), new Validating(1, 2, 9) { Currency = "USD" }));
+        Assert.True(Differ(new Line(1, 2, 9), new Computed(1, 2, 9) { Total = 3 }));
+        Assert.False(Differ(new Line(1, 2, 9), Reread<Line, Completed>(new Line(1, 2, 9))));
+    }
+
+    [Fact]
+    public void Flags_are_compared_by_their_stored_names()
+    {
+        Assert.False(Differ(Rights.Read | Rights.Write, MoreRights.Read | MoreRights.Change));
+        Assert.True(Differ(Rights.Read | Rights.Write, MoreRights.List | MoreRights.Read));
+        Assert.False(Differ((Rights)8, MoreRights.Delete));
+        Assert.True(Differ((Rights)16, MoreRights.Delete));
+    }
+
+    [Fact]
+    public void Subtypes_are_compared_by_their_stored_names()
+    {
+        Assert.False(Differ<IPayment, IPayment>(new Cash(1), new Coins(1)));
+        Assert.True(Differ<IPayment, IPayment>(new Cash(1), new Coins(2)));
+        Assert.True(Differ<IPayment, IPayment>(new Cash(1), new Card(1)));
+    }
+
+    [Fact]
+    public void Custom_serializer_may_rename_a_subtype_unless_the_former_one_still_exists()
+    {
+        var hasher = new FullFingerprint(json: null, isLossless: true);
+        var (cash, card) = (Outline(new Cash(1)), Outline(new Card(1)));
+
+        Assert.True(hasher.Differs(cash));
+        Assert.False(new OutlineComparison(static _ => false).Differs(StateOutline.Decode(cash), StateOutline.Decode(card)));
+
+        byte[] Outline(IPayment payment)
+        {
+            hasher.Of(payment, typeof(IPayment));
+            return hasher.Outline();
+        }
+    }
+
+    [Fact]
+    public void Every_level_of_a_recursive_type_is_compared()
+    {
+        var old = new Tree(1, new(2, new(3)), new(4));
+
+        Assert.False(Differ(old, new NamedTree(1, new(2, new(3)), new(4))));
+        Assert.True(Differ(old, new NamedTree(1, new(3, new(2)), new(4))));
+        Assert.True(Differ(old, new NamedTree(1, new(4), new(2, new(3)))));
+        Assert.False(Differ((old, 1), (new Chain(1, new(2, new(3))), 1)));
+        Assert.True(Differ((old, 1), (new Chain(1, new(2, new(3))), 2)));
+    }
+
+    [Fact]
+    public void Retyped_member_is_skipped_because_a_correct_program_may_convert_it_to_any_value()
+    {
+        var old = new Line(1, 2, 9);
+        var (correct, faulty) = (Reread<Line, Padded>(old), new Retyped(1, 2, "009"));
+
+        Assert.Equal(OutlineOf(correct), OutlineOf(faulty));
+        Assert.False(Differ(old, correct));
+    }
+
+    [Fact]
+    public void Decision_has_the_hashes_of_the_previous_version_only_while_a_replica_may_need_them()
+    {
+        var (hasher, state) = (HasherOf<Line>(), new Line(1, 2, 9));
+        var earlier = hasher.Of(state, hasEarlierReplicas: true) with { Full = default, Outline = default };
+
+        Assert.Equal(default, hasher.Of(state).Sample);
+        Assert.False(hasher.Differs(earlier, state, out _));
+        Assert.True(hasher.Differs(earlier, state with { Code = 8 }, out _));
+        Assert.False(hasher.Differs(default, state, out _));
+    }
+
+    [Fact]
+    public void Stored_outline_never_changes() => Assert.Equal(
+        "NfUHAIBJgmMAAMDJz0+/K+zKdMMBAIACAAB30kNJlEkAAMBIaI2kXBSbf7zffjGbAADeSQwAAAC3F2AC",
+        OutlineOf(new Dictionary<Rights, Dropped[]> { [Rights.Read] = [new(1, 2), new(3, 4)] }));
+
+    [Fact]
+    public void Truncated_outline_is_refused() => Assert.Throws<SerializationException>(
+        () => StateOutline.Decode(HasherOf<Line>().Of(new Line(1, 2, 9)).Outline.Span[..^1]));
+
+    private bool Differ<TOld, TNew>(TOld before, TNew after)
+    {
+        var (old, changed) = (HasherOf<TOld>(), HasherOf<TNew>());
+        var differs = changed.Differs(old.Of(before, hasEarlierReplicas: true), after, out _);
+        Assert.Equal(differs, old.Differs(changed.Of(after), before, out _));
+        return differs;
+    }
+
+    private TNew Reread<TOld, TNew>(TOld state) => Load<TNew>(Retype<TOld, TNew>(Save(state, 4)));
+
+    private string OutlineOf<T>(T state) => Convert.ToBase64String(HasherOf<T>().Of(state).Outline.Span);
+
+    private StateHasher HasherOf<T>() => new(typeof(T), Sys.Serialization, new LossPolicy());
+
+    private sealed record Line(int Count, int Price, int Code);
+
+    private sealed record WithEnum(int Count, long Price, int? Code, DayOfWeek Day = DayOfWeek.Monday);
+
+    [FormerName("Shop.EarlierLine")]
+    private sealed record Renamed([FormerName("Count")] int Units, [property: JsonProperty("price")] int Cents, int Code, int Tax = 0);
+
+    [DroppedMember("Code")]
+    private sealed record Dropped(int Count, int Price);
+
+    private sealed record Cached(int Count, int Price)
+    {
+        [Transient]
+        public int Code { get; set; }
+    }
+
+    private sealed record Validating(int Count, int Price, int Code, bool IsActive = true)
+    {
+        public int Count { get; } = Count > 0 ? Count : throw new ArgumentOutOfRangeException(nameof(Count));
+
+        public string Currency { get; init; } = "EUR";
+    }
+
+    private sealed record Retyped(int Count, int Price, string Code);
+
+    private sealed record Padded(int Count, int Price, string Code)
+    {
+        public string Code { get; } = Code?.PadLeft(3, '0') ?? "";
+    }
+
+    private sealed record Initialized(int Count, int Price, string? Note = null)
+    {
+        public int Code { get; init; } = 9;
+    }
+
+    private sealed record Computed(int Count, int Price, int Code)
+    {
+        public int Total { get; init; } = Count * Price;
+    }
+
+    private sealed record Completed(int Count, int Price, int Code)
+    {
+        public string? Label { get; set; }
+
+        [OnDeserialized]
+        private void Complete(StreamingContext _) => Label ??= Code.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private sealed record Cash(int Cents) : IPayment;
+
+    [FormerName("Shop.Cash")]
+    private sealed record Coins(int Cents) : IPayment;
+
+    private sealed record Card(int Cents) : IPayment;
+
+    private sealed record Tree(int Value, Tree? Left = null, Tree? Right = null);
+
+    private sealed record NamedTree(int Value, NamedTree? Left = null, NamedTree? Right = null, string Name = "", NamedTree? Up = null);
+
+    [DroppedMember("Right")]
+    private sealed record Chain(int Value, Chain? Left = null);
+}
